@@ -12,6 +12,7 @@ export const CLAIMS_MAX = 8;
 export const WORDS_BYTES_MAX = 4096;
 export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
+export const TITLE_LENGTH_MAX = 120;
 
 /** The shape of a requirement; `text` is that of texts of at most so many characters. */
 export function requirementWords(text: (lengthMax: number) => z.ZodString) {
@@ -31,6 +32,8 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   // Members that a later version adds are ignored.
   return z.object({
     version: z.literal(2),
+    /** For people. Like the keywords, it is not part of the hash. */
+    title: text(TITLE_LENGTH_MAX).exactOptional(),
     slots: z
       .array(
         z.discriminatedUnion('kind', [
