@@ -56,6 +56,7 @@ import {
   seriesView,
   serviceView,
   settingsView,
+  statementView,
   tablePlace,
   tableView,
   taskView,
@@ -180,6 +181,12 @@ export const contract = {
   'file.choose': call('main', z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'backup']) }), z.array(fileView)),
   /** `path` comes from the bridge alone, which asks Electron for the path of a dropped file. */
   'file.dropped': call('main', z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
+  /** Asks where to, and saves a statement of money; the path is null if the user cancels. */
+  'file.saveStatement': call(
+    'main',
+    z.strictObject({ format: z.enum(['csv', 'html']), statement: statementView }),
+    z.strictObject({ path: z.string().max(4096).nullable() }),
+  ),
   'file.sample': call('main', nothing, fileView),
   'file.readNetwork': call('main', z.strictObject({ file: token }), networkFileView),
   'file.readValidator': call('main', z.strictObject({ file: token }), listedValidatorView),

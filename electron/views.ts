@@ -467,6 +467,24 @@ export const outboxView = z.strictObject({
   since: z.int(),
 });
 
+/** A text, an amount that may be negative, or the day of a moment. */
+const statementCell = z.union([line(1000), z.strictObject({ wei: z.string().regex(/^-?\d{1,78}$/) }), z.strictObject({ seconds })]);
+const statementRow = z.array(statementCell).max(20);
+
+/** A statement in its reader's language. */
+export const statementView = z.strictObject({
+  language: languageName,
+  /** Also the proposed name of the file. */
+  title: line(200),
+  /** Lines under the title of the page. */
+  notes: z.array(line(1000)).max(20),
+  columns: z.array(line(100)).max(20),
+  rows: z.array(statementRow),
+  /** The last row of the page. The CSV leaves it out, so a spreadsheet can add up a column. */
+  total: statementRow.nullable(),
+});
+export type StatementView = z.infer<typeof statementView>;
+
 // Identity and network, as a profile sees them
 
 export const identityView = z.strictObject({

@@ -20,6 +20,7 @@ import { sampleFile, type UserPlaces } from './places.ts';
 import { type Profiles, proverId } from './profiles.ts';
 import { trySample } from './sample.ts';
 import type { ServiceLogs } from './service-logs.ts';
+import { statementCsv, statementPage } from './statement.ts';
 import type { Services } from './supervisor.ts';
 import type { Tasks } from './tasks.ts';
 import { checkForUpdate, updatesItself } from './updates.ts';
@@ -163,6 +164,11 @@ function fileAnswers(parts: AnsweringParts): MainAnswers {
       return Promise.all(paths.map((path) => files.add(path)));
     },
     'file.dropped': ({ path }) => files.add(path),
+    'file.saveStatement': async ({ format, statement }) => {
+      const path = await dialogs.askWhereToSave(`${statement.title.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.${format}`);
+      if (path !== null) await writeFileAtomically(path, utf8(format === 'csv' ? statementCsv(statement) : statementPage(statement)));
+      return { path };
+    },
     'file.sample': () => files.add(sampleFile),
     'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
     'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),

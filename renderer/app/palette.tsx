@@ -19,8 +19,9 @@ import { call } from '../api/client.ts';
 import { toast } from '../ui/index.ts';
 import styles from './palette.module.css';
 import { screensFor } from './routes.tsx';
-import { useApp, useProfile } from './state.tsx';
+import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
+import { useTrader } from './trader.ts';
 
 interface Command {
   readonly id: string;
@@ -39,11 +40,11 @@ export interface PaletteProps {
 export function Palette({ isOpen, onClose, onTasks }: PaletteProps) {
   const t = useTexts('app');
   const app = useApp();
-  const profile = useProfile();
+  const profile = useTrader();
   const [, navigate] = useLocation();
   const { contains } = useFilter({ sensitivity: 'base' });
   const ask = (answer: Promise<unknown>) => void answer.catch((error: Error) => toast({ text: error.message, kind: 'danger' }));
-  const screens: Command[] = screensFor(app).map(({ name, path, icon: Icon }) => ({
+  const screens: Command[] = screensFor(profile).map(({ name, path, icon: Icon }) => ({
     id: name,
     label: t(`screen.${name}`),
     icon: <Icon />,

@@ -1,11 +1,14 @@
 /**
  * The screens of the window. A feature is a folder with a component as the default export of its index; it is loaded when
- * it is first opened. Which groups there are follows from the roles of the profile, and from whether a network runs here.
+ * it is first opened. A trader's screens follow from the roles of the profile. The operator has screens of its own.
  */
 import {
   BadgeCheck,
+  BookOpen,
+  Coins,
   Database,
   FileSearch,
+  Gauge,
   History,
   House,
   KeyRound,
@@ -13,14 +16,17 @@ import {
   type LucideIcon,
   Network,
   PackageOpen,
+  Scale,
   Server,
   Settings,
   Users,
+  Wrench,
 } from 'lucide-react';
 import { type ComponentType, lazy } from 'react';
-import type { AppView } from '../../electron/views.ts';
+import type { ProfileView } from '../../electron/views.ts';
 
-export type RouteGroup = 'top' | 'own' | 'need' | 'both' | 'operate' | 'bottom';
+/** Whose screen it is. `unlisted` ones are every trader's, and links and the search lead to them. */
+export type RouteGroup = 'top' | 'own' | 'need' | 'unlisted' | 'operate' | 'bottom';
 export interface Screen {
   /** Name of the feature's folder, and key of its title in the texts of the application. */
   readonly name: string;
@@ -43,33 +49,42 @@ export const screens: readonly Screen[] = [
   ...screen('datasets', 'own', Database),
   ...screen('open-requirements', 'own', ListChecks),
   ...screen('grants', 'own', KeyRound),
+  ...screen('earnings', 'own', Coins),
+  ...screen('catalogue', 'need', BookOpen),
   ...screen('requirements', 'need', FileSearch),
   ...screen('received', 'need', PackageOpen),
-  ...screen('activity', 'both', History),
-  ...screen('people', 'both', Users),
+  ...screen('activity', 'need', History),
+  ...screen('people', 'unlisted', Users),
+  ...screen('overview', 'operate', Gauge),
+  ...screen('members', 'operate', BadgeCheck),
+  ...screen('validators', 'operate', Network),
+  ...screen('storage', 'operate', Server),
+  ...screen('settlement', 'operate', Scale),
+  ...screen('advanced', 'operate', Wrench),
   ...screen('network', 'operate', Network),
   ...screen('pkg', 'operate', BadgeCheck),
   ...screen('proxy', 'operate', Server),
   ...screen('settings', 'bottom', Settings),
 ];
 
-export const railGroups: readonly RouteGroup[] = ['top', 'own', 'need', 'both', 'operate'];
+/** The operator's first screen. */
+export const operatorPath = screens.find(({ group }) => group === 'operate')?.path ?? '/settings';
 
-/** The screens that make sense for the active profile and this machine's networks. */
-export function screensFor(app: AppView): readonly Screen[] {
-  const profile = app.profiles.find(({ id }) => id === app.activeProfile);
+/** The screens of a trader, or of the operator if `trader` is null. */
+export function screensFor(trader: ProfileView | null): readonly Screen[] {
   const shown: Record<RouteGroup, boolean> = {
-    top: true,
-    own: profile?.roles.includes('owner') ?? false,
-    need: profile?.roles.includes('consumer') ?? false,
-    both: profile !== undefined,
-    operate: true,
+    top: trader !== null,
+    own: trader?.roles.includes('owner') ?? false,
+    need: trader?.roles.includes('consumer') ?? false,
+    unlisted: trader !== null,
+    operate: trader === null,
     bottom: true,
   };
-  // The state of the network concerns every participant; the two other screens are for who runs one.
-  return screens.filter(
-    ({ group, name }) => shown[group] && (group !== 'operate' || app.networks.length > 0 || (name === 'network' && profile !== undefined)),
-  );
+  return screens.flatMap((each): Screen[] => {
+    if (shown[each.group]) return [each];
+    // An owner has a history too, and reaches it from Home.
+    return each.name === 'activity' && trader !== null ? [{ ...each, group: 'unlisted' }] : [];
+  });
 }
 
 /** The path of a screen by its name. */

@@ -1,29 +1,44 @@
 /** The frame around every screen: title bar, rail, tasks drawer, palette, and what the keyboard and the menu ask for. */
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
-import { Link, Redirect, Route, Switch, useLocation } from 'wouter';
+import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { useEvent } from '../api/client.ts';
 import { TasksDrawer } from '../features/tasks/index.tsx';
-import { classNames, Skeleton } from '../ui/index.ts';
+import { clearToasts, Skeleton } from '../ui/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
 import { Palette } from './palette.tsx';
-import { pathOf, railGroups, type Screen, screenOf, screensFor } from './routes.tsx';
+import { Rail } from './rail.tsx';
+import { operatorPath, pathOf, screenOf, screensFor } from './routes.tsx';
 import styles from './shell.module.css';
-import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
+import { TraderState, useTrader, useTraderAt } from './trader.ts';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
 /** The frame and the screen in it. */
 export function Shell() {
+  const [path] = useLocation();
+  const trader = useTraderAt(path);
+  const who = trader?.id;
+  // A notice is for one person: it leaves with a switch, and when the lock closes.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the change of person is the reason to run.
+  useEffect(() => clearToasts, [who]);
+  return (
+    <TraderState value={trader}>
+      <Frame />
+    </TraderState>
+  );
+}
+
+function Frame() {
   const t = useTexts('app');
-  const app = useApp();
+  const trader = useTrader();
   const [path, navigate] = useLocation();
   const [palette, setPalette] = useState(false);
   const [drawer, setDrawer] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const available = screensFor(app);
+  const available = screensFor(trader);
 
   useEvent('app.command', ({ command }) => {
     if (command === 'palette') setPalette(true);
@@ -36,7 +51,7 @@ export function Shell() {
     tasks: () => setDrawer((open) => !open),
     settings: () => navigate('/settings'),
     screen: (index) => {
-      const target = available.filter(({ group }) => group !== 'bottom')[index];
+      const target = available.filter(({ group }) => group !== 'bottom' && group !== 'unlisted')[index];
       if (target !== undefined) navigate(target.path);
     },
   });
@@ -51,18 +66,7 @@ export function Shell() {
         {t('skip')}
       </button>
       <TitleBar onPalette={() => setPalette(true)} onTasks={() => setDrawer(!drawer)} tasksOpen={drawer} />
-      <nav aria-label={t('rail')} className={styles.rail}>
-        {railGroups.map((group) => (
-          <RailGroup
-            key={group}
-            title={group === 'top' ? null : t(`group.${group}`)}
-            screens={available.filter((candidate) => candidate.group === group)}
-            current={current}
-          />
-        ))}
-        <div className={styles.railSpace} />
-        <RailGroup title={null} screens={available.filter(({ group }) => group === 'bottom')} current={current} />
-      </nav>
+      <Rail screens={available} current={current} />
       <main ref={main} tabIndex={-1} className={styles.main}>
         <FailingServices />
         <div className={styles.screen}>
@@ -78,7 +82,7 @@ export function Shell() {
                   </Route>
                 ))}
                 <Route>
-                  <Redirect to="/" replace />
+                  <Redirect to={trader === null ? operatorPath : '/'} replace />
                 </Route>
               </Switch>
             </Suspense>
@@ -87,39 +91,6 @@ export function Shell() {
       </main>
       {drawer && <TasksDrawer onClose={() => setDrawer(false)} />}
       <Palette isOpen={palette} onClose={() => setPalette(false)} onTasks={() => setDrawer(true)} />
-    </div>
-  );
-}
-
-function RailGroup({
-  title,
-  screens,
-  current,
-}: {
-  readonly title: string | null;
-  readonly screens: readonly Screen[];
-  readonly current: Screen | undefined;
-}) {
-  const t = useTexts('app');
-  if (screens.length === 0) return null;
-  return (
-    <div className={styles.group}>
-      {title !== null && <h2 className={styles.groupTitle}>{title}</h2>}
-      <ul>
-        {screens.map(({ name, path, icon: Icon }) => (
-          <li key={name}>
-            <Link
-              to={path}
-              className={classNames(styles.item, current?.name === name && styles.current)}
-              title={t(`screen.${name}`)}
-              {...(current?.name === name ? { 'aria-current': 'page' as const } : {})}
-            >
-              <Icon />
-              <span className={styles.itemText}>{t(`screen.${name}`)}</span>
-            </Link>
-          </li>
-        ))}
-      </ul>
     </div>
   );
 }

@@ -1,13 +1,15 @@
 /** The bar at the top: whose window it is, on which network, what runs, and the lock. */
-import { ChevronsUpDown, ListTodo, Lock, Plus, Search, UserRound } from 'lucide-react';
+import { ChevronsUpDown, ListTodo, Lock, Plus, Search, ServerCog } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import type { NetworkStatusView } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
-import { classNames, IconButton, Identicon, Menu, Tooltip, toast } from '../ui/index.ts';
+import { classNames, IconButton, Identicon, Menu, Tooltip, toastError } from '../ui/index.ts';
+import { operatorPath } from './routes.tsx';
 import styles from './shell.module.css';
-import { useApp, useProfile } from './state.tsx';
+import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
+import { useOperated, useSwitch, useTrader } from './trader.ts';
 
 export interface TitleBarProps {
   readonly onPalette: () => void;
@@ -19,7 +21,7 @@ export interface TitleBarProps {
 export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
   const t = useTexts('app');
   const { platform } = useApp();
-  const profile = useProfile();
+  const profile = useTrader();
   const lock = useAction('lock.lock');
   return (
     <header className={styles.titleBar}>
@@ -32,11 +34,7 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
       <div className={styles.titleBarEnd}>
         {profile !== null && <NetworkState />}
         <TasksButton pressed={tasksOpen} onPress={onTasks} />
-        <IconButton
-          label={t('lock')}
-          icon={<Lock />}
-          onPress={() => void lock.run({}).catch((error: Error) => toast({ text: error.message, kind: 'danger' }))}
-        />
+        <IconButton label={t('lock')} icon={<Lock />} onPress={() => void lock.run({}).catch(toastError)} />
       </div>
     </header>
   );
@@ -62,40 +60,39 @@ function TasksButton({ pressed, onPress }: { readonly pressed: boolean; readonly
 function ProfileSwitcher() {
   const t = useTexts('app');
   const { profiles } = useApp();
-  const profile = useProfile();
+  const trader = useTrader();
+  const operated = useOperated();
   const [, navigate] = useLocation();
-  const switching = useAction('profile.switch');
-  const change = async (profileId: string) => {
-    try {
-      await switching.run({ profileId });
-      navigate('/');
-    } catch (error) {
-      toast({ text: error instanceof Error ? error.message : String(error), kind: 'danger' });
-    }
+  const switching = useSwitch();
+  const name = trader?.name ?? t('profiles.operator');
+  const operator = {
+    id: 'operator',
+    label: t('profiles.operator'),
+    detail: operated.join(', '),
+    icon: <ServerCog />,
+    isDisabled: trader === null,
+    onAction: () => navigate(operatorPath),
   };
   return (
     <Menu
       label={t('profiles')}
       trigger={
-        <AriaButton
-          className={styles.profile ?? ''}
-          aria-label={t('profiles.switch', { name: profile?.name ?? t('profiles.none') })}
-          isPending={switching.running}
-        >
-          {profile === null ? <UserRound /> : <Identicon value={profile.id} />}
-          <span className={styles.profileName}>{profile?.name ?? t('profiles.none')}</span>
+        <AriaButton className={styles.profile ?? ''} aria-label={t('profiles.switch', { name })} isPending={switching.running}>
+          {trader === null ? <ServerCog /> : <Identicon value={trader.id} />}
+          <span className={styles.profileName}>{name}</span>
           <ChevronsUpDown className={styles.faint} />
         </AriaButton>
       }
       items={[
-        ...profiles.map((candidate) => ({
-          id: candidate.id,
-          label: candidate.name,
-          detail: candidate.networkName,
-          icon: <Identicon value={candidate.id} />,
-          isDisabled: candidate.id === profile?.id,
-          onAction: () => void change(candidate.id),
+        ...profiles.map(({ id, name: label, roles, networkName }) => ({
+          id,
+          label,
+          detail: [...roles.map((role) => t(`role.${role}`)), networkName].join(' · '),
+          icon: <Identicon value={id} />,
+          isDisabled: id === trader?.id,
+          onAction: () => switching.to(id),
         })),
+        ...(operated.length > 0 ? [operator] : []),
         { id: 'add', label: t('profiles.add'), icon: <Plus />, onAction: () => navigate('/welcome') },
       ]}
     />
@@ -104,19 +101,19 @@ function ProfileSwitcher() {
 
 function NetworkState() {
   const t = useTexts('app');
-  const profile = useProfile();
+  const profile = useTrader();
   const [, navigate] = useLocation();
   // Nobody tells a window that validators fail.
   const status = useCall('network.status', {}, { everyMs: 10_000 });
   const standing = standingOf(status.data);
   const unknown = status.error === null ? 'asking' : 'unknown';
-  const words = t(`network.${standing ?? unknown}`, { block: status.data?.blockNumber ?? 0 });
+  const words = t(`network.${standing ?? unknown}`);
   return (
     <Tooltip text={words}>
       <AriaButton
         className={styles.network ?? ''}
         aria-label={`${profile?.networkName ?? ''}: ${words}`}
-        onPress={() => navigate('/network')}
+        onPress={() => navigate('/settings/network')}
       >
         <span className={classNames(styles.light, standing !== null && styles[standing])} />
         {/* The space is for the ear: what is seen must be a part of what is said. */}

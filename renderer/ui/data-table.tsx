@@ -1,4 +1,4 @@
-/** A list in columns of which only the visible rows are drawn. Arrow keys go through it, Enter opens. */
+/** A list in columns of which only the visible rows are drawn, each as high as its content. Arrow keys go through it, Enter opens. */
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { classNames } from './class-names.ts';
@@ -115,7 +115,9 @@ export function DataTable<Row>({
               {...(onOpen === undefined ? {} : { 'aria-selected': key === selected })}
               tabIndex={item.index === current ? 0 : -1}
               className={classNames(styles.row, styles.tracks, onOpen !== undefined && styles.opens, key === selected && styles.selected)}
-              style={{ top: item.start, height: item.size }}
+              ref={virtual.measureElement}
+              data-index={item.index}
+              style={{ top: item.start, minHeight: rowHeights[density] }}
               onFocus={(event) => {
                 if (event.target === event.currentTarget) setActive(item.index);
               }}
@@ -135,6 +137,15 @@ export function DataTable<Row>({
         })}
       </div>
     </div>
+  );
+}
+
+/** A cell with a title, and a quieter line below it. Both wrap. */
+export function TitleCell({ title, children }: { readonly title: ReactNode; readonly children?: ReactNode }) {
+  return (
+    <span className={styles.titleCell}>
+      <strong>{title}</strong> {children !== undefined && <span>{children}</span>}
+    </span>
   );
 }
 

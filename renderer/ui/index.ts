@@ -14,6 +14,7 @@ export * from './layout.tsx';
 export * from './list-header.tsx';
 export * from './overlays.tsx';
 export * from './paged-table.tsx';
+export * from './save-statement.tsx';
 export * from './sparkline.tsx';
 export * from './tabs.tsx';
 export * from './timeline.tsx';

@@ -13,7 +13,9 @@ import {
   Popover,
 } from 'react-aria-components';
 import { Link } from 'wouter';
-import { useTexts } from '../app/texts.ts';
+import type { Said } from '../../electron/language.ts';
+import { errorViewOf } from '../api/client.ts';
+import { useSaid, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorPanel } from './feedback.tsx';
@@ -166,7 +168,7 @@ export function Menu({ label, items, trigger }: MenuProps) {
 }
 
 export interface ToastContent {
-  readonly text: string;
+  readonly text: Said;
   readonly kind?: 'info' | 'success' | 'danger';
   readonly action?: { readonly label: string; readonly to: string };
   /** Stays until it is dismissed, as what failed does: for what must not be missed. */
@@ -191,10 +193,21 @@ export function toast(content: ToastContent): void {
   setToasts([...toasts.slice(-3), { ...content, id: lastToast }]);
 }
 
+/** Says that something failed which has no place on the screen. */
+export function toastError(error: unknown): void {
+  toast({ text: errorViewOf(error).what, kind: 'danger' });
+}
+
+/** Removes all toasts. */
+export function clearToasts(): void {
+  setToasts([]);
+}
+
 const toastIcons = { info: <Info />, success: <CircleCheck />, danger: <CircleAlert /> };
 
 function ToastRow({ content }: { readonly content: ShownToast }) {
   const t = useTexts('ui');
+  const inWords = useSaid();
   const [held, setHeld] = useState(false);
   const kind = content.kind ?? 'info';
   const stays = content.stays ?? kind === 'danger';
@@ -212,7 +225,7 @@ function ToastRow({ content }: { readonly content: ShownToast }) {
       onBlur={() => setHeld(false)}
     >
       {toastIcons[kind]}
-      <span className={styles.toastText}>{content.text}</span>
+      <span className={styles.toastText}>{inWords(content.text)}</span>
       {content.action !== undefined && (
         <Link to={content.action.to} onClick={() => withoutToast(content.id)}>
           {content.action.label}

@@ -4,6 +4,7 @@ import { toSvg } from 'jdenticon';
 import { Check, Copy } from 'lucide-react';
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Button as AriaButton, VisuallyHidden } from 'react-aria-components';
+import type { RoleName } from '../../electron/views.ts';
 import { call, useCall } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { formatBytes, formatCoins, formatCount, formatDistance, formatTime, shortHex } from './format.ts';
@@ -134,16 +135,33 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
   return <span aria-hidden="true" className={styles.identicon} dangerouslySetInnerHTML={{ __html: svg }} />;
 }
 
-/** A pseudonym: by the name that it has on this machine, or by the two ends of its address. */
-export function PersonName({ address, plain = false }: { readonly address: string; readonly plain?: boolean }) {
+/** Gives a pseudonym the name that it has on this machine, or its role and a short code: "Owner 46AF". */
+export function usePersonName(): (address: string, side?: RoleName) => string {
   const t = useTexts('ui');
   const people = useCall('person.list', {});
-  const person = people.data?.find((candidate) => candidate.address === address);
-  const name = person?.mine === true ? (person.name ?? t('person.me')) : person?.name;
+  return (address, side) => {
+    const person = people.data?.find((candidate) => candidate.address === address);
+    const role = side ?? (person?.roles.length === 1 ? person.roles[0] : 'member');
+    return person?.name ?? (person?.mine === true ? t('person.me') : t(`person.${role}`, { code: address.slice(2, 6).toUpperCase() }));
+  };
+}
+
+/** A pseudonym with its picture. Unless it is `plain`, a press copies its address. */
+export function PersonName({
+  address,
+  side,
+  plain = false,
+}: {
+  readonly address: string;
+  readonly side?: RoleName;
+  readonly plain?: boolean;
+}) {
+  const t = useTexts('ui');
+  const nameOf = usePersonName();
   const content = (
     <span className={styles.person}>
       <Identicon value={address} />
-      {name ? <span>{name}</span> : <span className={styles.mono}>{shortHex(address)}</span>}
+      <span>{nameOf(address, side)}</span>
     </span>
   );
   if (plain) return content;

@@ -276,6 +276,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'backup.restore': { file },
   'ownNetwork.saveBackup': { networkId },
   'file.choose': { kind: 'data' },
+  'file.saveStatement': { format: 'csv', statement: { language: 'en', title: 'May', notes: [], columns: [], rows: [], total: null } },
   'file.sample': {},
   'file.readNetwork': { file },
   'file.readValidator': { file },

@@ -49,7 +49,7 @@ function isoText(integer: bigint, decimals: number): string {
 }
 
 /** Spreadsheets run texts that begin like a formula; a space in front keeps them text. */
-function quoted(text: string): string {
+export function quoted(text: string): string {
   const safe = /^[=+\-@\t\r]/.test(text) ? ` ${text}` : text;
   return /[",;\n\r]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

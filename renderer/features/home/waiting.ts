@@ -120,7 +120,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       kind: 'outbox',
       text: home('outbox', { count: outbox.length }),
       subject: null,
-      to: '/network',
+      to: '/settings/network',
       dueAt: null,
     });
   }

@@ -1,15 +1,16 @@
 /** The settings: a list of parts, and the chosen part beside it. */
-import { Archive, Fingerprint, Info, LockKeyhole, type LucideIcon, ServerCog, SlidersHorizontal, UserRound } from 'lucide-react';
+import { Archive, Fingerprint, Info, LockKeyhole, type LucideIcon, Network, ServerCog, SlidersHorizontal, UserRound } from 'lucide-react';
 import type { ComponentType } from 'react';
 import { Link, useRoute } from 'wouter';
-import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
+import { useTrader } from '../../app/trader.ts';
 import { classNames } from '../../ui/index.ts';
 import { AboutSettings } from './about-settings.tsx';
 import { BackupSettings } from './backup-settings.tsx';
 import { GeneralSettings } from './general-settings.tsx';
 import { IdentitySettings } from './identity-settings.tsx';
 import { LockSettings } from './lock-settings.tsx';
+import { NetworkSettings } from './network-settings.tsx';
 import { ProfileSettings } from './profile-settings.tsx';
 import { ServiceSettings } from './service-settings.tsx';
 import styles from './settings.module.css';
@@ -25,6 +26,7 @@ const parts: readonly Part[] = [
   { id: 'general', icon: SlidersHorizontal, Content: GeneralSettings },
   { id: 'profile', icon: UserRound, Content: ProfileSettings, personal: true },
   { id: 'identity', icon: Fingerprint, Content: IdentitySettings, personal: true },
+  { id: 'network', icon: Network, Content: NetworkSettings, personal: true },
   { id: 'backup', icon: Archive, Content: BackupSettings, personal: true },
   { id: 'lock', icon: LockKeyhole, Content: LockSettings },
   { id: 'services', icon: ServerCog, Content: ServiceSettings },
@@ -34,7 +36,7 @@ const parts: readonly Part[] = [
 /** The settings. */
 export default function Settings() {
   const t = useTexts('settings');
-  const profile = useProfile();
+  const profile = useTrader();
   const [, params] = useRoute('/settings/:part/*?');
   const available = parts.filter(({ personal }) => personal !== true || profile !== null);
   const chosen = available.find(({ id }) => id === params?.part) ?? available[0];

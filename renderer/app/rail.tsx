@@ -1,0 +1,84 @@
+/** The left rail: the screens of the person at the window, each with the number of things that wait there. */
+import { useQueries } from '@tanstack/react-query';
+import { Link } from 'wouter';
+import { call } from '../api/client.ts';
+import { useUnderWay } from '../features/home/under-way.ts';
+import { waitingItems } from '../features/home/waiting.ts';
+import { classNames } from '../ui/index.ts';
+import { type RouteGroup, type Screen, screenOf } from './routes.tsx';
+import styles from './shell.module.css';
+import { useApp } from './state.tsx';
+import { useTexts } from './texts.ts';
+import { useTrader } from './trader.ts';
+
+/** The rail. A profile that both sells and buys gets a title over each half. */
+export function Rail({ screens, current }: { readonly screens: readonly Screen[]; readonly current: Screen | undefined }) {
+  const t = useTexts('app');
+  const trader = useTrader();
+  const { forMe } = waitingItems(useUnderWay().world);
+  const applications = usePendingApplications();
+  const countOf = ({ name, group }: Screen) => {
+    if (name === 'members') return applications;
+    return group === 'bottom' || group === 'operate' ? 0 : forMe.filter(({ to }) => screenOf(to)?.name === name).length;
+  };
+  const list = (...groups: RouteGroup[]) => (
+    <ul>
+      {screens
+        .filter(({ group }) => groups.includes(group))
+        .map((screen) => (
+          <RailItem key={screen.name} screen={screen} count={countOf(screen)} isCurrent={current?.name === screen.name} />
+        ))}
+    </ul>
+  );
+  const halves = (trader?.roles.length ?? 0) > 1 ? (['own', 'need'] as const) : [];
+  return (
+    <nav aria-label={t('rail')} className={styles.rail}>
+      {halves.length > 0 ? list('top') : list('top', 'own', 'need', 'operate')}
+      {halves.map((group) => (
+        <div key={group}>
+          <h2 className={styles.groupTitle}>{t(`group.${group}`)}</h2>
+          {list(group)}
+        </div>
+      ))}
+      <div className={styles.railSpace} />
+      {list('bottom')}
+    </nav>
+  );
+}
+
+/** How many people wait for the operator's decision, in all running networks. */
+function usePendingApplications(): number {
+  const { networks } = useApp();
+  const asked = useTrader() === null ? networks.filter(({ state }) => state === 'running' || state === 'partly-running') : [];
+  const answers = useQueries({
+    queries: asked.map(({ id: networkId }) => ({
+      queryKey: ['ownNetwork.applications', { networkId }],
+      queryFn: () => call('ownNetwork.applications', { networkId }),
+      refetchInterval: 10_000,
+    })),
+  });
+  return answers.flatMap(({ data }) => data ?? []).filter(({ state }) => state === 'pending').length;
+}
+
+function RailItem({ screen, count, isCurrent }: { readonly screen: Screen; readonly count: number; readonly isCurrent: boolean }) {
+  const t = useTexts('app');
+  const title = t(`screen.${screen.name}`);
+  return (
+    <li>
+      <Link
+        to={screen.path}
+        className={classNames(styles.item, isCurrent && styles.current)}
+        title={count === 0 ? title : t('rail.waiting', { screen: title, count })}
+        {...(isCurrent ? { 'aria-current': 'page' as const } : {})}
+      >
+        <screen.icon />
+        <span className={styles.itemText}>{title}</span>
+        {count > 0 && (
+          <span aria-hidden="true" className={styles.count}>
+            {count}
+          </span>
+        )}
+      </Link>
+    </li>
+  );
+}

@@ -1,0 +1,36 @@
+/** Asks for everything that the trader has under way. Home, the rail and the search share the answers. */
+import { useCall } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
+import { useTrader } from '../../app/trader.ts';
+import { useNow } from '../../ui/index.ts';
+import type { UnderWay } from './waiting.ts';
+
+/** What is known so far. It asks nothing while the window is the operator's. */
+export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: boolean; readonly error: Error | null } {
+  const app = useApp();
+  const trader = useTrader();
+  const now = useNow(30_000);
+  const trades = { enabled: trader !== null };
+  const sells = { enabled: trader?.roles.includes('owner') ?? false };
+  const offers = useCall('offer.list', {}, trades);
+  const datasets = useCall('dataset.list', {}, sells);
+  const open = useCall('requirement.open', {}, sells);
+  const mine = useCall('requirement.mine', {}, { enabled: trader?.roles.includes('consumer') ?? false });
+  const outbox = useCall('outbox.list', {}, trades);
+  const identity = useCall('identity.get', {}, trades);
+  const lists = [offers, datasets, open, mine];
+  return {
+    world: {
+      app,
+      offers: offers.data ?? [],
+      datasets: datasets.data ?? [],
+      open: open.data ?? [],
+      mine: mine.data ?? [],
+      outbox: outbox.data ?? [],
+      identity: identity.data ?? null,
+      nowSeconds: Math.floor(now / 1000),
+    },
+    isLoading: lists.some(({ isLoading }) => isLoading),
+    error: lists.find(({ error }) => error !== null)?.error ?? null,
+  };
+}

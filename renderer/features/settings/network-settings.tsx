@@ -1,0 +1,20 @@
+/** The network that the profile trades on, and the way to the operator's screens. */
+import { operatorPath } from '../../app/routes.tsx';
+import { useProfile } from '../../app/state.tsx';
+import { useTexts } from '../../app/texts.ts';
+import { LinkButton, Row } from '../../ui/index.ts';
+import { JoinedNetwork } from '../network/joined-network.tsx';
+
+/** The part of the settings. */
+export function NetworkSettings() {
+  const t = useTexts('settings');
+  const profile = useProfile();
+  return (
+    <>
+      <JoinedNetwork isOwn={profile?.networkId !== null} />
+      <Row>
+        <LinkButton to={operatorPath}>{t('network.operate')}</LinkButton>
+      </Row>
+    </>
+  );
+}

@@ -1,0 +1,38 @@
+/** The button that saves a statement of money, as CSV or as a page to print. */
+import { Download, Printer, Sheet } from 'lucide-react';
+import type { StatementView } from '../../electron/views.ts';
+import { useAction } from '../api/client.ts';
+import { useLanguage, useTexts } from '../app/texts.ts';
+import { Button, type ButtonKind } from './button.tsx';
+import { Menu, toast, toastError } from './overlays.tsx';
+
+/** The button with its menu of formats. */
+export function SaveStatement({
+  statement,
+  kind = 'secondary',
+}: {
+  readonly statement: Omit<StatementView, 'language'>;
+  readonly kind?: ButtonKind;
+}) {
+  const t = useTexts('ui');
+  const language = useLanguage();
+  const saving = useAction('file.saveStatement');
+  const save = (format: 'csv' | 'html') =>
+    saving.run({ format, statement: { ...statement, language } }).then(({ path }) => {
+      if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
+    }, toastError);
+  return (
+    <Menu
+      label={t('statement.save')}
+      trigger={
+        <Button kind={kind} icon={<Download />} busy={saving.running}>
+          {t('statement.save')}
+        </Button>
+      }
+      items={[
+        { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => void save('csv') },
+        { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => void save('html') },
+      ]}
+    />
+  );
+}

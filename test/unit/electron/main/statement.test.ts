@@ -1,0 +1,28 @@
+/** Statements as CSV and as a page. */
+import { expect, test } from 'vitest';
+import { statementCsv, statementPage } from '../../../../electron/main/statement.ts';
+import type { StatementView } from '../../../../electron/views.ts';
+
+const statement: StatementView = {
+  language: 'en',
+  title: '<b>March</b>',
+  notes: ['<script>'],
+  columns: ['Day', 'Name', 'Coins'],
+  rows: [[{ seconds: new Date(2026, 2, 5, 23, 59).getTime() / 1000 }, '=A1,"<img>"', { wei: '-1500000000000000001' }]],
+  total: ['Total', '', { wei: '0' }],
+};
+
+test('the CSV has exact amounts, local days and no formulas', () => {
+  expect(statementCsv(statement)).toBe('\uFEFFDay,Name,Coins\r\n2026-03-05," =A1,""<img>""",-1.500000000000000001\r\n');
+});
+
+test('the German CSV has semicolons and a decimal comma', () => {
+  expect(statementCsv({ ...statement, language: 'de' })).toContain('";-1,500000000000000001\r\n');
+});
+
+test('the page shows markup as text, and has the total', () => {
+  const page = statementPage(statement);
+  expect(page).not.toMatch(/<(b|script|img)>/);
+  expect(page).toContain('&#60;img&#62;');
+  expect(page).toContain('>Total<');
+});
