@@ -1,21 +1,13 @@
-/** Argon2id of hash-wasm behind the {@link PassphraseHash} port. 64 MiB and three passes take about half a second. */
-import { argon2id } from 'hash-wasm';
+/** Native Argon2id behind the {@link PassphraseHash} port. It runs in another thread and takes less than half the time of WebAssembly. */
+import { hashRaw } from '@node-rs/argon2';
 import type { SealingPorts } from '../../crypto/sealed-document.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { systemRandom } from '../system/system-random.ts';
 
-const wasmPassphraseHash: SealingPorts['passphraseHash'] = {
+const nativePassphraseHash: SealingPorts['passphraseHash'] = {
   argon2id: (password, salt, cost) =>
-    argon2id({
-      password,
-      salt,
-      memorySize: cost.memoryKibibytes,
-      iterations: cost.passes,
-      parallelism: cost.lanes,
-      hashLength: 32,
-      outputType: 'binary',
-    }),
+    hashRaw(password, { salt, memoryCost: cost.memoryKibibytes, timeCost: cost.passes, parallelism: cost.lanes, outputLen: 32 }),
 };
 
 /** Everything that sealing takes, from this machine. */
-export const systemSealing: SealingPorts = { aead: nodeAead, passphraseHash: wasmPassphraseHash, random: systemRandom };
+export const systemSealing: SealingPorts = { aead: nodeAead, passphraseHash: nativePassphraseHash, random: systemRandom };
