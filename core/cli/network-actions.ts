@@ -1,7 +1,7 @@
 /** What `vouchsafe network ...` does. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { recordedMisbehaviour } from '../adapters/chain/misbehaviour-client.ts';
 import { textFile } from '../adapters/system/text-file.ts';
 import { isAppError } from '../base/app-error.ts';
@@ -37,12 +37,10 @@ interface CreateOptions extends HomeOptions {
 /** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
   const { host, certificate, privateKey } = options;
-  const reach =
-    host === undefined || certificate === undefined || privateKey === undefined
-      ? undefined
-      : { host, tls: { certificate: resolve(certificate), privateKey: resolve(privateKey) } };
-  if (reach === undefined && (host ?? certificate ?? privateKey) !== undefined)
+  const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;
+  if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
     throw argumentInvalid('--host, --certificate and --private-key go together');
+  const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
   if (options.templates !== undefined) print('--templates has no effect: every network proves all requirements.');
   const created = await createNetwork({
     home: options.home,
@@ -117,8 +115,8 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
   if ((options.home === undefined) === (options.network === undefined))
     throw argumentInvalid('either --home or --network names the network');
   const file = options.network ?? join(options.home as string, 'network.json');
-  const { chain } = readNetworkFile(await textFile(file, say`the network file`)).network;
-  const provider = new ChainProvider(chain.rpcUrls, chain.chainId);
+  const { network } = readNetworkFile(await textFile(file, say`the network file`));
+  const provider = providerOf(network);
   try {
     const records = await recordedMisbehaviour(provider);
     if (records.length === 0) print('Nothing was recorded.');

@@ -24,7 +24,7 @@ export function networkCommand(): Command {
     .option('--threshold <number>', 'how many of them must answer', '2')
     .option('--templates <names...>', 'has no effect: every network proves all requirements')
     .option('--host <name>', 'name or address under which other machines reach this one; without it the network serves this machine only')
-    .option('--certificate <file>', 'certificate for that name (PEM, with those above it), from an authority that all who join trust')
+    .option('--certificate <file>', 'certificate for that name (PEM, with those above it); without it the network makes its own authority')
     .option('--private-key <file>', 'its key (PEM)')
     .option(
       '--first-port <number>',

@@ -3,17 +3,26 @@ import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
 import { chainFailure } from '../adapters/chain/ethers-transaction-sender.ts';
 import { certifiedBlockSchema, certifiedBytes, epochSchema } from '../adapters/chain/validator-client.ts';
 import { readGenesisFile } from '../adapters/ledger/genesis-file.ts';
+import { textFile } from '../adapters/system/text-file.ts';
+import { say } from '../base/sentence.ts';
 import { type BlockSource, committeesOf, lastBlocksBefore, verifyBlock } from '../services/block-verification.ts';
+import { readNetworkFile } from '../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
 import { formatSeconds, print, printFields } from './output.ts';
 
 /** Shows why a block is final. */
-export async function verify(options: { readonly block: string; readonly genesis: string; readonly node: string }): Promise<void> {
+export async function verify(options: {
+  readonly block: string;
+  readonly genesis: string;
+  readonly node: string;
+  readonly network?: string;
+}): Promise<void> {
   const height = wholeNumber(options.block, '--block');
   if (height < 1) throw argumentInvalid('--block takes a height from 1: the genesis block follows from its document');
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
   const document = await readGenesisFile(options.genesis);
-  const provider = new ChainProvider([options.node], document.chainId);
+  const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
+  const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority });
   const source = sourceAt(provider);
   try {
     const certified = await source.certifiedBlock(height);

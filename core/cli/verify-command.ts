@@ -8,5 +8,6 @@ export function verifyCommand(): Command {
     .requiredOption('--block <height>', 'which block')
     .requiredOption('--genesis <file>', "the network's genesis.json")
     .requiredOption('--node <url>', 'a validator to ask for it, which need not be trusted')
+    .option('--network <file>', 'the network file, if the network has its own certificate authority')
     .action(async (options) => (await import('./verify-action.ts')).verify(options));
 }

@@ -32,7 +32,7 @@ import type { TransactionSender } from '../sharing/chain.ts';
 import { type ChainDataRecord, type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { contractDomain, enrolmentTypes, hexOfLength } from '../sharing/enrolment.ts';
-import type { TradeMarket } from '../sharing/network-file.ts';
+import type { NetworkAuthority, TradeMarket } from '../sharing/network-file.ts';
 import { Outbox } from '../sharing/outbox.ts';
 import { readHeader } from '../sharing/trade/header-check.ts';
 import type { TradeOffer, TradeReader } from '../sharing/trade/market.ts';
@@ -49,6 +49,7 @@ export interface JudgeOptions {
   readonly trade: TradeReader;
   readonly market: TradeMarket;
   readonly sender: TransactionSender;
+  readonly certificateAuthority?: NetworkAuthority | undefined;
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly dataRecords: Hex };
   readonly documents: Documents;
   /** Where files are judged. */
@@ -293,7 +294,7 @@ export class Judge {
     const bytes = Number(record.ciphertextSize);
     let failure: unknown = new Error('no proxy has the recorded header');
     for (const { url, index, signingKey } of market.proxies) {
-      const proxy = new ProxyClient({ url, index, signingKey, clock, random, signer });
+      const proxy = new ProxyClient({ url, authority: this.#options.certificateAuthority, index, signingKey, clock, random, signer });
       // The next proxy goes on with the part that is there.
       const patience = AbortSignal.timeout(patienceMs(bytes));
       const signal = AbortSignal.any([this.#stopped.signal, patience]);

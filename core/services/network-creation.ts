@@ -12,7 +12,7 @@ import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
 import { sendAndWait, waitUntilIncluded } from '../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
-import { addressFor, type ListenAddress } from '../adapters/http/http-service.ts';
+import { addressFor } from '../adapters/http/http-service.ts';
 import { requireReachable } from '../adapters/http/reachability.ts';
 import type { CertificateFiles } from '../adapters/http/service-certificate.ts';
 import { readGenesisFile } from '../adapters/ledger/genesis-file.ts';
@@ -35,11 +35,12 @@ import { chainIdMax, type GenesisDocument, genesisHash } from '../ledger/genesis
 import { marketCircuits } from '../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../proofs/verifying-key.ts';
 import { type Network, type NetworkCircuit, type NetworkContent, readNetworkFile, signNetworkFile } from '../sharing/network-file.ts';
+import { certifyServices } from './network-certificates.ts';
 import { type NetworkShape, networkFolders } from './network-folders.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { openPkgAuthority, type PkgAuthority } from './pkg-state.ts';
 import { openProxyKeys, type ProxyKeys } from './proxy-state.ts';
-import { listenAddress, type Running, readServiceDescription, startOpened, writeServiceDescription } from './service-home.ts';
+import { type Running, readServiceDescription, type ServicePlace, startOpened, writeServiceDescription } from './service-home.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
 /** Coins of the treasury at the genesis of a chain of our own: a thousand million, in wei. */
@@ -70,8 +71,8 @@ export interface NetworkPlan {
   readonly groups: readonly number[];
   readonly proxies: number;
   readonly threshold: number;
-  /** How other machines reach the services; without it they serve this machine only. */
-  readonly reach?: { readonly host: string; readonly tls: CertificateFiles };
+  /** How other machines reach the services; without it they serve this machine only. Without `tls` the network makes its own authority. */
+  readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
   /** First of the ports: PKG, proxies, then two for each validator; 0 takes free ones. */
   readonly firstPort: number;
   /** Told of everything that is made, in words. */
@@ -130,10 +131,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     });
   const made = await bringBackFile(folders);
   if (made !== null) return made;
-  const ports = await choosePorts(plan);
-  requireAsBegun(plan, await storedGenesis(plan.home), ports.validators);
-  if (plan.firstPort !== 0) await requireFreePorts(placeAt(plan, 0).host, plan.firstPort, portsOf(plan));
-  if (plan.reach !== undefined) await requireReachable(plan.reach.host, ports.pkg, plan.reach.tls);
+  const ports = await checkedPorts(plan);
   await writing(plan.home, () => mkdir(plan.home, { recursive: true, mode: 0o700 }));
 
   enter('keys');
@@ -164,7 +162,10 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
       validators.push(members);
     }
     const chain = await prepareChain(plan, validators, ports.validators, addressOfPrivateKey(treasuryKey));
-    const contracts = await withChain(plan, validators.flat(), chain.rpcUrls, async (provider) => {
+    const services = stores.filter(({ folder }) => folder !== folders.operator);
+    const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
+    const provider = new ChainProvider(chain.rpcUrls, plan.chainId, trusted);
+    const contracts = await withChain(validators.flat(), provider, async () => {
       if (plan.externalChain) await fundFromUnlockedAccount(provider, addressOfPrivateKey(treasuryKey));
       // The four contracts and their keys cost about the same each.
       const parts = 4 + Object.keys(circuits).length;
@@ -178,10 +179,8 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     });
 
     enter('file');
-    const file = signNetworkFile(
-      describeNetwork(plan, { ports, chain, contracts, authority, proxyKeys, circuits }),
-      fromHex(operator.networkKey),
-    );
+    const content = describeNetwork(plan, { ports, chain, contracts, authority, proxyKeys, circuits });
+    const file = signNetworkFile({ ...content, ...trusted }, fromHex(operator.networkKey));
     const text = utf8(file);
     const operatorKey = toHex(requestKeyFrom(fromHex(operator.decisionKey)).publicKey);
     await describeServices(plan, folders, ports, operatorKey, text);
@@ -325,7 +324,7 @@ function checkPlan(plan: NetworkPlan): void {
   }
   if (!plan.externalChain && !(plan.chainId >= 1 && plan.chainId <= chainIdMax))
     refuse(say`The id of a chain lies between 1 and ${chainIdMax}.`);
-  if (plan.reach !== undefined && !/^[0-9A-Za-z.-]{1,253}$/.test(plan.reach.host))
+  if (plan.reach !== undefined && !(/^[0-9A-Za-z.-]{1,253}$/.test(plan.reach.host) && URL.canParse(`https://${plan.reach.host}`)))
     refuse(say`"${plan.reach.host}" is neither the name of a machine nor an IPv4 address.`);
   if (plan.name === '' || plan.name.length > networkNameMax) refuse(say`The name of a network has 1 to ${networkNameMax} characters.`);
 }
@@ -375,6 +374,14 @@ interface Ports {
   readonly validators: readonly ValidatorPorts[];
 }
 
+async function checkedPorts(plan: NetworkPlan): Promise<Ports> {
+  const ports = await choosePorts(plan);
+  requireAsBegun(plan, await storedGenesis(plan.home), ports.validators);
+  if (plan.firstPort !== 0) await requireFreePorts(placeAt(plan, 0).host, plan.firstPort, portsOf(plan));
+  if (plan.reach !== undefined) await requireReachable(certifiedHost(plan), ports.pkg, plan.reach.tls);
+  return ports;
+}
+
 async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   const wanted = portsOf(plan);
   const ports = plan.firstPort === 0 ? await freePorts(wanted) : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
@@ -395,10 +402,15 @@ function hostOf({ reach }: NetworkPlan): string {
   return reach?.host ?? '127.0.0.1';
 }
 
+/** The host as addresses spell it, which is what clients compare with a certificate. */
+function certifiedHost(plan: NetworkPlan): string {
+  return new URL(`https://${hostOf(plan)}`).hostname;
+}
+
 /** Where a service listens, and under which address clients are told to reach it. */
-function placeAt({ reach }: NetworkPlan, port: number): ListenAddress {
+function placeAt({ reach }: NetworkPlan, port: number): ServicePlace {
   if (reach === undefined) return { host: '127.0.0.1', port };
-  return { host: '0.0.0.0', port, publicHosts: [new URL(`https://${reach.host}:${port}`).host], tls: reach.tls };
+  return { host: '0.0.0.0', port, publicHosts: [new URL(`https://${reach.host}:${port}`).host], tls: reach.tls ?? 'sealed' };
 }
 
 /** Makes the validators' homes and the genesis document, last, or looks at the existing chain. */
@@ -423,25 +435,19 @@ async function prepareChain(
   const rpcUrls = await Promise.all(
     validators.flat().map(async ({ folder }) => {
       const { listen } = await readServiceDescription(folder);
-      return addressFor(listenAddress(listen));
+      return addressFor(listen);
     }),
   );
   return { rpcUrls, genesisHash: genesisHash(genesis) };
 }
 
 /** Runs `work` against the chain; our own is started for it and stopped after. */
-async function withChain<Result>(
-  plan: NetworkPlan,
-  validators: readonly HomeStore[],
-  rpcUrls: readonly string[],
-  work: (provider: ChainProvider) => Promise<Result>,
-): Promise<Result> {
+async function withChain<Result>(validators: readonly HomeStore[], provider: ChainProvider, work: () => Promise<Result>): Promise<Result> {
   const running: Running[] = [];
   const failed = Promise.withResolvers<never>();
-  const provider = new ChainProvider(rpcUrls, plan.chainId);
   try {
     for (const store of validators) running.push(await startOpened(store, () => undefined, failed.reject));
-    return await Promise.race([work(provider), failed.promise]);
+    return await Promise.race([work(), failed.promise]);
   } finally {
     provider.destroy();
     await Promise.all(running.map((service) => service.stop()));

@@ -62,7 +62,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
     const failures: unknown[] = [];
     for (const url of rpcUrls) {
       try {
-        const found = await ask(new ValidatorClient(url, blockAnswerMs));
+        const found = await ask(new ValidatorClient(url, blockAnswerMs, network.authority));
         if (found !== null) return found;
       } catch (error) {
         failures.push(error);
@@ -76,7 +76,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
   return {
     survey: () => surveyNetwork(network, members),
     async pace(fromMs) {
-      const answers = await Promise.allSettled(rpcUrls.map((url) => new ValidatorClient(url, answerMs).pace(fromMs)));
+      const answers = await Promise.allSettled(rpcUrls.map((url) => new ValidatorClient(url, answerMs, network.authority).pace(fromMs)));
       return joinedPace(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])));
     },
     async block(height) {

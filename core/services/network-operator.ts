@@ -12,7 +12,7 @@ import { Contract, type TransactionRequest, Wallet } from 'ethers';
 import { z } from 'zod';
 import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
 import { askValidators } from '../adapters/chain/epoch-reader.ts';
-import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
 import { chainFailure, sendAndWait } from '../adapters/chain/ethers-transaction-sender.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../adapters/chain/misbehaviour-client.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -122,16 +122,16 @@ export async function openNetworkOperator(home: string, network: Network, lock: 
   }
 }
 
-function pkgOf({ chain, contracts, pkg }: Network): PkgClient {
+function pkgOf({ chain, contracts, pkg, authority }: Network): PkgClient {
   const pinned = { chainId: BigInt(chain.chainId), entityRegistry: contracts.entityRegistry, enrolmentAddress: pkg.enrolmentAddress };
-  return new PkgClient({ url: pkg.url, network: pinned, clock: systemClock, random: systemRandom });
+  return new PkgClient({ url: pkg.url, authority, network: pinned, clock: systemClock, random: systemRandom });
 }
 
 function operate(store: HomeStore, keys: OperatorKeys, network: Network): NetworkOperator {
   const { chainId, confirmations, rpcUrls } = network.chain;
-  const provider = new ChainProvider(rpcUrls, chainId);
+  const provider = providerOf(network);
   // Many blocks are asked for at once, and a block does not change: these may share a request.
-  const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true });
+  const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true, authority: network.authority });
   const wallet = new Wallet(keys.treasuryKey, provider);
   const registryInterface = loadContractArtifact('entityRegistry').abi;
   const registry = new Contract(network.contracts.entityRegistry, registryInterface, provider);

@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path';
 import { isKnownCode } from '../adapters/chain/code-check.ts';
-import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
 import { ServiceConnection } from '../adapters/http/service-connection.ts';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
@@ -41,7 +41,7 @@ export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
 export async function renewNetworkFile(home: string, known: SignedNetwork, rpcUrl?: string): Promise<Network | undefined> {
   const { pkg, proxies } = known.network;
   for (const url of [pkg.url, ...proxies.map((proxy) => proxy.url)]) {
-    const text = await fileAt(url);
+    const text = await fileAt(url, known.network);
     const next = text === null ? null : readable(text);
     if (text === null || next === null || !mayReplace(known, next)) continue;
     await requireKnownContracts(next.network, rpcUrl);
@@ -61,8 +61,8 @@ function readable(text: string): SignedNetwork | null {
   }
 }
 
-async function fileAt(url: string): Promise<string | null> {
-  const connection = new ServiceConnection({ url, serviceName: say`network`, clock: systemClock, random: systemRandom });
+async function fileAt(url: string, { authority }: Network): Promise<string | null> {
+  const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });
   try {
     return (await connection.requestJson({ method: 'GET', path: '/v2/network' }, networkAnswerSchema)).file;
   } catch (error) {
@@ -74,11 +74,10 @@ async function fileAt(url: string): Promise<string | null> {
 
 /** @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE` */
 async function requireKnownContracts(network: Network, rpcUrl: string | undefined): Promise<void> {
-  const { chain, markets } = network;
-  const provider = new ChainProvider(rpcUrl === undefined ? chain.rpcUrls : [rpcUrl], chain.chainId);
+  const provider = providerOf(network, rpcUrl);
   try {
     await checkNetworkOnChain(provider, network);
-    for (const { address, verifier } of markets) {
+    for (const { address, verifier } of network.markets) {
       if ((await isKnownCode(provider, 'tradeMarket', address)) && (await isKnownCode(provider, 'groth16Verifier', verifier))) continue;
       throw new AppError('NETWORK_CODE_UNKNOWN', {
         what: 'The operator has signed a network file with a contract that this program does not know.',

@@ -80,14 +80,17 @@ export interface NetworkSurvey {
 }
 
 /** Asks all validators that the network file names. `members` are those of the genesis document by group, where it is at hand. */
-export async function surveyNetwork({ chain: { rpcUrls } }: Network, members: readonly (readonly Hex[])[] = []): Promise<NetworkSurvey> {
+export async function surveyNetwork(
+  { chain: { rpcUrls }, authority }: Network,
+  members: readonly (readonly Hex[])[] = [],
+): Promise<NetworkSurvey> {
   const named = members.flat();
   const asked = await Promise.all(
     rpcUrls.map(async (url, position): Promise<AskedValidator> => {
       // The addresses stand in the order of the genesis document, where there are as many.
       const key = rpcUrls.length === named.length ? (named[position] as Hex) : null;
       try {
-        return { key, url, answer: { status: await new ValidatorClient(url, answerMs).status() } };
+        return { key, url, answer: { status: await new ValidatorClient(url, answerMs, authority).status() } };
       } catch (error) {
         if (!isAppError(error)) throw error;
         return { key, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };

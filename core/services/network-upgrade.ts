@@ -30,7 +30,7 @@ import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, ty
 import { JUDGE_WEI, networkCircuits } from './network-creation.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { openProxyKeys } from './proxy-state.ts';
-import { listenAddress, readServiceDescription, writeServiceDescription } from './service-home.ts';
+import { readServiceDescription, writeServiceDescription } from './service-home.ts';
 
 type MarketProxy = TradeMarket['proxies'][number];
 
@@ -163,7 +163,7 @@ async function anotherProxy(first: string, folder: string, lock: DocumentLock, i
     await writeServiceDescription(folder, { version: 1, service: 'proxy', listen: own, artifactsFolder: '../artifacts' });
     return {
       index,
-      url: addressFor(listenAddress(own)),
+      url: addressFor(own),
       signingKey: toHex(signing.publicKey),
       messageKey: toHex(message.publicKey),
       account: account.address,

@@ -9,7 +9,7 @@ import type { JsonRpcProvider } from 'ethers';
 import type { z } from 'zod';
 import { BlockClock } from '../adapters/chain/block-clock.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
-import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../adapters/chain/ethers-transaction-sender.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
@@ -149,8 +149,8 @@ export class Participant {
     this.#store = parts.store;
     this.#seed = parts.seed;
     this.#identity = parts.identity;
-    const { chainId, confirmations, rpcUrls } = network.chain;
-    const provider = new ChainProvider(config.rpcUrl === undefined ? rpcUrls : [config.rpcUrl], chainId);
+    const { chainId, confirmations } = network.chain;
+    const provider = providerOf(network, config.rpcUrl);
     this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations);
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
@@ -164,6 +164,7 @@ export class Participant {
         ({ url, index, signingKey }) =>
           new ProxyClient({
             url,
+            authority: network.authority,
             index,
             signingKey,
             clock: systemClock,
@@ -186,7 +187,13 @@ export class Participant {
     this.prover = this.#workplace.prover(this.#filesOf);
     const { entityRegistry } = network.contracts;
     const pinned = { chainId: BigInt(chainId), entityRegistry, enrolmentAddress: network.pkg.enrolmentAddress };
-    this.#pkgClient = new PkgClient({ url: network.pkg.url, network: pinned, clock: systemClock, random: systemRandom });
+    this.#pkgClient = new PkgClient({
+      url: network.pkg.url,
+      authority: network.authority,
+      network: pinned,
+      clock: systemClock,
+      random: systemRandom,
+    });
     this.pkg = {
       identityKey: (keys, identity) => this.#pkgClient.identityKey(keys, identity, { engine, parameters }),
       opening: (keys, offerId, header, context) => this.#pkgClient.opening(keys, offerId, header, context, { engine, parameters }),

@@ -26,7 +26,7 @@ import type { TransactionSender } from '../sharing/chain.ts';
 import type { ChainReader } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { contractDomain } from '../sharing/enrolment.ts';
-import type { TradeMarket } from '../sharing/network-file.ts';
+import type { NetworkAuthority, TradeMarket } from '../sharing/network-file.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
 import type { TradeReader } from '../sharing/trade/market.ts';
 import { tradeMessagesVersion } from '../sharing/trade/messages.ts';
@@ -68,7 +68,12 @@ export interface PkgConfig {
     readonly tradeMarket?: Hex;
   };
   /** Where the network trades by version 2. */
-  readonly sales?: { readonly market: TradeMarket; readonly trade: TradeReader; readonly sender: TransactionSender };
+  readonly sales?: {
+    readonly market: TradeMarket;
+    readonly trade: TradeReader;
+    readonly sender: TransactionSender;
+    readonly certificateAuthority?: NetworkAuthority | undefined;
+  };
   /** Ed25519 public key of the operator, who decides applications. */
   readonly operatorKey: Hex;
   readonly clock: Clock;

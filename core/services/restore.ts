@@ -11,7 +11,7 @@ import { mkdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../adapters/chain/chain-history.ts';
-import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { holdsTable } from '../adapters/datasets/table-folder.ts';
 import { flushFolder, writing } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
@@ -91,7 +91,7 @@ export async function restoreHome(
       participant = await openParticipant(config);
     }
     const { chain, contracts } = participant.network;
-    const provider = new ChainProvider(config.rpcUrl === undefined ? chain.rpcUrls : [config.rpcUrl], chain.chainId);
+    const provider = providerOf(participant.network, config.rpcUrl);
     try {
       const history = createChainHistory(provider, contracts, chain.confirmations);
       await new Restoration(participant, config.home, history, report, options).run();

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
-import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -28,6 +28,7 @@ import { decodePublicParameters } from '../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
+import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
 import type { ProxyStorage } from './proxy.ts';
 
@@ -36,9 +37,14 @@ const listen = z.strictObject({
   port: z.int().min(0).max(65535),
   /** Names under which clients reach the service, for example behind a reverse proxy that speaks TLS. */
   publicHosts: z.array(z.string().max(261)).max(16).readonly().optional(),
-  /** Files of the certificate with which it serves other machines. */
-  tls: z.strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) }).optional(),
+  /** The certificate with which it serves other machines: two files, or the one that is sealed in its home. */
+  tls: z
+    .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
+    .or(z.literal('sealed'))
+    .optional(),
 });
+/** Where `service.json` has a service listen. */
+export type ServicePlace = z.infer<typeof listen>;
 const serviceSchema = z.discriminatedUnion('service', [
   z.strictObject({
     version: z.literal(1),
@@ -111,7 +117,7 @@ export async function startOpened(
         ? await startOrderingValidator(store.folder, description, store, log, onFailure)
         : await startKeyed(store.folder, description, store, log);
     // It listens on every address of the machine, and is reached under the name in its certificate.
-    return description.listen.tls === undefined ? running : { ...running, url: addressFor(listenAddress(description.listen)) };
+    return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
   } catch (error) {
     await store.close();
     throw error;
@@ -144,7 +150,7 @@ async function startOrderingValidator(
     folder: join(home, 'ledger'),
     genesis: document,
     verify: shared,
-    ...listenAddress(listen),
+    ...(await listenAddress(listen, store)),
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
     order: (ledger, { keccak256, store: ledgerStore, copyPlace, onFailure: onOrderingFailure }) => {
@@ -176,9 +182,8 @@ async function startOrderingValidator(
   };
 }
 
-/** Where `service.json` has a service listen. */
-export function listenAddress({ host, port, publicHosts, tls }: ServiceDescription['listen']): ListenAddress {
-  return { host, port, ...(publicHosts && { publicHosts }), ...(tls && { tls }) };
+async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, store: HomeStore): Promise<ListenAddress> {
+  return { host, port, ...(publicHosts && { publicHosts }), ...(tls && { tls: tls === 'sealed' ? await sealedCertificate(store) : tls }) };
 }
 
 /** What a log says of an event: a proof is recorded on the chain, not there. */
@@ -195,13 +200,13 @@ async function startKeyed(
 ): Promise<Running> {
   const networkFile = await textFile(join(home, 'network.json'), say`the file of the network in this home`);
   const { network } = readNetworkFile(networkFile);
-  const { chainId, rpcUrls, confirmations } = network.chain;
-  const provider = new ChainProvider(rpcUrls, chainId);
+  const { chainId, confirmations } = network.chain;
+  const provider = providerOf(network);
   const engine = await createMclEngine();
   const market = network.markets.at(-1);
   const trade = createEthersTrade(provider, network.contracts, confirmations);
   const common = {
-    listen: listenAddress(description.listen),
+    listen: await listenAddress(description.listen, store),
     networkFile,
     home,
     documents: homeDocuments(store),
@@ -222,7 +227,7 @@ async function startKeyed(
     const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
     const pkg = await startPkg({
       ...common,
-      ...(market === undefined ? {} : { sales: { market, trade, sender } }),
+      ...(market === undefined ? {} : { sales: { market, trade, sender, certificateAuthority: network.authority } }),
       operatorKey: description.operatorKey,
     });
     return { name: 'pkg', url: pkg.url, stop: () => putAway(pkg) };

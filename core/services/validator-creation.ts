@@ -97,7 +97,7 @@ export async function genesisOf(network: Network): Promise<GenesisDocument> {
   const failures: unknown[] = [];
   for (const url of rpcUrls) {
     try {
-      const document = await new ValidatorClient(url, answerMs).genesis();
+      const document = await new ValidatorClient(url, answerMs, network.authority).genesis();
       if (genesisHash(document) === expected) return document;
       failures.push(planInvalid(say`${url} answers for another chain`, 'Ask the operator of the network for its present file.'));
     } catch (error) {

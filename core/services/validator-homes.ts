@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import type { HomeStore } from '../adapters/home/home-store.ts';
-import type { ListenAddress } from '../adapters/http/http-service.ts';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
@@ -11,12 +10,12 @@ import { type Hex, utf8 } from '../base/bytes.ts';
 import { createGenesisDocument, type GenesisDocument } from '../ledger/genesis.ts';
 import { misbehaviourAddress } from '../ledger/misbehaviour.ts';
 import type { ListedValidator } from '../ledger/validators.ts';
-import { writeServiceDescription } from './service-home.ts';
+import { type ServicePlace, writeServiceDescription } from './service-home.ts';
 import { makeValidatorKeys } from './validator-state.ts';
 
 /** Where a validator listens: for clients, and at which port for the other validators. */
 interface ValidatorPlace {
-  readonly rpc: ListenAddress;
+  readonly rpc: ServicePlace;
   readonly peers: number;
 }
 

@@ -108,12 +108,24 @@ const market = z.object({
   /** `account` signs the proxy's receipts. */
   proxies: proxiesOf(z.object({ ...proxy, account: hexOf(20) })),
 });
+const authority = z.object({
+  /** The only host for which it is trusted. */
+  host: z.string().min(1).max(253),
+  certificate: z
+    .string()
+    .max(4096)
+    .regex(/^-----BEGIN CERTIFICATE-----\n[0-9A-Za-z+/=\n]+-----END CERTIFICATE-----\n$/),
+});
+/** The certificate authority of a network that has its own. */
+export type NetworkAuthority = z.infer<typeof authority>;
+
 // Members that a later program adds are ignored.
 const secondVersion = z.object({
   ...common,
   version: z.literal(2),
   /** A file replaces one with a lower number. */
   serial: z.int().positive(),
+  authority: authority.optional(),
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
@@ -135,6 +147,7 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly contracts: ContractAddresses;
   /** 0 for a file of version 1. */
   readonly serial: number;
+  readonly authority?: NetworkAuthority | undefined;
   /** Markets of version 2; the last one takes new trades. */
   readonly markets: readonly TradeMarket[];
 }

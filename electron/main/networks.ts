@@ -185,8 +185,9 @@ export class Networks {
   async copyLedger(id: string, folder: string): Promise<boolean> {
     const { services } = this.#ports;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
+    const { authority } = (await networkOf(await this.networkFile(id))).network;
     const standings = await Promise.all(
-      running.map(async (plan) => ({ plan, ...(await services.call<{ readonly height: number }>(plan.id, 'standing', {})) })),
+      running.map(async (plan) => ({ plan, ...(await services.call<{ readonly height: number }>(plan.id, 'standing', { authority })) })),
     );
     const [highest] = standings.sort((one, other) => other.height - one.height);
     if (highest === undefined) return false;

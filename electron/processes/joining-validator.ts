@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { ValidatorClient } from '../../core/adapters/chain/validator-client.ts';
 import { createValidator, genesisOf } from '../../core/services/validator-creation.ts';
-import { readNetworkFile } from '../../core/sharing/network-file.ts';
+import { type NetworkAuthority, readNetworkFile } from '../../core/sharing/network-file.ts';
 import type { JoinedValidatorView } from '../views.ts';
 
 /** It answers from the same process. */
@@ -28,8 +28,8 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
 }
 
 /** Where the validator at this address stands. @throws AppError `SERVICE_*` */
-export async function standingOf(url: string): Promise<JoinedValidatorView['standing']> {
-  const { key, height, groups, isMute, peers } = await new ValidatorClient(url, answerMs).status();
+export async function standingOf(url: string, authority?: NetworkAuthority): Promise<JoinedValidatorView['standing']> {
+  const { key, height, groups, isMute, peers } = await new ValidatorClient(url, answerMs, authority).status();
   const group = groups.findIndex((members) => members.includes(key));
   const others = new Set(groups.flat().filter((member) => member !== key));
   const connected = peers.filter(({ name, state }) => state === 'connected' && others.has(name));

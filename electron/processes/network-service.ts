@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { type Running, readServiceDescription, type ServiceName, startService } from '../../core/services/service-home.ts';
+import type { Network } from '../../core/sharing/network-file.ts';
 import { viewOfError } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import { runService, type StartedService, type Surroundings } from './service-process.ts';
@@ -76,7 +77,8 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
     handlers: {
       ...handlers,
       ...(kind === 'validator' && {
-        standing: async () => (await joiningValidator()).standingOf(first?.url as string),
+        standing: async ({ authority }: Pick<Network, 'authority'>) =>
+          (await joiningValidator()).standingOf(first?.url as string, authority),
         copyLedger: async ({ folder }: { readonly folder: string }) => first?.copyLedger?.(folder),
       }),
     },

@@ -1,6 +1,5 @@
 /** The connection to a chain over Ethereum JSON-RPC, by one of several nodes that answer for it. */
-import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
+import type { Agent } from 'node:http';
 import {
   FetchRequest,
   isError,
@@ -12,17 +11,15 @@ import {
 } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { newAgent } from '../http/outgoing.ts';
 import { tellSlowService } from '../http/slow-services.ts';
-import { trustSystemCertificates } from '../http/trusted-certificates.ts';
 
 /** How long a node may take to answer; ethers would wait five minutes. */
 const answerMsMax = 60_000;
 /** The same where another node can be asked instead; and for the last that is asked, since all may be busy. */
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
-
-/** As Node keeps them unless told otherwise. */
-const connections = { keepAlive: true, timeout: 5_000 };
 
 /** Questions that are answered with an object, a list, or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
@@ -40,18 +37,21 @@ function networkFailure(error: unknown): unknown {
 export class ChainProvider extends JsonRpcProvider {
   readonly #nodes: readonly FetchRequest[];
   /** The connections to each node. ethers leaves one open whose answer it gave up, and the process would not end before the node does. */
-  readonly #agents: readonly (HttpAgent | HttpsAgent)[];
+  readonly #agents: readonly Agent[];
   #current = 0;
   /** For the request that is sent next. */
   #answerMs = answerMsMax;
 
   /** `batches`: whether requests made together share one; for what does not change. */
-  constructor(rpcUrls: readonly string[], chainId: number, { batches = false } = {}) {
+  constructor(
+    rpcUrls: readonly string[],
+    chainId: number,
+    { batches, authority }: { batches?: boolean } & Pick<Network, 'authority'> = {},
+  ) {
     assert(rpcUrls.length > 0, 'a chain has the address of a node');
     super(rpcUrls[0], chainId, { staticNetwork: true, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
-    this.#agents = rpcUrls.map((url) => new (url.startsWith('https:') ? HttpsAgent : HttpAgent)(connections));
+    this.#agents = rpcUrls.map((url) => newAgent({ url, authority }));
     this.#nodes = rpcUrls.map((url, position) => {
-      trustSystemCertificates(url);
       const node = new FetchRequest(url);
       node.getUrlFunc = FetchRequest.createGetUrlFunc({ agent: this.#agents[position] });
       return node;
@@ -104,4 +104,9 @@ export class ChainProvider extends JsonRpcProvider {
       throw makeError(`${request.method} was answered with no object`, 'BAD_DATA', { value: answer });
     return answer;
   }
+}
+
+/** The chain of a network, by the nodes that its file names or by `rpcUrl`. */
+export function providerOf({ chain, authority }: Pick<Network, 'chain' | 'authority'>, rpcUrl?: string): ChainProvider {
+  return new ChainProvider(rpcUrl === undefined ? chain.rpcUrls : [rpcUrl], chain.chainId, { authority });
 }

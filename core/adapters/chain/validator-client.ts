@@ -9,6 +9,7 @@ import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis
 import { paceBlocksMax } from '../../ledger/limits.ts';
 import type { Pace } from '../../ledger/pace.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { ServiceConnection } from '../http/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
@@ -118,8 +119,15 @@ export class ValidatorClient {
   readonly #connection: ServiceConnection;
 
   /** `timeoutMs`: how long it may take to answer. */
-  constructor(url: string, timeoutMs: number) {
-    this.#connection = new ServiceConnection({ url, serviceName: say`validator`, clock: systemClock, random: systemRandom, timeoutMs });
+  constructor(url: string, timeoutMs: number, authority?: NetworkAuthority) {
+    this.#connection = new ServiceConnection({
+      url,
+      authority,
+      serviceName: say`validator`,
+      clock: systemClock,
+      random: systemRandom,
+      timeoutMs,
+    });
   }
 
   /** What its chain began with; whose that is only its hash tells. @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION` */

@@ -1,7 +1,7 @@
 /** Why nobody was reached, where the system says more than that nobody answers: a certificate that is over, a name that leads nowhere. */
 import { say } from '../../base/sentence.ts';
 
-const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|UND_ERR_|ABORT_ERR$)/;
+const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
 
 /** What to do about such a reason. */
 export const connectionRemedy = say`Check the network and the clock of this machine. A certificate that is over is renewed by the operator of the service.`;

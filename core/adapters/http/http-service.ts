@@ -14,7 +14,7 @@ import type { Clock } from '../../base/ports.ts';
 import { english, plainly, type Said, type Sentence, say } from '../../base/sentence.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { networkOf, type RateLimit, RateLimiter } from './rate-limiter.ts';
-import { type CertificateFiles, keepCertificateFresh, readCertificate } from './service-certificate.ts';
+import { keepCertificateFresh, readCertificate, type ServiceCertificate } from './service-certificate.ts';
 
 /** Where a service listens. An address that other machines reach needs a certificate. */
 export interface ListenAddress {
@@ -22,7 +22,7 @@ export interface ListenAddress {
   readonly host: string;
   /** 0 takes a free one. */
   readonly port: number;
-  readonly tls?: CertificateFiles;
+  readonly tls?: ServiceCertificate;
   /** Further `host[:port]` names under which clients reach the service, for example behind a reverse proxy. The first is the one that they are told. */
   readonly publicHosts?: readonly string[];
 }
@@ -106,7 +106,12 @@ const droppedBodyBytesMax = 16 * 2 ** 20;
 export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
 
 /** Base address under which clients reach a service that listens there. */
-export function addressFor({ host, port, tls, publicHosts }: ListenAddress): string {
+export function addressFor({
+  host,
+  port,
+  tls,
+  publicHosts,
+}: Pick<ListenAddress, 'host' | 'port'> & { readonly tls?: unknown; readonly publicHosts?: readonly string[] | undefined }): string {
   return tls === undefined ? `http://${host}:${port}` : `https://${publicHosts?.[0] ?? `${host}:${port}`}`;
 }
 

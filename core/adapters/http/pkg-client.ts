@@ -39,11 +39,11 @@ import {
   openingLabel,
   tradeMessagesVersion,
 } from '../../sharing/trade/messages.ts';
+import type { Destination } from './outgoing.ts';
 import { pseudonymSigner, type RequestSigner } from './request-signature.ts';
 import { ServiceConnection } from './service-connection.ts';
 
-interface PkgClientOptions {
-  readonly url: string;
+interface PkgClientOptions extends Destination {
   /** What the network file pins. */
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly enrolmentAddress: Hex };
   readonly clock: Clock;
@@ -56,10 +56,11 @@ export class PkgClient {
   readonly #network: PkgClientOptions['network'];
 
   constructor(options: PkgClientOptions) {
-    const { url, clock, random, timeoutMs, network } = options;
+    const { url, authority, clock, random, timeoutMs, network } = options;
     this.#network = network;
     this.#connection = new ServiceConnection({
       url,
+      authority,
       serviceName: say`PKG`,
       clock,
       random,

@@ -18,13 +18,13 @@ import {
   uploadIdOf,
 } from '../../sharing/proxy-messages.ts';
 import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../sharing/trade/messages.ts';
+import type { Destination } from './outgoing.ts';
 import type { RequestSigner } from './request-signature.ts';
 import { downloadFile } from './resumable-download.ts';
 import { uploadFile } from './resumable-upload.ts';
 import { ServiceConnection } from './service-connection.ts';
 
-interface ProxyClientOptions {
-  readonly url: string;
+interface ProxyClientOptions extends Destination {
   /** Which proxy of the network, from 1; for messages. */
   readonly index: number;
   /** Ed25519 key that the network file pins. */
@@ -50,10 +50,11 @@ export class ProxyClient {
   readonly #options: ProxyClientOptions;
 
   constructor(options: ProxyClientOptions) {
-    const { url, index, clock, random, timeoutMs } = options;
+    const { url, authority, index, clock, random, timeoutMs } = options;
     this.#options = options;
     this.#connection = new ServiceConnection({
       url,
+      authority,
       serviceName: say`proxy ${index}`,
       clock,
       random,

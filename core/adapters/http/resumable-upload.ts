@@ -166,7 +166,7 @@ function signedRequest(
 function answerOf(answer: ServiceAnswer): HttpResponse {
   return {
     getStatus: () => answer.status,
-    getHeader: (name) => answer.headers.get(name) ?? undefined,
+    getHeader: (name) => answer.headers.get(name.toLowerCase()),
     getBody: () => new TextDecoder().decode(answer.body),
     getUnderlyingObject: () => undefined,
   };

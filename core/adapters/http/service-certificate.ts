@@ -1,5 +1,5 @@
 /**
- * The certificate of a service that other machines reach: two files of its operator's. They are read again while it runs, because certificates
+ * The certificate of a service that other machines reach. Files of its operator are read again while it runs, because certificates
  * are renewed, and a service that shows one that is over is a service that nobody reaches.
  */
 import { readFileSync } from 'node:fs';
@@ -16,12 +16,22 @@ export interface CertificateFiles {
   readonly privateKey: string;
 }
 
+/** A certificate of the network's own authority with its key, as PEM texts. */
+export interface CertificatePair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+export type ServiceCertificate = CertificateFiles | CertificatePair;
+
 const rereadMs = 3_600_000;
 
 /** What a TLS server is given. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
-export function readCertificate({ certificate, privateKey }: CertificateFiles): { readonly cert: Buffer; readonly key: Buffer } {
+export function readCertificate(source: ServiceCertificate): CertificatePair {
+  if ('cert' in source) return source;
+  const { certificate, privateKey } = source;
   try {
-    const pair = { cert: readFileSync(certificate), key: readFileSync(privateKey) };
+    const pair = { cert: readFileSync(certificate, 'utf8'), key: readFileSync(privateKey, 'utf8') };
     createSecureContext(pair);
     return pair;
   } catch (cause) {
@@ -38,8 +48,8 @@ export function readCertificate({ certificate, privateKey }: CertificateFiles): 
 }
 
 /** Reads the files again every hour until the server closes, and goes on with what is in them. `onFailure` is told when they are of no use. */
-export function keepCertificateFresh(server: Server, files: CertificateFiles, onFailure: (error: unknown) => void): void {
-  if (!(server instanceof SecureServer)) return;
+export function keepCertificateFresh(server: Server, files: ServiceCertificate, onFailure: (error: unknown) => void): void {
+  if (!(server instanceof SecureServer) || 'cert' in files) return;
   const timer = setInterval(() => {
     try {
       server.setSecureContext(readCertificate(files));

@@ -4,6 +4,8 @@
  *
  * Invariant: nothing is sent over plain HTTP except to this machine, and no redirect is followed.
  */
+
+import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { concatBytes, utf8 } from '../../base/bytes.ts';
@@ -12,13 +14,11 @@ import { saidShape } from '../../base/said-shape.ts';
 import { english, type Sentence, say, sentenceOf, verbatim } from '../../base/sentence.ts';
 import { isAllowedUrl } from '../../sharing/network-file.ts';
 import { connectionReason, connectionRemedy } from './connection-reason.ts';
+import { type Destination, send } from './outgoing.ts';
 import { type RequestSigner, signRequest } from './request-signature.ts';
 import { tellSlowService } from './slow-services.ts';
-import { trustSystemCertificates } from './trusted-certificates.ts';
 
-interface ServiceConnectionOptions {
-  /** Base address, as the network file gives it. */
-  readonly url: string;
+interface ServiceConnectionOptions extends Destination {
   /** As messages name it: "PKG", "proxy 2". */
   readonly serviceName: Sentence;
   readonly clock: Clock;
@@ -43,7 +43,8 @@ interface ServiceRequest {
 
 export interface ServiceAnswer {
   readonly status: number;
-  readonly headers: Headers;
+  /** By lower-case name. */
+  readonly headers: ReadonlyMap<string, string>;
   readonly body: Uint8Array;
 }
 
@@ -68,7 +69,6 @@ export class ServiceConnection {
         consequence: 'Nothing was sent.',
         remedy: 'Use an https address; plain http is for services on this machine only.',
       });
-    trustSystemCertificates(options.url);
     this.#options = options;
     this.#base = options.url.replace(/\/+$/, '');
   }
@@ -106,7 +106,7 @@ export class ServiceConnection {
   }
 
   async #exchangeOnce(request: ServiceRequest): Promise<ServiceAnswer> {
-    const { clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
+    const { authority, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
     const headers = request.signer === undefined ? unsigned.headers : await signRequest(unsigned, request.signer, clock, random);
@@ -115,21 +115,20 @@ export class ServiceConnection {
     const slow = setTimeout(() => tellSlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
     const answerMs = body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
     const giveUp = setTimeout(() => silent.abort(new DOMException('no answer began in time', 'TimeoutError')), answerMs);
-    let response: Response;
+    const signal = AbortSignal.any(signals);
     try {
-      response = await fetch(unsigned.url, {
-        method: request.method,
-        headers,
-        redirect: 'error',
-        signal: AbortSignal.any(signals),
-        ...(body.length > 0 ? { body: new Uint8Array(body) } : {}),
+      const response = await send({ url: unsigned.url, authority }, { method: request.method, headers, body, signal }).finally(() => {
+        clearTimeout(slow);
+        clearTimeout(giveUp);
       });
-    } finally {
-      clearTimeout(slow);
-      clearTimeout(giveUp);
+      const answer = await this.#readBounded(response, request.answerBytesMax ?? answerBytesMaxDefault);
+      const status = response.statusCode ?? 0;
+      if (status >= 300 && status < 400) throw new Error(`status ${status} leads to another address`);
+      const fields = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
+      return { status, headers: new Map(fields), body: answer };
+    } catch (error) {
+      throw signal.aborted ? signal.reason : error;
     }
-    const answer = await this.#readBounded(response, request.answerBytesMax ?? answerBytesMaxDefault);
-    return { status: response.status, headers: response.headers, body: answer };
   }
 
   /** Sends a request and gives its answer. @throws AppError with the service's code and words when it refuses */
@@ -194,11 +193,10 @@ export class ServiceConnection {
     );
   }
 
-  async #readBounded(response: Response, bytesMax: number): Promise<Uint8Array> {
-    if (response.body === null) return empty;
+  async #readBounded(response: IncomingMessage, bytesMax: number): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
     let length = 0;
-    for await (const part of response.body as unknown as AsyncIterable<Uint8Array>) {
+    for await (const part of response as AsyncIterable<Uint8Array>) {
       length += part.length;
       if (length > bytesMax) throw this.malformed(say`it is longer than ${bytesMax} bytes`);
       parts.push(part);
@@ -207,7 +205,7 @@ export class ServiceConnection {
   }
 
   #unreachable(cause: unknown): AppError {
-    const reason = connectionReason((cause as { cause?: unknown } | null)?.cause);
+    const reason = connectionReason(cause);
     return new AppError(
       'SERVICE_UNREACHABLE',
       {
@@ -224,8 +222,8 @@ export class ServiceConnection {
 }
 
 function isClosedConnection(error: unknown): boolean {
-  const { cause } = (error ?? {}) as { cause?: { code?: unknown } };
-  return cause?.code === 'ECONNRESET' || cause?.code === 'UND_ERR_SOCKET';
+  const { code } = (error ?? {}) as { code?: unknown };
+  return code === 'ECONNRESET' || code === 'EPIPE';
 }
 
 const codePattern = /^[A-Z][A-Z0-9_]{2,63}$/;

@@ -14,7 +14,7 @@ import { answerRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, 
 import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
 import { boundConnections, defaultHttpLimits, type ListenAddress } from '../http/http-service.ts';
 import { networkOf, RateLimiter } from '../http/rate-limiter.ts';
-import { type CertificateFiles, keepCertificateFresh, readCertificate } from '../http/service-certificate.ts';
+import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../http/service-certificate.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
 
@@ -114,7 +114,7 @@ export async function startJsonRpcServer({ listen, handler }: { listen: ListenAd
   }
 }
 
-function secureServer(files: CertificateFiles): FastifyInstance {
+function secureServer(files: ServiceCertificate): FastifyInstance {
   const { idleTimeoutMs: connectionTimeout, requestTimeoutMs: requestTimeout } = defaultHttpLimits;
   const https = { ...readCertificate(files), minVersion: 'TLSv1.3' as const };
   return fastify({

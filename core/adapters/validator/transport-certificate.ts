@@ -5,8 +5,9 @@
  */
 import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
-import { concatBytes, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { publicKeyBytes } from '../../consensus/limits.ts';
+import { bytesOf, element, pem, sequence } from '../system/der.ts';
 
 const commonName = 'Vouchsafe validator';
 /** What stands before the 32 bytes of an Ed25519 key in a SubjectPublicKeyInfo. */
@@ -50,28 +51,4 @@ export function publicKeyName(key: KeyObject): Hex {
   const info = new Uint8Array(publicKey.export({ format: 'der', type: 'spki' }));
   assert(info.length === keyInfoPrefix.length + publicKeyBytes, 'an Ed25519 key has 32 bytes');
   return toHex(info.subarray(keyInfoPrefix.length));
-}
-
-function sequence(...parts: readonly Uint8Array[]): Uint8Array {
-  return element(0x30, ...parts);
-}
-
-/** A DER element of less than 64 KiB. */
-function element(tag: number, ...parts: readonly Uint8Array[]): Uint8Array {
-  const content = concatBytes(...parts);
-  const { length } = content;
-  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-  return concatBytes(Uint8Array.of(tag, ...size), content);
-}
-
-function pem(der: Uint8Array): string {
-  const lines =
-    Buffer.from(der)
-      .toString('base64')
-      .match(/.{1,64}/g) ?? [];
-  return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`;
-}
-
-function bytesOf(hex: string): Uint8Array {
-  return new Uint8Array(Buffer.from(hex, 'hex'));
 }

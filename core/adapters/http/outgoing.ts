@@ -1,0 +1,65 @@
+/**
+ * Every outgoing HTTP connection of a network comes from here: services, uploads and JSON-RPC.
+ *
+ * Invariant: a network's own authority is trusted for that network's host, on that network's connections. The process never trusts it.
+ */
+import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { createSecureContext, getCACertificates, type SecureContext, setDefaultCACertificates } from 'node:tls';
+import type { NetworkAuthority } from '../../sharing/network-file.ts';
+
+/** An address, and the authority of the network that it belongs to. */
+export interface Destination {
+  readonly url: string;
+  readonly authority?: NetworkAuthority | undefined;
+}
+
+interface OutgoingRequest {
+  readonly method: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Uint8Array;
+  /** Also ends the reading of the answer. */
+  readonly signal: AbortSignal;
+}
+
+/** The settings of Node's default agent. */
+const pooling = { keepAlive: true, timeout: 5_000 };
+const sharedAgents = new Map<string, HttpAgent>();
+/** By the authority's certificate. Making one parses every trusted certificate. */
+const contexts = new Map<string, SecureContext>();
+let trustsSystem = false;
+
+/** A new pool of connections to one destination. The caller destroys it. */
+export function newAgent({ url, authority }: Destination): HttpAgent {
+  const address = URL.parse(url);
+  if (address?.protocol !== 'https:') return new HttpAgent(pooling);
+  trustSystem();
+  if (authority?.host !== address.hostname) return new HttpsAgent(pooling);
+  const { certificate } = authority;
+  const secureContext = contexts.get(certificate) ?? createSecureContext({ ca: [certificate, ...getCACertificates('default')] });
+  contexts.set(certificate, secureContext);
+  return new HttpsAgent({ ...pooling, secureContext });
+}
+
+/** Sends a request over a shared pool, and resolves when the answer begins. It follows no redirect. */
+export function send(destination: Destination, { method, headers, body, signal }: OutgoingRequest): Promise<IncomingMessage> {
+  const url = new URL(destination.url);
+  const pool = JSON.stringify([url.origin, destination.authority]);
+  const agent = sharedAgents.get(pool) ?? newAgent(destination);
+  sharedAgents.set(pool, agent);
+  const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
+  const length = body?.length ? { 'content-length': body.length } : {};
+  return new Promise((resolve, reject) => {
+    request(url, { method, headers: { ...headers, ...length }, agent, signal }, resolve)
+      .on('error', reject)
+      .on('close', () => reject(new Error('the connection ended without an answer')))
+      .end(body);
+  });
+}
+
+/** Adds the authorities of the operating system, such as a company's. Reading them is slow, so it waits for the first HTTPS address. */
+function trustSystem(): void {
+  if (trustsSystem) return;
+  trustsSystem = true;
+  setDefaultCACertificates([...new Set([...getCACertificates('default'), ...getCACertificates('system')])]);
+}
