@@ -6,11 +6,22 @@
  * window may use: a window of its own without history, whose process ends with it (docs/decisions/secrets-have-their-own-window.md).
  */
 import { z } from 'zod';
+import { TERMS_LENGTH_MAX } from '../core/base/licences.ts';
 import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { COLUMNS_MAX } from '../core/dataset/table/constants.ts';
 import { exportFormats } from '../core/dataset/table/exported.ts';
 import { SLOTS_MAX } from '../core/proofs/conditions/words.ts';
 import { enrolmentBatchMax } from '../core/sharing/enrolment.ts';
+import {
+  listedView,
+  listingView,
+  noteWordsView,
+  originView,
+  pastRequestView,
+  pastTradesView,
+  statedView,
+  termsOfUseView,
+} from './buyer-views.ts';
 import {
   aboutView,
   activityView,
@@ -187,6 +198,10 @@ export const contract = {
     z.strictObject({ format: z.enum(['csv', 'html']), statement: statementView }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
+  /** Shows a file that the user has saved in the system's file manager. */
+  'file.show': call('main', z.strictObject({ path: z.string().max(4096) }), done),
+  /** Tries a request on a sample file of the buyer. */
+  'file.try': call('data', z.strictObject({ file: token, words: requirementWordsView }), dryRunView),
   'file.sample': call('main', nothing, fileView),
   'file.readNetwork': call('main', z.strictObject({ file: token }), networkFileView),
   'file.readValidator': call('main', z.strictObject({ file: token }), listedValidatorView),
@@ -278,19 +293,39 @@ export const contract = {
   'offer.get': call('vault', offerRef, offerView),
   'offer.step': task('vault', z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, false),
   'purchase.fetch': task('vault', offerRef, offerView),
-  'purchase.accept': task('vault', offerRef, offerView),
+  /** `terms` is the hash of the terms of use that the buyer agrees to. */
+  'purchase.accept': task('vault', offerRef.extend({ terms: id32.exactOptional() }), offerView),
   'purchase.receive': task('vault', offerRef, offerView),
   'purchase.confirm': task('vault', offerRef, offerView),
   'received.list': call('vault', nothing, z.array(receivedView)),
   'received.check': task('vault', offerRef, checksView),
   /** Asks where to, and copies the file; null when the user thought better of it. */
-  'received.save': task('vault', offerRef, z.strictObject({ path: z.string().max(4096).nullable() })),
+  'received.save': task(
+    'vault',
+    offerRef.extend({ note: noteWordsView.exactOptional() }),
+    z.strictObject({ path: z.string().max(4096).nullable() }),
+  ),
   /** The same as a table for other programs, with a description of its columns beside it. */
   'received.export': task(
     'vault',
-    z.strictObject({ offerId: offerIdText, format: z.enum(exportFormats) }),
+    z.strictObject({ offerId: offerIdText, format: z.enum(exportFormats), note: noteWordsView.exactOptional() }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
+
+  // The catalogue, terms of use, and what the market knows of earlier trades
+  'catalogue.list': call('vault', nothing, z.array(listedView)),
+  'catalogue.own': call('vault', datasetRef, listingView.nullable()),
+  /** What members would see of a dataset. */
+  'catalogue.proposal': call('vault', datasetRef, listingView),
+  'catalogue.add': call('vault', datasetRef.extend({ title: line(1000), keywords: z.array(line(2000)).max(1000) }), done),
+  'catalogue.remove': call('vault', datasetRef, done),
+  'terms.attached': call('vault', datasetRef, termsOfUseView),
+  'terms.attach': call('vault', datasetRef.extend({ text: z.string().nullable() }), done),
+  'terms.text': call('vault', z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
+  'market.requests': call('vault', nothing, z.array(pastRequestView)),
+  'market.pastTrades': call('vault', z.strictObject({ owner: address }), pastTradesView),
+  'market.stated': call('vault', offerRef, statedView),
+  'market.origin': call('vault', offerRef, originView),
 
   // What happened, and with whom
   'activity.list': call('vault', nothing, z.array(activityView)),
@@ -399,7 +434,19 @@ export const events = {
   /** Something of the active profile or of an own network changed; the window asks again for what it shows. */
   'data.changed': z.strictObject({
     topics: z.array(
-      z.enum(['datasets', 'requirements', 'offers', 'received', 'activity', 'people', 'identity', 'network', 'outbox', 'operator']),
+      z.enum([
+        'datasets',
+        'requirements',
+        'offers',
+        'received',
+        'catalogue',
+        'activity',
+        'people',
+        'identity',
+        'network',
+        'outbox',
+        'operator',
+      ]),
     ),
   }),
   /** Show a thing: that of a notification once its profile is active; that of a deep link, which names none, once the user has agreed. */

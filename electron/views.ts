@@ -5,12 +5,12 @@
 
 import { z } from 'zod';
 import { saidShape } from '../core/base/said-shape.ts';
+import { visibleText } from '../core/base/visible-text.ts';
 import { requirementWords } from '../core/proofs/conditions/words.ts';
 import { offerStates } from '../core/sharing/chain-reader.ts';
 import { saleStates } from '../core/sharing/trade/market.ts';
 import { SCALE_MAX } from '../core/version-1/constants.ts';
 import { tradeSteps } from '../core/version-1/market.ts';
-import { visibleText } from './visible-text.ts';
 
 const hex = (byteLength: number) => z.string().regex(new RegExp(`^0x[0-9a-f]{${2 * byteLength}}$`));
 export const id32 = hex(32);

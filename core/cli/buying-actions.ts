@@ -1,16 +1,22 @@
 /** What `vouchsafe requirement|purchase ...` does in a network of version 2. */
-import { AppError } from '../base/app-error.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
+import { english } from '../base/sentence.ts';
 import { parseRequirement, type Requirement } from '../proofs/conditions/words.ts';
 import { advanceBuying, askFor, boughtOffers, offersFor, publishRequest, requests, saveBought } from '../services/buying.ts';
+import { writeOriginNote } from '../services/origin.ts';
 import type { Participant } from '../services/participant.ts';
+import { pastTrades } from '../services/past-trades.ts';
 import { requestNamed } from '../services/selling.ts';
+import { agreeToTerms } from '../services/terms-of-use.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';
 import { parseRequirementDocument } from '../version-1/requirement-document.ts';
 import { numberSlot, requirementOfDocument, timeSlot } from '../version-1/requirement-words.ts';
 import { askingOthers } from './answers.ts';
-import { argumentInvalid, id32, jsonFile, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
+import { argumentInvalid, hexArgument, id32, jsonFile, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
+import { extentWords, termsWords } from './catalogue-actions.ts';
 import { formatSeconds, print } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
@@ -67,7 +73,7 @@ export async function publish(participant: Participant, options: PublishOptions)
     options[name as keyof typeof withoutEffect] === value ? [] : [flag],
   );
   if (given.length > 0) print(`${given.join(', ')}: without effect. Every decimal place counts, and the market knows deposit and times.`);
-  const requirement = await requirementAsked(options);
+  const requirement = checked({ ...(await requirementAsked(options)), ...(options.title ? { title: options.title } : {}) });
   const pseudonym = ownPseudonym(participant, options.pseudonym);
   const price = parseCoins(options.price);
   const now = Number(await participant.trade.timeSeconds());
@@ -147,6 +153,11 @@ export async function listOffers(participant: Participant, requestId: string, ho
     }
     for (const { title, unit, decimals, rounded } of offer.answer.columns)
       print(`  ${title}${unit === '' ? '' : `, in steps of ${stepOf(decimals)} ${unit}`}${rounded ? ', ROUNDED to that' : ''}`);
+    if (offer.extent !== null) print(`  Stated by the owner, not proved: ${extentWords(offer.extent)}`);
+    const { paid, atFault } = await pastTrades(participant.trade, { owner: offer.owner });
+    print(`  Sales under this pseudonym: ${paid} paid, ${atFault} not as recorded`);
+    print(`  ${termsWords(offer.terms, home)}`);
+    if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
     print(`  ${turnWords(offer, String(offer.offerId), 'buyer', now, home)}`);
   }
 }
@@ -160,9 +171,15 @@ export async function goOn(
   participant: Participant,
   offer: string,
   decided: { readonly buy: boolean; readonly confirm: boolean },
-  home: string,
+  { home, terms }: { readonly home: string; readonly terms?: string },
 ): Promise<void> {
-  const work = await advanceBuying(participant, offerIdArgument(offer), decided, { onState: print });
+  const offerId = offerIdArgument(offer);
+  if (terms !== undefined) await agreeToTerms(participant, String(offerId), hexArgument(terms, 32, 'the hash of terms of use'));
+  const work = await advanceBuying(participant, offerId, decided, { onState: print }).catch((error: unknown) => {
+    if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
+      print(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
+    throw error;
+  });
   print(await nextStep(participant, work, home));
 }
 
@@ -197,4 +214,14 @@ export async function listBought(participant: Participant, home: string): Promis
 export async function save(participant: Participant, offerId: string, file: string): Promise<void> {
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
   print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
+  await saveNote(participant, offerId, file);
+}
+
+/** Writes beside a saved file where it comes from. */
+export async function saveNote(participant: Participant, offerId: string, file: string): Promise<void> {
+  const path = await writeOriginNote(participant, String(offerIdArgument(offerId)), file, {
+    spoken: english,
+    conditions: ({ requirement: { version, slots } }) => requirementLines({ version, slots, keywords: [] }).join('; '),
+  });
+  print(`Its origin and terms of use are in ${path}`);
 }

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import { english } from '../base/sentence.ts';
 import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
+import { catalogueCommands } from './catalogue-commands.ts';
 import { consumerCommands } from './consumer-commands.ts';
 import { demoCommand } from './demo-command.ts';
 import { networkCommand } from './network-commands.ts';
@@ -24,7 +25,8 @@ export function commandLine(): Command {
   program.addCommand(networkCommand());
   program.addCommand(verifyCommand());
   program.addCommand(backupCommand());
-  for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands()]) program.addCommand(command);
+  for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
+    program.addCommand(command);
   program.commands.find((command) => command.name() === 'identity')?.addCommand(identityRestoreCommand());
   program.hook('preAction', async () => {
     const { onSlowService } = await import('../adapters/http/slow-services.ts');

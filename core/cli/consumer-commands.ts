@@ -16,6 +16,7 @@ function requirementCommand(): Command {
   );
   homeCommand(requirement, 'publish', 'publish a requirement with its proof and escrow')
     .option('--file <file>', 'a requirement as JSON (docs/formats.md), for up to four columns')
+    .option('--title <title>', 'a title for people')
     .option('--column <name>', 'name of the column')
     .option('--unit <unit>', 'its unit', '')
     .option('--scale <places>', 'its decimal places', '0')
@@ -67,7 +68,10 @@ function purchaseCommand(): Command {
     accept: false,
     confirm: false,
   });
-  step('accept', 'fetch, then lock the price for this offer', { accept: true, confirm: false });
+  step('accept', 'fetch, then lock the price for this offer', { accept: true, confirm: false }).option(
+    '--terms <hash>',
+    'agree to the terms of use with this hash; needed if the offer has any',
+  );
   step('receive', 'collect fragments of an accepted offer, open, decrypt and check against the chain', { accept: false, confirm: false });
   step('confirm', 'receive, then release the price to the owner', { accept: false, confirm: true });
   homeCommand(purchase, 'save', 'copy the received original file')

@@ -19,7 +19,7 @@ const second = () => import('./buying-actions.ts');
 export async function goOn(
   offerId: string,
   decided: { readonly accept: boolean; readonly confirm: boolean },
-  options: HomeOptions,
+  options: HomeOptions & { readonly terms?: string },
 ): Promise<void> {
   const first = async (participant: Participant) => {
     const work = await advancePurchase(participant, offerIdArgument(offerId), decided, { onState: print });
@@ -28,7 +28,7 @@ export async function goOn(
     print(await nextStep(participant, work, options.home));
   };
   const choice = { buy: decided.accept, confirm: decided.confirm };
-  await byVersion(options, first, async (participant) => (await second()).goOn(participant, offerId, choice, options.home), {
+  await byVersion(options, first, async (participant) => (await second()).goOn(participant, offerId, choice, options), {
     kind: 'offer',
     id: offerId,
   });
@@ -54,6 +54,7 @@ export async function exportTo(offerId: string, file: string, options: HomeOptio
     });
     print(`${bytes} bytes, saved as ${file}`);
     if (description !== null) print(`Its columns are described in ${description}`);
+    await (await second()).saveNote(participant, offerId, file);
   });
 }
 
@@ -84,7 +85,7 @@ export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offe
     first,
     async (participant) => {
       if (name !== 'refund') return print('Not needed: if you do not confirm, the operator of this network checks the data and decides.');
-      return (await second()).goOn(participant, offerId, { buy: false, confirm: false }, options.home);
+      return (await second()).goOn(participant, offerId, { buy: false, confirm: false }, options);
     },
     { kind: 'offer', id: offerId },
   );

@@ -14,6 +14,7 @@ const second = () => import('./buying-actions.ts');
 /** Options that describe a requirement for one column. */
 interface RequirementOptions {
   readonly file?: string;
+  readonly title?: string;
   readonly column?: string;
   readonly unit: string;
   readonly scale: string;

@@ -1,5 +1,6 @@
 /** Trade of version 2 as the command line says it. */
 import type { AppError } from '../base/app-error.ts';
+import { visibleLine } from '../base/visible-text.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { Claim, Requirement } from '../proofs/conditions/words.ts';
 import type { Participant } from '../services/participant.ts';
@@ -123,13 +124,13 @@ function claimWords(claim: Claim, unit: string): string {
 }
 
 /** A requirement as lines, one for each column. */
-export function requirementLines({ slots, keywords }: Requirement): string[] {
+export function requirementLines({ title, slots, keywords }: Requirement): string[] {
   const lines = slots.map((slot) => {
     const unit = slot.kind === 'number' ? slot.unit : slot.kind === 'time' ? 's' : '';
     const claims = slot.claims.map((claim) => claimWords(claim, unit));
     return `${slot.asks || slot.kind}${slot.kind === 'number' && unit !== '' ? ` (${unit})` : ''}: ${claims.join(', ') || 'any'}`;
   });
-  return keywords.length === 0 ? lines : [...lines, `about ${keywords.join(', ')}`];
+  return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])].map(visibleLine);
 }
 
 /** What a dry run found. */

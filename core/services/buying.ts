@@ -26,10 +26,13 @@ import {
   requirementOf,
   type StoredTerms,
 } from '../sharing/trade/request-workflow.ts';
+import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
+import { keepOrigin } from './origin.ts';
 import type { Participant } from './participant.ts';
 import { requestNamed } from './selling.ts';
+import { requireAgreed } from './terms-of-use.ts';
 import { tradeTools } from './trade-tools.ts';
 
 /** Why a requirement cannot be asked: no data can meet it, or a bound is none. Null if it can. */
@@ -83,7 +86,7 @@ export function requests(participant: Participant): Promise<RequestWork[]> {
 }
 
 /** An offer as a buyer sees it. */
-export interface OfferSeen extends TradeOffer {
+export interface OfferSeen extends TradeOffer, Stated {
   /** The columns that answer; null if the owner's words do not say what was proved. */
   readonly answer: Answer | null;
 }
@@ -98,7 +101,7 @@ export async function offersFor(participant: Participant, requestId: Hex): Promi
       const offer = await trade.offer(offerId);
       assert(offer !== null, 'an offer that was published is on chain');
       const { words, answer } = await trade.offerWords(offerId);
-      return { ...offer, answer: readPublishedAnswer(words, requirement, answer, hash) };
+      return { ...offer, ...statedIn(words), answer: readPublishedAnswer(words, requirement, answer, hash) };
     }),
   );
 }
@@ -165,12 +168,15 @@ export async function advanceBuying(
   const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
   const machine = boughtMachine(tradeTools(participant, watch), {
     decided,
+    requireAgreed: () => requireAgreed(participant, work.offerId),
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
-    unpack: async ({ offerId: id, datasetId }, key, label, { datasetRoot, ciphertextHash }) => {
+    unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const folder = tables.receivedFolder(id);
       // A folder under its own name is whole and was checked before it got there.
       if (existsSync(folder)) return null;
+      const stated = statedIn((await participant.trade.offerWords(offerId)).words);
+      await keepOrigin(participant, id, { owner, requestId, datasetId, stated });
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
       const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
       return verdict.ok ? null : verdict.reason;

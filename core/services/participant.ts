@@ -48,7 +48,7 @@ import { Outbox } from '../sharing/outbox.ts';
 import type { ApplicationStatus } from '../sharing/pkg-messages.ts';
 import type { ProxyPort, TransferOptions } from '../sharing/service-ports.ts';
 import type { TradeReader } from '../sharing/trade/market.ts';
-import type { SaleProxy, TradePkg } from '../sharing/trade/ports.ts';
+import type { CatalogueProxy, SaleProxy, TradePkg } from '../sharing/trade/ports.ts';
 import { bring } from '../sharing/workflow.ts';
 import { FirstDatasets } from '../version-1/dataset-files.ts';
 import type { FirstWorkshop } from '../version-1/dataset-work.ts';
@@ -111,7 +111,7 @@ export class Participant {
   readonly blockClock: BlockClock;
   readonly outbox: Outbox;
   readonly prover: Prover;
-  readonly proxies: (keys: PseudonymKeys) => readonly (ProxyPort & SaleProxy)[];
+  readonly proxies: (keys: PseudonymKeys) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg: TradePkg;
   readonly transfer: TransferOptions;
   readonly clock = systemClock;

@@ -28,7 +28,9 @@ import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import { type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../sharing/proxy-messages.ts';
+import { ENTRIES_MAX } from '../sharing/trade/catalogue.ts';
 import { tradeMessagesVersion } from '../sharing/trade/messages.ts';
+import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './proxy-catalogue.ts';
 import { type GrantStorage, ProxyGrants } from './proxy-grants.ts';
 import { type HeaderLimits, ProxyHeaders } from './proxy-headers.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './proxy-sales.ts';
@@ -37,7 +39,7 @@ import { openProxyKeys, proxySchema } from './proxy-state.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './proxy-uploads.ts';
 import { type EntityTerms, RequestAuthentication } from './request-authentication.ts';
 
-interface ProxyLimits extends UploadLimits, HeaderLimits {
+interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
   readonly signerRate: RateLimit;
   /** For every signer, of grants and fragments. Each takes about 40 ms of computing, in which nobody else is answered. */
   readonly heavyRate: RateLimit;
@@ -52,6 +54,8 @@ const defaultProxyLimits: ProxyLimits = {
   uploadLifetimeMs: 7 * 24 * 3600 * 1000,
   uploadStartMs: 3600 * 1000,
   ownerHeadersMax: 10_000,
+  ownerEntriesMax: 250,
+  totalEntriesMax: ENTRIES_MAX,
   signerRate: { burst: 200, perSecond: 50 },
   heavyRate: { burst: 50, perSecond: 2 },
 };
@@ -110,6 +114,8 @@ const statuses = {
   PROXY_FILE_MISSING: 409,
   PROXY_FILE_PROMISED: 409,
   PROXY_OFFER_NOT_SOLD: 403,
+  PROXY_ENTRY_OUTDATED: 409,
+  PROXY_TERMS_UNKNOWN: 404,
   REQUEST_RANGE_REFUSED: 416,
 };
 
@@ -124,7 +130,7 @@ interface RunningProxy extends RunningService {
 
 /** Starts a proxy. Refuses by AppError what keeps it from running (port, home). */
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
-  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema]);
+  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
   try {
     // A deleted share is to be overwritten, not only unlinked.
     database.exec('PRAGMA secure_delete = ON');
@@ -189,6 +195,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     });
     await sales.deleteEnded();
     sales.addRoutes(app);
+    addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
     const deletion = setInterval(() => {
       sales?.deleteEnded().catch((error: unknown) => log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } }));
     }, deletionMs);

@@ -34,6 +34,7 @@ import { type Keyed, notRestorable } from '../sharing/restored.ts';
 import { restoreFirstOffer, restoreFirstPurchase, restoreFirstRequirement } from '../version-1/restore.ts';
 import type { Participant, ParticipantConfig } from './participant.ts';
 import { openParticipant } from './participant-home.ts';
+import { restoreTerms } from './restore-terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './restore-trades.ts';
 
 /** Indices without an enrolment after which the search for pseudonyms ends. */
@@ -95,6 +96,7 @@ export async function restoreHome(
     try {
       const history = createChainHistory(provider, contracts, chain.confirmations);
       await new Restoration(participant, config.home, history, report, options).run();
+      await restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why }));
     } finally {
       provider.destroy();
     }

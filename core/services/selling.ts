@@ -31,10 +31,12 @@ import { datasetMachine } from '../sharing/dataset-workflow.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import type { TradeRequest } from '../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../sharing/trade/offer-workflow.ts';
+import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
 import { datasetNamed, datasets } from './datasets.ts';
 import type { Participant } from './participant.ts';
+import { leaveTerms, termsOfDataset } from './terms-of-use.ts';
 import { tradeTools } from './trade-tools.ts';
 
 /** How a file becomes a dataset. */
@@ -106,7 +108,7 @@ export async function advanceTable(participant: Participant, datasetId: Hex, wat
 }
 
 /** A dataset that can be offered. @throws AppError `DATASET_NOT_READY` */
-async function readyTable(participant: Participant, datasetId: Hex): Promise<ReadyDataset> {
+export async function readyTable(participant: Participant, datasetId: Hex): Promise<ReadyDataset> {
   const work = await datasetNamed(participant, datasetId);
   if (work.state === 'ready' && work.version === 2) return work;
   throw new AppError('DATASET_NOT_READY', {
@@ -380,6 +382,7 @@ export async function advanceSale(participant: Participant, offerId: string, wat
     request,
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
+    leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
     proveReadings: async ({ positions }) => {
       if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions);
     },
@@ -409,6 +412,7 @@ export async function sendSale(
     ciphertextPath: tables.ciphertextPath(datasetId),
     prove: async () => ({ statement, words }),
     proveReadings: async () => undefined,
+    leaveTerms: async () => undefined,
   };
   return advance(saleMachine(tradeTools(participant), ports), work);
 }
@@ -424,7 +428,11 @@ async function proveAnswer(
   const { columns } = await (await participant.tables).document(datasetId);
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
-  const words = publishedWords(answerOf(columns, positions));
+  const stated: Stated = {
+    terms: await termsOfDataset(participant, datasetId),
+    extent: await (await participant.tables).extent(datasetId),
+  };
+  const words = publishedWords({ ...answerOf(columns, positions), ...stated });
   if (words === null)
     throw new AppError('OFFER_WORDS_TOO_LONG', {
       what: 'The titles of the columns that answer are too long for the market.',

@@ -10,7 +10,7 @@ export type Keyed<Item> = { readonly keys: PseudonymKeys; readonly item: Item };
 export type Restored = Promise<{ readonly state: string; readonly known: boolean }>;
 
 /** Notes what does not come back. */
-export type Miss = (kind: 'offer' | 'purchase', id: string, what: string, why: string) => void;
+export type Miss = (kind: 'dataset' | 'offer' | 'purchase', id: string, what: string, why: string) => void;
 
 /** Why something of the history does not come back. */
 export function notRestorable(reason: Sentence): AppError {

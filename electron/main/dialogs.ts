@@ -1,10 +1,14 @@
 /** The system's questions for a file, over the main window. */
-import { type BaseWindow, dialog, type FileFilter } from 'electron';
+
+import { existsSync } from 'node:fs';
+import { type BaseWindow, dialog, type FileFilter, shell } from 'electron';
+import { AppError } from '../../core/base/app-error.ts';
 import type { MainWindow } from './windows.ts';
 
 /** Asks for files. */
 export class Dialogs {
   readonly #window: MainWindow;
+  readonly #savedTo = new Set<string>();
 
   constructor(window: MainWindow) {
     this.#window = window;
@@ -13,7 +17,20 @@ export class Dialogs {
   /** Where to save, or null if the user cancels; `defaultPath` is the name that is proposed. */
   async askWhereToSave(defaultPath: string): Promise<string | null> {
     const { canceled, filePath } = await dialog.showSaveDialog(this.#parent(), { defaultPath });
-    return canceled || filePath === '' ? null : filePath;
+    if (canceled || filePath === '') return null;
+    this.#savedTo.add(filePath);
+    return filePath;
+  }
+
+  /** A window can only point at a path that the user chose for saving. @throws AppError `FILE_MISSING` */
+  showInFolder(path: string): void {
+    if (!this.#savedTo.has(path) || !existsSync(path))
+      throw new AppError('FILE_MISSING', {
+        what: 'The saved file was moved or deleted.',
+        consequence: 'Vouchsafe still has the data.',
+        remedy: 'Save it again.',
+      });
+    shell.showItemInFolder(path);
   }
 
   /** None if the user cancels. */

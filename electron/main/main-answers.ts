@@ -169,6 +169,10 @@ function fileAnswers(parts: AnsweringParts): MainAnswers {
       if (path !== null) await writeFileAtomically(path, utf8(format === 'csv' ? statementCsv(statement) : statementPage(statement)));
       return { path };
     },
+    'file.show': ({ path }) => {
+      dialogs.showInFolder(path);
+      return {};
+    },
     'file.sample': () => files.add(sampleFile),
     'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
     'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),

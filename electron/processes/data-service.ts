@@ -12,6 +12,7 @@ import type { ProgressView, TablePlace } from '../views.ts';
 import { FileWorker } from './data-files.ts';
 import { inspectionOf } from './data-inspection.ts';
 import { ProgressPace } from './data-pace.ts';
+import { sampleTrials } from './data-samples.ts';
 import { DataTable } from './data-table.ts';
 import { ReadingsLeft } from './readings-left.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
@@ -75,6 +76,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
         await inspectTable([path, ...more], { signal: context.signal, onProgress: stepOf('read', context).tell }, answers),
       );
     },
+    'file.try': sampleTrials(),
     'table.rows': async (value: unknown, context: CallContext) => {
       const { home, place, offset, count } = windowShapes['table.rows'].parse(value);
       return (await tableOf(home, place)).rows(offset, count, { signal: context.signal, onProgress: stepOf('index', context).tell });

@@ -58,6 +58,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   header: { takes: [path] },
   document: { takes: [id] },
   received: { takes: [offerIdText] },
+  extent: { takes: [id] },
+  receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, id] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
   commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },

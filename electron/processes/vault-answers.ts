@@ -4,11 +4,15 @@
  */
 import type { Hex } from '../../core/base/bytes.ts';
 import { askFor } from '../../core/services/buying.ts';
+import { writeOriginNote } from '../../core/services/origin.ts';
+import { agreeToTerms } from '../../core/services/terms-of-use.ts';
 import { requireUpgraded, tradesByVersion2 } from '../../core/services/trade-tools.ts';
 import { offerDocument } from '../../core/version-1/offer-workflow.ts';
 import { purchaseDocument } from '../../core/version-1/purchase-workflow.ts';
 import { requirementOfDocument } from '../../core/version-1/requirement-words.ts';
 import { requirementDocumentName } from '../../core/version-1/requirement-workflow.ts';
+import type { RequestOf } from '../ipc-contract.ts';
+import { inLanguage } from '../language.ts';
 import type { CallContext } from '../link.ts';
 import type { OfferView, RequirementView } from '../views.ts';
 import type { Vault } from './vault-context.ts';
@@ -100,17 +104,34 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     'offer.step': async ({ offerId, step }) => ((await isFirst(offerId)) ? offerStep(vault, offerId, step) : saleTakeBack(vault, offerId)),
     'purchase.fetch': ({ offerId }, context) => goOn(offerId, {}, context),
     // Who buys pays once the program has received and checked the data. Purchases of version 1 ask again.
-    'purchase.accept': async ({ offerId }, context) => goOn(offerId, { accept: true, confirm: !(await isFirst(offerId)) }, context),
+    'purchase.accept': async ({ offerId, terms }, context) => {
+      if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);
+      return goOn(offerId, { accept: true, confirm: !(await isFirst(offerId)) }, context);
+    },
     'purchase.receive': ({ offerId }, context) => goOn(offerId, {}, context),
     'purchase.confirm': ({ offerId }, context) => goOn(offerId, { confirm: true }, context),
     'received.list': async () => [...(isNew ? await boughtReceived(vault) : []), ...(await receivedList(vault))],
     'received.check': async ({ offerId }, context) =>
       (await isFirst(offerId)) ? receivedCheck(vault, offerId, context) : boughtCheck(vault, offerId, context),
-    'received.export': async ({ offerId, format, path }, context) =>
-      boughtExport(vault, offerId, { path, format, replaces: true }, context),
-    'received.save': async ({ offerId, path }, context) =>
-      (await isFirst(offerId)) ? receivedSave(vault, offerId, path, context) : boughtSave(vault, offerId, path, context),
+    'received.export': async ({ offerId, format, path, note }, context) =>
+      withNote(vault, { offerId, note }, await boughtExport(vault, offerId, { path, format, replaces: true }, context)),
+    'received.save': async ({ offerId, path, note }, context) =>
+      withNote(vault, { offerId, note }, await ((await isFirst(offerId)) ? receivedSave : boughtSave)(vault, offerId, path, context)),
   };
+}
+
+/** Writes beside a saved file where it comes from. */
+async function withNote(
+  { participant }: Vault,
+  { offerId, note }: { readonly offerId: string; readonly note: RequestOf<'received.save'>['note'] },
+  saved: { path: string },
+): Promise<{ path: string }> {
+  if (note !== undefined)
+    await writeOriginNote(participant, offerId, saved.path, {
+      spoken: (said) => inLanguage(said, note.language),
+      conditions: () => note.conditions,
+    });
+  return saved;
 }
 
 /** Publishes a draft of version 1 as a request that asks for the same. */

@@ -20,6 +20,7 @@ import type { ResponseOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
 import type { DryRunView, OfferView, ReceivedView } from '../views.ts';
 import { clipped, tableColumnView } from './data-columns.ts';
+import { trialView } from './trial-view.ts';
 import { isOwn, obstacleOf, progressOf, secondsView, type Vault, watchOf, whileOnline } from './vault-context.ts';
 import { knownRequest, offersOf, timeNow } from './vault-requests.ts';
 
@@ -49,16 +50,8 @@ export async function saleDryRun(
   const { participant } = vault;
   const watch = { signal, onTransfer: progressOf('check', onProgress) };
   const { datasetId: table } = await tableOfDataset(participant, datasetId, watch);
-  const { holds, slots } = await tryRequest(participant, requestId, table, columns ?? undefined, watch);
-  return {
-    holds,
-    slots: slots.map(({ position, fits, claims }) => ({
-      column: position,
-      fits,
-      claims: claims.map((claim) => ({ holds: claim.holds, found: claim.found === null ? null : clipped(claim.found, 400) })),
-    })),
-    columns: (await (await participant.tables).document(table)).columns.map(tableColumnView),
-  };
+  const { slots } = await tryRequest(participant, requestId, table, columns ?? undefined, watch);
+  return trialView(slots, (await (await participant.tables).document(table)).columns);
 }
 
 /** Offers an own dataset: from here on it goes on by itself, to the end of the trade. */
@@ -248,5 +241,9 @@ export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<Timel
           participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
         )),
       );
+  // A request without offers is in no timeline of an offer.
+  for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : [])
+    if (state === 'published' && (await offersOf(vault, requestId)).length === 0)
+      entries.push(...(await participant.trade.timeline({ offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` })));
   return entries;
 }

@@ -21,6 +21,7 @@ import type { CallContext, Handlers, Link } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { tradeAnswers } from './vault-answers.ts';
+import { catalogueAnswers } from './vault-catalogue.ts';
 import type { Topic, Vault } from './vault-context.ts';
 import { datasetGet, datasetImport, datasetList, datasetPause, datasetPublish, datasetRemove } from './vault-datasets.ts';
 import { remoteWorkplace } from './vault-files.ts';
@@ -250,6 +251,7 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
       return {};
     },
     ...tradeAnswers(vault),
+    ...catalogueAnswers(vault),
     'activity.list': () => activityList(vault),
     'activity.export': ({ path: target }) => activityExport(vault, target),
     'person.list': () => personList(vault),

@@ -128,9 +128,10 @@ type Topic = EventOf<'data.changed'>['topics'][number];
 const channelsOf: Record<Topic, readonly string[]> = {
   datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open'],
   requirements: ['requirement.'],
-  offers: ['offer.', 'purchase.', 'requirement.'],
+  offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],
   activity: ['activity.', 'dataset.activity'],
+  catalogue: ['catalogue.', 'terms.attached'],
   people: ['person.'],
   identity: ['identity.'],
   network: ['network.'],

@@ -22,7 +22,7 @@ export type Claim = Slot['claims'][number];
 type Say = (key: string, values: Record<string, string>, count?: number) => SentencePart;
 
 const catalogue = 'open-requirements:sentence';
-// Marks for the translated text, from the private use area: no text that a window gets has its characters (electron/visible-text.ts).
+// Marks for the translated text, from the private use area: no text that a window gets has its characters (core/base/visible-text.ts).
 const open = '\ue000';
 const close = '\ue001';
 /** Claims that are said together: the lower fact, the upper fact, and the key of their clause. */

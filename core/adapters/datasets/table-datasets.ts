@@ -15,6 +15,7 @@ import { isoOffset } from '../../dataset/import/times.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
+import { type Extent, extentOf } from '../../dataset/table/extent.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportTarget, exportTable } from '../export/export-table.ts';
@@ -144,6 +145,14 @@ export class TableDatasets {
 
   received(offerId: string): Promise<TableDocument> {
     return readTableDocument(this.receivedFolder(offerId));
+  }
+
+  extent(datasetId: Hex): Promise<Extent> {
+    return withTable(this.ownFolder(datasetId), extentOf);
+  }
+
+  receivedExtent(offerId: string): Promise<Extent> {
+    return withTable(this.receivedFolder(offerId), extentOf);
   }
 
   /** The root and the file hash of received data as it is now. */

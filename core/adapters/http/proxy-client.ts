@@ -17,7 +17,9 @@ import {
   storedHeaderSchema,
   uploadIdOf,
 } from '../../sharing/proxy-messages.ts';
+import { type CataloguePage, type Entry, pageSchema } from '../../sharing/trade/catalogue.ts';
 import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../sharing/trade/messages.ts';
+import { termsSchema } from '../../sharing/trade/terms-of-use.ts';
 import type { Destination } from './outgoing.ts';
 import type { RequestSigner } from './request-signature.ts';
 import { downloadFile } from './resumable-download.ts';
@@ -227,6 +229,28 @@ export class ProxyClient {
     );
     if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
     return receipt;
+  }
+
+  async putEntry(entry: Entry): Promise<void> {
+    await this.#connection.sendJson({ method: 'PUT', path: '/v2/catalogue', value: entry, signer: this.#signer() });
+  }
+
+  async cataloguePage(from: Hex): Promise<CataloguePage> {
+    return this.#connection.requestJson({ method: 'GET', path: `/v2/catalogue/${from}`, signer: this.#signer() }, pageSchema);
+  }
+
+  async putTerms(text: string): Promise<void> {
+    await this.#connection.sendJson({
+      method: 'PUT',
+      path: '/v2/terms',
+      value: { version: tradeMessagesVersion, text },
+      signer: this.#signer(),
+    });
+  }
+
+  async terms(hash: Hex, signal?: AbortSignal): Promise<string> {
+    return (await this.#connection.requestJson({ method: 'GET', path: `/v2/terms/${hash}`, signer: this.#signer(), signal }, termsSchema))
+      .text;
   }
 
   #signer(): RequestSigner {

@@ -1,5 +1,5 @@
 /** Tries a requirement on a dataset before anything is proved: which claims hold, and what the data has instead. */
-import type { Commitment } from '../../dataset/table/commitment.ts';
+import type { ColumnCommitment } from '../../dataset/table/commitment.ts';
 import { SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { decimalText, FIRST_MEASURE } from '../../dataset/table/facts.ts';
 import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
@@ -45,8 +45,15 @@ function isSameTitle(title: string, asked: string): boolean {
   return plain(title) === plain(asked);
 }
 
+/** What a trial needs to know of a column. */
+export type TriedColumn = Pick<ColumnCommitment, 'description' | 'facts'>;
+
 /** Tries every claim. */
-export function tryRequirement(requirement: Requirement, dataset: Commitment, positions: readonly (number | null)[]): readonly TriedSlot[] {
+export function tryRequirement(
+  requirement: Requirement,
+  dataset: { readonly columns: readonly TriedColumn[] },
+  positions: readonly (number | null)[],
+): readonly TriedSlot[] {
   const encoded = encodeSlots(requirement);
   return requirement.slots.map((slot, index): TriedSlot => {
     const position = positions[index] ?? null;

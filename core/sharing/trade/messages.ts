@@ -121,8 +121,12 @@ export function signReceipt({ privateKey }: ChainAccount, place: MarketPlace, of
 
 /** Whether `account` signed this receipt. */
 export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
+  return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
+}
+
+export function isDigestSignedBy(account: Hex, signature: Hex, digest: string): boolean {
   try {
-    const publicKey = SigningKey.recoverPublicKey(receiptDigest(place, offer, grantHash), receipt);
+    const publicKey = SigningKey.recoverPublicKey(digest, signature);
     return computeAddress(publicKey).toLowerCase() === account;
   } catch {
     return false; // ethers throws for a signature that no key can have made

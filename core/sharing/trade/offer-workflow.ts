@@ -73,6 +73,8 @@ export interface SalePorts {
   prove(work: SaleWork): Promise<{ readonly statement: ProvedStatement; readonly words: string }>;
   /** Has every reading of the offer's columns proved on the chain, where the request asks for that. */
   proveReadings(work: SaleWork): Promise<void>;
+  /** Stores at the proxies the terms of use that these words name. */
+  leaveTerms(words: string): Promise<void>;
 }
 
 /** The machine that takes an offer from its draft to its end. */
@@ -110,6 +112,7 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
           });
           if (running === null || running.state === 'unsold') {
             await ports.proveReadings(work);
+            await ports.leaveTerms(work.words);
             await sendOffer(tools, ports, work, await collectReceipts(tools, ports, work));
           }
           return { ...factsOf(work), state: 'offered' };

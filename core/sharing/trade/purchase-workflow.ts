@@ -61,6 +61,8 @@ export interface BoughtPorts {
   hasCiphertext(): boolean;
   /** Decrypts and compares with the chain; null if all is as recorded, or else what is wrong. */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
+  /** Throws unless the buyer has agreed to the terms of use that the offer has now. */
+  requireAgreed(): Promise<void>;
   /** What the user has decided: to buy, and to pay for what was received and checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
 }
@@ -113,6 +115,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await ended(work, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
+          await ports.requireAgreed();
           await buy(tools, work, offer);
           return { ...work, state: 'bought' };
         },

@@ -101,6 +101,7 @@ async function sold(manners: readonly Manner[]) {
   const unpacked: Uint8Array[] = [];
   const ports = {
     decided: { buy: true, confirm: true },
+    requireAgreed: async () => undefined,
     hasCiphertext: () => true,
     unpack: async (_: unknown, opened: Uint8Array) => {
       unpacked.push(opened);

@@ -1,9 +1,9 @@
 /** Text and figures that others choose, on their way into a window. */
 import { describe, expect, test } from 'vitest';
-import { contract } from '../../../electron/ipc-contract.ts';
-import { secondsView } from '../../../electron/processes/vault-context.ts';
-import { offerView, personView, seconds } from '../../../electron/views.ts';
-import { visibleText } from '../../../electron/visible-text.ts';
+import { visibleText } from '../../../../core/base/visible-text.ts';
+import { contract } from '../../../../electron/ipc-contract.ts';
+import { secondsView } from '../../../../electron/processes/vault-context.ts';
+import { offerView, personView, seconds } from '../../../../electron/views.ts';
 
 describe('text', () => {
   test.each([

@@ -14,3 +14,8 @@ const invisible =
 export function visibleText(text: string): string {
   return text.replace(invisible, '\ufffd');
 }
+
+/** The same in one line, for a terminal. Otherwise a title could pass for a line of the program. */
+export function visibleLine(text: string): string {
+  return visibleText(text).replace(/[\t\n\r]/g, ' ');
+}

@@ -1,0 +1,15 @@
+/** Terms of use are a text. A standard licence is a fixed text that every program knows, so these texts never change. */
+
+/** With at most three bytes of JSON for each character, the text fits one request to a proxy. */
+export const TERMS_LENGTH_MAX = 20_000;
+
+/** By their SPDX identifiers. */
+export const licences = {
+  'CC-BY-4.0': 'Creative Commons Attribution 4.0 International\nhttps://creativecommons.org/licenses/by/4.0/legalcode',
+  'CC-BY-NC-4.0': 'Creative Commons Attribution-NonCommercial 4.0 International\nhttps://creativecommons.org/licenses/by-nc/4.0/legalcode',
+  'CC0-1.0': 'Creative Commons CC0 1.0 Universal\nhttps://creativecommons.org/publicdomain/zero/1.0/legalcode',
+  'CDLA-Permissive-2.0': 'Community Data License Agreement - Permissive 2.0\nhttps://cdla.dev/permissive-2-0/',
+  'ODbL-1.0': 'Open Data Commons Open Database License 1.0\nhttps://opendatacommons.org/licenses/odbl/1-0/',
+} as const;
+export type Licence = keyof typeof licences;
+export const licenceNames = Object.keys(licences) as Licence[];

@@ -1,0 +1,34 @@
+/** `vouchsafe catalogue|terms ...`: which datasets there are, and what a buyer may do with them. */
+import { Command, Option } from 'commander';
+import { licenceNames } from '../base/licences.ts';
+import { homeCommand } from './owner-commands.ts';
+
+const actions = () => import('./catalogue-actions.ts');
+
+export function catalogueCommands(): Command[] {
+  const catalogue = new Command('catalogue').description('see which datasets owners have listed, and list your own');
+  homeCommand(catalogue, 'list', 'the datasets that owners have listed')
+    .argument('[words...]', 'only entries with all of these words')
+    .option('--json', 'print the entries as JSON')
+    .action(async (words, options) => (await actions()).list(words, options));
+  homeCommand(catalogue, 'add', 'show all members the title, columns, period, rows, keywords and terms of a recorded dataset')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--title <title>', 'the name of the dataset unless given')
+    .option('--keyword <words...>', 'words by which buyers find it', [])
+    .action(async (datasetId, options) => (await actions()).add(datasetId, options));
+  homeCommand(catalogue, 'remove', 'take an entry back')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await actions()).remove(datasetId, options));
+
+  const terms = new Command('terms').description('attach terms of use to a dataset, and read those of others');
+  homeCommand(terms, 'set', 'set the terms for later offers of a dataset')
+    .argument('<dataset>', 'id of the dataset')
+    .addOption(new Option('--licence <name>', 'a standard licence').choices(licenceNames).conflicts(['file', 'none']))
+    .addOption(new Option('--file <file>', 'a text of your own').conflicts('none'))
+    .option('--none', 'remove the terms')
+    .action(async (datasetId, options) => (await actions()).setTerms(datasetId, options));
+  homeCommand(terms, 'show', 'print terms of use')
+    .argument('<id>', 'their hash, as an offer or the catalogue names it, or the id of a dataset of yours')
+    .action(async (id, options) => (await actions()).showTerms(id, options));
+  return [catalogue, terms];
+}

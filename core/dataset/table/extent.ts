@@ -1,0 +1,36 @@
+/** How many rows a table has and which days they cover. Offers and the catalogue state this, and no proof shows it. */
+import { z } from 'zod';
+import { ROWS_MAX } from './constants.ts';
+import { floorDivide, powerOfTen } from './integers.ts';
+import { EMPTY, type Table } from './table.ts';
+
+const day = z.iso.date();
+
+export const extentShape = z.object({
+  rows: z.int().min(1).max(ROWS_MAX),
+  /** First and last day in UTC. Null for a table without times, or with years that have more than four digits. */
+  period: z.tuple([day, day]).nullable(),
+});
+export type Extent = z.infer<typeof extentShape>;
+
+export async function extentOf(table: Table): Promise<Extent> {
+  const { rows, columns } = table;
+  const position = columns.findIndex(({ kind }) => kind === 'time');
+  const column = columns[position];
+  if (column === undefined) return { rows, period: null };
+  let first: bigint | undefined;
+  let last: bigint | undefined;
+  // Rows are sorted by time.
+  for await (const block of table.integers(position)) {
+    first ??= block.find((time) => time !== EMPTY);
+    last = block.findLast((time) => time !== EMPTY) ?? last;
+  }
+  const days = [first, last].map((time) =>
+    time === undefined ? null : new Date(Number(floorDivide(time, powerOfTen(column.decimals))) * 1000).toJSON()?.slice(0, 10),
+  );
+  return { rows, period: extentShape.shape.period.safeParse(days).data ?? null };
+}
+
+export function isSameExtent(left: Extent, right: Extent): boolean {
+  return left.rows === right.rows && left.period?.join() === right.period?.join();
+}

@@ -1,0 +1,34 @@
+/** Tries a requirement on a buyer's own sample, by the rules that an owner's data has to meet. */
+import { numberCells, timeCells } from '../../dataset/table/cells.ts';
+import { describe } from '../../dataset/table/commitment.ts';
+import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
+import type { Column, Table } from '../../dataset/table/table.ts';
+import { columnsAsked, type TriedColumn, type TriedSlot, tryRequirement } from './trial.ts';
+import type { Requirement } from './words.ts';
+
+export type SampleColumn = Column & TriedColumn;
+
+/** The facts of each column, without a commitment. */
+export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
+  const { rows } = table;
+  const factsOf = async ({ kind, decimals }: Column, position: number) => {
+    const read = () => table.integers(position);
+    if (kind === 'text') return (await textFacts(table.texts(position), rows)).facts;
+    return kind === 'time' ? timeFacts(await timeCells(read, rows), rows, decimals) : numberFacts(await numberCells(read, rows), rows);
+  };
+  const columns: SampleColumn[] = [];
+  for (const [position, column] of table.columns.entries())
+    columns.push({ ...column, description: describe(column), facts: await factsOf(column, position) });
+  return columns;
+}
+
+/** Columns answer by their titles. Where both sides have only one column of a kind, its title does not matter. */
+export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
+  const named = columnsAsked(requirement, columns);
+  const positions = requirement.slots.map((slot, index) => {
+    const isOfKind = ({ kind }: Pick<Column, 'kind'>) => kind === slot.kind;
+    const isOnly = columns.filter(isOfKind).length === 1 && requirement.slots.filter(isOfKind).length === 1;
+    return named[index] ?? (isOnly ? columns.findIndex(isOfKind) : null);
+  });
+  return tryRequirement(requirement, { columns }, positions);
+}

@@ -1,0 +1,106 @@
+/** Reads the catalogue from all proxies. One of them can neither forge an entry nor bring back one that was taken back. */
+import { z } from 'zod';
+import { ifWritable } from '../adapters/system/atomic-file.ts';
+import { AppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
+import { say } from '../base/sentence.ts';
+import type { Documents } from '../sharing/documents.ts';
+import { answersOf } from '../sharing/service-ports.ts';
+import {
+  type CataloguePlace,
+  ENTRIES_MAX,
+  type Entry,
+  entryName,
+  entrySchema,
+  isEntrySigned,
+  newestEntries,
+  PAGE_ENTRIES,
+} from '../sharing/trade/catalogue.ts';
+import type { CatalogueProxy } from '../sharing/trade/ports.ts';
+
+/** Where a member reads the catalogue. */
+export interface CatalogueSources {
+  readonly proxies: readonly CatalogueProxy[];
+  /** Proxies that have taken each change. */
+  readonly quorum: number;
+  readonly place: CataloguePlace;
+  readonly documents: Documents;
+}
+
+const firstId: Hex = `0x${'00'.repeat(32)}`;
+/** A proxy that answers slowly on purpose gets no further question after this time. */
+const READING_MS = 60_000;
+const takenBackDocument = 'catalogue-taken-back';
+const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
+
+/** The entries that count, by name: all, or those for one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function readEntries(
+  { proxies, quorum, place, documents }: CatalogueSources,
+  only?: Hex,
+): Promise<ReadonlyMap<string, Entry>> {
+  const late = AbortSignal.timeout(READING_MS);
+  const verified = new Set<string>();
+  const isSigned = (entry: Entry) => {
+    const text = JSON.stringify(entry);
+    if (!verified.has(text) && isEntrySigned(entry, place)) verified.add(text);
+    return verified.has(text);
+  };
+  const held = new Map<CatalogueProxy, readonly Entry[]>();
+  let cause: AppError | undefined;
+  for await (const answer of answersOf(proxies, (proxy) => entriesAt(proxy, only, isSigned, late))) {
+    if ('failure' in answer) cause = answer.failure;
+    else if (answer.value !== null) held.set(proxies[answer.position] as CatalogueProxy, answer.value);
+  }
+  // All of so few proxies may have missed a change.
+  if (held.size <= proxies.length - quorum)
+    throw new AppError(
+      'CATALOGUE_UNREACHABLE',
+      {
+        what: say`Too few storage nodes show the catalogue: ${held.size} of ${proxies.length}.`,
+        consequence: 'Nothing was changed.',
+        remedy: cause?.sentences.remedy ?? say`Try again later. If this stays, tell the operator of the network.`,
+      },
+      { cause },
+    );
+  const remembered = (await documents.load(takenBackDocument, takenBackSchema))?.entries ?? [];
+  const newest = newestEntries([...remembered, ...[...held.values()].flat()]);
+  const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
+  if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
+    await ifWritable(() => documents.save(takenBackDocument, takenBackSchema, { version: 1, entries: takenBack }));
+  // The result does not depend on these answers. The next reader forwards what a proxy refuses now.
+  await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, late)));
+  return newest;
+}
+
+/** Null if the proxy forges an entry or does not come to an end. */
+async function entriesAt(
+  proxy: CatalogueProxy,
+  only: Hex | undefined,
+  isSigned: (entry: Entry) => boolean,
+  late: AbortSignal,
+): Promise<Entry[] | null> {
+  const found: Entry[] = [];
+  let from = only ?? firstId;
+  for (let page = 0; page < ENTRIES_MAX / PAGE_ENTRIES && !late.aborted; page++) {
+    const { entries, next } = await proxy.cataloguePage(from);
+    const wanted = entries.filter(({ datasetId }) => only === undefined || datasetId === only);
+    if (!wanted.every(isSigned)) return null;
+    found.push(...wanted);
+    if (next === null || only !== undefined) return found;
+    from = next;
+  }
+  return null;
+}
+
+/** Tells a proxy what was taken back while it was away. */
+async function forwardTakenBack(
+  proxy: CatalogueProxy,
+  held: readonly Entry[],
+  newest: ReadonlyMap<string, Entry>,
+  late: AbortSignal,
+): Promise<void> {
+  for (const entry of held) {
+    const counts = newest.get(entryName(entry));
+    if (counts?.words === '' && counts.serial > entry.serial && !late.aborted) await proxy.putEntry(counts);
+  }
+}

@@ -1,0 +1,24 @@
+/** The proxies that keep the catalogue and terms of use for a member. */
+import type { AppError } from '../base/app-error.ts';
+import { answersOf, failureToTell } from '../sharing/service-ports.ts';
+import type { CatalogueProxy } from '../sharing/trade/ports.ts';
+import type { CatalogueSources } from './catalogue-reading.ts';
+import type { Participant } from './participant.ts';
+import { requireUpgraded, tradeTools } from './trade-tools.ts';
+
+/** @throws AppError `NETWORK_NOT_UPGRADED` */
+export function catalogueSources(participant: Participant, pseudonymIndex: number): CatalogueSources {
+  requireUpgraded(participant);
+  const { place, documents } = tradeTools(participant);
+  return { place, documents, proxies: participant.proxies(participant.keysOf(pseudonymIndex)), quorum: 2 * place.market.threshold - 1 };
+}
+
+/** Sends something to all proxies. Gives the reason if fewer than the quorum take it. */
+export async function leaveAtProxies(
+  { proxies, quorum }: CatalogueSources,
+  send: (proxy: CatalogueProxy) => Promise<void>,
+): Promise<AppError | undefined> {
+  const failures: AppError[] = [];
+  for await (const answer of answersOf(proxies, send)) if ('failure' in answer) failures.push(answer.failure);
+  return proxies.length - failures.length >= quorum ? undefined : failureToTell(failures);
+}

@@ -1,0 +1,107 @@
+/** Where bought data comes from, and the note that says so beside a saved file. The home keeps the facts, so saving needs no network. */
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
+import { isAppError } from '../base/app-error.ts';
+import { type Hex, utf8 } from '../base/bytes.ts';
+import { formatCoins } from '../base/coins.ts';
+import { type Said, say, verbatim } from '../base/sentence.ts';
+import { visibleText } from '../base/visible-text.ts';
+import { type Extent, isSameExtent } from '../dataset/table/extent.ts';
+import { hexOfLength } from '../sharing/enrolment.ts';
+import { statedShape } from '../sharing/trade/terms-of-use.ts';
+import type { Participant } from './participant.ts';
+import { type KnownRequest, requestNamed } from './selling.ts';
+import { agreedTerms, termsText } from './terms-of-use.ts';
+
+const originDocument = (offerId: string) => `origin-${offerId}`;
+const originSchema = z.strictObject({
+  version: z.literal(1),
+  owner: hexOfLength(20),
+  requestId: hexOfLength(32),
+  datasetId: hexOfLength(32),
+  stated: statedShape,
+  receivedAtMs: z.number(),
+});
+type KeptOrigin = z.infer<typeof originSchema>;
+
+export interface Origin extends KeptOrigin, KnownRequest {
+  /** Of the data that arrived. */
+  readonly extent: Extent;
+  /** Null if the offer states no rows and period. */
+  readonly isAsStated: boolean | null;
+  /** Those that the buyer agreed to. */
+  readonly terms: Hex | null;
+  /** Whether the owner replaced the offer while the price was on its way. */
+  readonly termsChanged: boolean;
+}
+
+/** Keeps the facts of an offer that is sold. They cannot change any more. */
+export function keepOrigin(
+  { documents, clock }: Participant,
+  offerId: string,
+  facts: Omit<KeptOrigin, 'version' | 'receivedAtMs'>,
+): Promise<void> {
+  return documents.save(originDocument(offerId), originSchema, { version: 1, ...facts, receivedAtMs: clock.nowMs() });
+}
+
+/** Of received data; null for a trade of version 1. */
+export async function originOf(participant: Participant, offerId: string): Promise<Origin | null> {
+  const kept = await participant.documents.load(originDocument(offerId), originSchema);
+  if (kept === undefined) return null;
+  const { stated } = kept;
+  const extent = await (await participant.tables).receivedExtent(offerId);
+  const agreed = await agreedTerms(participant, offerId);
+  const terms = agreed === undefined ? stated.terms : agreed;
+  const isAsStated = stated.extent && isSameExtent(stated.extent, extent);
+  return { ...kept, ...(await requestNamed(participant, kept.requestId)), extent, isAsStated, terms, termsChanged: terms !== stated.terms };
+}
+
+/** The language of a note. */
+export interface NoteWords {
+  readonly spoken: (said: Said) => string;
+  readonly conditions: (origin: Origin) => string;
+}
+
+/** Writes the note beside a saved file, and gives its path. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+export async function writeOriginNote(participant: Participant, offerId: string, file: string, words: NoteWords): Promise<string> {
+  const origin = await originOf(participant, offerId);
+  const paragraphs = [
+    [say`${basename(file)} was bought with Vouchsafe in the network "${participant.network.name}".`],
+    [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
+    [
+      ...(origin === null ? [] : [say`Proved before the sale: ${words.conditions(origin)}`]),
+      say`Checked after delivery: the data is exactly what the owner recorded.`,
+      ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
+      ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
+      say`A proof cannot show that readings are genuine.`,
+    ],
+    await termsLines(participant, origin),
+  ];
+  const path = `${file}.about.txt`;
+  await writeFileAtomically(path, utf8(visibleText(`${paragraphs.map((lines) => lines.map(words.spoken).join('\n')).join('\n\n')}\n`)));
+  return path;
+}
+
+function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, extent: { rows, period } }: Origin): Said[] {
+  return [
+    say`Request: ${requirement.title ?? request.requestId}`,
+    say`Received: ${new Date(receivedAtMs)}`,
+    say`Price in coins: ${formatCoins(request.price)}`,
+    say`Rows: ${rows}`,
+    ...(period === null ? [] : [say`Period: ${period[0]} to ${period[1]} (UTC)`]),
+    say`Owner: ${owner}`,
+    say`Dataset: ${datasetId}`,
+  ];
+}
+
+async function termsLines(participant: Participant, origin: Origin | null): Promise<Said[]> {
+  const changed = origin?.termsChanged ? [say`The owner changed the terms during the sale. This note has those that you saw.`] : [];
+  if (origin === null || origin.terms === null) return [...changed, say`The owner attached no terms of use.`];
+  const text = await termsText(participant, origin.terms).then(verbatim, (error: unknown) => {
+    // A restored home fetches the text. Without it the buyer still gets the data, and the hash.
+    if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
+    return error.sentences.what;
+  });
+  return [...changed, say`Terms of use (SHA-256 ${origin.terms.slice(2)}):`, text];
+}

@@ -1,0 +1,33 @@
+/** Finds the terms of use of restored datasets again. Otherwise their next offers would have none. */
+import { isAppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
+import type { DatasetWork } from '../sharing/dataset-record.ts';
+import type { Miss } from '../sharing/restored.ts';
+import { statedIn } from '../sharing/trade/terms-of-use.ts';
+import { ownListing } from './catalogue.ts';
+import { datasets } from './datasets.ts';
+import type { Participant } from './participant.ts';
+import { sales } from './selling.ts';
+import { attachedDocument, termsChoiceSchema } from './terms-of-use.ts';
+
+/** A dataset gets the terms of its newest offer, or those of its entry in the catalogue. */
+export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
+  const { documents } = participant;
+  for (const dataset of await datasets(participant)) {
+    const { datasetId, version, state } = dataset;
+    if (version !== 2 || state !== 'ready' || (await documents.list(attachedDocument(datasetId))).length > 0) continue;
+    try {
+      const terms = (await termsOfNewestOffer(participant, dataset)) ?? (await ownListing(participant, datasetId))?.terms ?? null;
+      await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+    } catch (error) {
+      if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
+      miss('dataset', datasetId, `The terms of use of dataset ${datasetId}`, error.text.what);
+    }
+  }
+}
+
+async function termsOfNewestOffer(participant: Participant, { datasetId, owner }: DatasetWork): Promise<Hex | null> {
+  const own = new Set((await sales(participant)).flatMap((sale) => (sale.datasetId === datasetId ? sale.offerId : [])));
+  const newest = (await participant.trade.offerIds({ owner })).findLast((offerId) => own.has(String(offerId)));
+  return newest === undefined ? null : statedIn((await participant.trade.offerWords(newest)).words).terms;
+}

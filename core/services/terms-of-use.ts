@@ -1,0 +1,111 @@
+/**
+ * Terms of use: an owner attaches them to a dataset, and a buyer reads them and agrees.
+ *
+ * Invariant: a buyer's program sends no price before it holds the text that the offer names, and its user has agreed to that text.
+ */
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
+import { licences, TERMS_LENGTH_MAX } from '../base/licences.ts';
+import { say } from '../base/sentence.ts';
+import { hexOfLength } from '../sharing/enrolment.ts';
+import { answersOf } from '../sharing/service-ports.ts';
+import { licenceOf, statedIn, termsHash, termsSchema } from '../sharing/trade/terms-of-use.ts';
+import { catalogueSources, leaveAtProxies } from './catalogue-sources.ts';
+import { datasetNamed } from './datasets.ts';
+import type { Participant } from './participant.ts';
+
+export const termsChoiceSchema = z.strictObject({ version: z.literal(1), terms: hexOfLength(32).nullable() });
+export const attachedDocument = (datasetId: Hex) => `terms-of-${datasetId.slice(2)}`;
+const agreedDocument = (offerId: string) => `terms-agreed-${offerId}`;
+const textDocument = (hash: Hex) => `terms-text-${hash.slice(2)}`;
+
+/** Sets the terms for later offers of a dataset, offline. Null removes them. @throws AppError `TERMS_OF_USE_INVALID` */
+export async function attachTerms(participant: Participant, datasetId: Hex, typed: string | null): Promise<Hex | null> {
+  await requireTable(participant, datasetId);
+  // Word processors leave soft hyphens and other line breaks in copied text.
+  const text = typed
+    ?.replace(/\r\n?|[\v\f\u2028\u2029]/g, '\n')
+    .replace(/[\u00ad\u200b]/g, '')
+    .trim();
+  if (text !== undefined && !termsSchema.shape.text.safeParse(text).success)
+    throw new AppError('TERMS_OF_USE_INVALID', {
+      what: say`Terms of use are plain text of 1 to ${TERMS_LENGTH_MAX} characters, none of them invisible.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Correct it and try again.',
+    });
+  const terms = text === undefined ? null : await keepTermsText(participant, text);
+  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+  return terms;
+}
+
+/** A dataset of version 1 is offered as a copy with another id. @throws AppError `DATASET_OF_VERSION_1` */
+export async function requireTable(participant: Participant, datasetId: Hex): Promise<void> {
+  if ((await datasetNamed(participant, datasetId)).version === 2) return;
+  throw new AppError('DATASET_OF_VERSION_1', {
+    what: 'This dataset was imported with the first version of Vouchsafe.',
+    consequence: 'It can have neither terms of use nor an entry in the catalogue.',
+    remedy: 'Import its file again, and use the new dataset.',
+  });
+}
+
+export async function termsOfDataset({ documents }: Participant, datasetId: Hex): Promise<Hex | null> {
+  return (await documents.load(attachedDocument(datasetId), termsChoiceSchema))?.terms ?? null;
+}
+
+export async function keepTermsText({ documents }: Participant, text: string): Promise<Hex> {
+  const hash = termsHash(text);
+  await documents.save(textDocument(hash), termsSchema, { version: 2, text });
+  return hash;
+}
+
+/** The text with this hash: from the program, the home, or any proxy. @throws AppError `TERMS_OF_USE_MISSING` */
+export async function termsText(participant: Participant, hash: Hex, pseudonymIndex = 0): Promise<string> {
+  const licence = licenceOf(hash);
+  if (licence !== null) return licences[licence];
+  const kept = await participant.documents.load(textDocument(hash), termsSchema);
+  if (kept !== undefined) return kept.text;
+  const { proxies } = catalogueSources(participant, pseudonymIndex);
+  for await (const answer of answersOf(proxies, (proxy, _, signal) => proxy.terms(hash, signal)))
+    if ('value' in answer && termsHash(answer.value) === hash) return answer.value;
+  throw new AppError('TERMS_OF_USE_MISSING', {
+    what: 'No storage node gives the text of these terms of use.',
+    consequence: 'Nothing can be bought under them until you can read them.',
+    remedy: 'Try again later. If this stays, tell the operator of the network.',
+  });
+}
+
+/** Stores an own text at the proxies, before an offer or an entry names it. @throws AppError those of the proxies */
+export async function leaveTerms(participant: Participant, pseudonymIndex: number, hash: Hex | null): Promise<void> {
+  if (hash === null || licenceOf(hash) !== null) return;
+  const text = await termsText(participant, hash, pseudonymIndex);
+  const failure = await leaveAtProxies(catalogueSources(participant, pseudonymIndex), (proxy) => proxy.putTerms(text));
+  if (failure !== undefined) throw failure;
+}
+
+/** Notes which terms the buyer has read for an offer, and keeps their text. @throws AppError `TERMS_OF_USE_MISSING` */
+export async function agreeToTerms(participant: Participant, offerId: string, terms: Hex | null): Promise<void> {
+  if (terms !== null) await keepTermsText(participant, await termsText(participant, terms));
+  await participant.documents.save(agreedDocument(offerId), termsChoiceSchema, { version: 1, terms });
+}
+
+/** Undefined if this home knows of no decision, as after a restore from the recovery phrase. */
+export async function agreedTerms({ documents }: Participant, offerId: string): Promise<Hex | null | undefined> {
+  return (await documents.load(agreedDocument(offerId), termsChoiceSchema))?.terms;
+}
+
+/** An owner can take an offer back and make it again with other terms, so this is asked just before paying. @throws AppError `TERMS_OF_USE_NOT_AGREED` */
+export async function requireAgreed(participant: Participant, offerId: string): Promise<void> {
+  const { terms } = statedIn((await participant.trade.offerWords(BigInt(offerId))).words);
+  if (terms === null) return agreeToTerms(participant, offerId, null);
+  if (terms === (await agreedTerms(participant, offerId))) return;
+  throw new AppError(
+    'TERMS_OF_USE_NOT_AGREED',
+    {
+      what: 'This offer has terms of use that you have not agreed to.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Read its current terms. If you agree to them, buy again.',
+    },
+    { data: { terms } },
+  );
+}

@@ -1,0 +1,25 @@
+/** What buyers have paid for requests that ask for something similar. */
+import { unitInSi } from '../../dataset/table/units.ts';
+import type { Requirement } from '../../proofs/conditions/words.ts';
+
+/** A published request, with the number of its offers that were paid. */
+export interface PastRequest {
+  readonly words: Requirement;
+  readonly price: string;
+  readonly paid: number;
+}
+
+/** The price of each paid sale, the lowest first. Requests are similar if they share a keyword, a column's name, or a physical quantity. */
+export function similarPrices(words: Requirement, past: readonly PastRequest[]): bigint[] {
+  const own = new Set(subjectsOf(words));
+  return past
+    .filter((request) => subjectsOf(request.words).some((subject) => own.has(subject)))
+    .flatMap(({ price, paid }) => Array.from({ length: paid }, () => BigInt(price)))
+    .sort((left, right) => Number(left - right));
+}
+
+function subjectsOf({ slots, keywords }: Requirement): string[] {
+  const names = [...keywords, ...slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks))];
+  const quantities = slots.flatMap((slot) => (slot.kind === 'number' && slot.unit !== '' ? `in ${unitInSi(slot.unit).si}` : []));
+  return [...names.map((name) => `named ${name.normalize('NFC').trim().toLowerCase()}`), ...quantities];
+}

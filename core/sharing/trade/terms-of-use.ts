@@ -1,0 +1,42 @@
+/** The hash that names terms of use, and what an offer states beside its proof (docs/catalogue-and-terms.md). */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { z } from 'zod';
+import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { type Licence, licenceNames, licences, TERMS_LENGTH_MAX } from '../../base/licences.ts';
+import { visibleText } from '../../base/visible-text.ts';
+import { extentShape } from '../../dataset/table/extent.ts';
+import { hexOfLength } from '../enrolment.ts';
+
+/** Proxy `PUT /v2/terms` and `GET /v2/terms/:hash`. A buyer sees every character that it agrees to. */
+export const termsSchema = z.object({
+  version: z.literal(2),
+  text: z
+    .string()
+    .min(1)
+    .max(TERMS_LENGTH_MAX)
+    .refine((text) => visibleText(text) === text && !text.includes('\r')),
+});
+
+export function termsHash(text: string): Hex {
+  return toHex(sha256(utf8(text)));
+}
+
+/** Null for the hash of an owner's own text. */
+export function licenceOf(hash: Hex): Licence | null {
+  return licenceNames.find((name) => termsHash(licences[name]) === hash) ?? null;
+}
+
+export const statedShape = z.object({ terms: hexOfLength(32).nullable().catch(null), extent: extentShape.nullable().catch(null) });
+/** What an owner states in the words of an offer. */
+export type Stated = z.infer<typeof statedShape>;
+
+/** A member that is missing or malformed states nothing. */
+export function statedIn(words: string): Stated {
+  const nothing = { terms: null, extent: null };
+  try {
+    return statedShape.catch(nothing).parse(JSON.parse(words));
+  } catch (error) {
+    if (error instanceof SyntaxError) return nothing;
+    throw error;
+  }
+}

@@ -1,0 +1,72 @@
+/** What a vault answers about the catalogue, terms of use, and earlier trades on the market. */
+import type { Hex } from '../../core/base/bytes.ts';
+import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';
+import { originOf } from '../../core/services/origin.ts';
+import { pastTrades } from '../../core/services/past-trades.ts';
+import { attachTerms, termsOfDataset, termsText } from '../../core/services/terms-of-use.ts';
+import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import { licenceOf, statedIn } from '../../core/sharing/trade/terms-of-use.ts';
+import type { TermsOfUseView } from '../buyer-views.ts';
+import type { ResponseOf } from '../ipc-contract.ts';
+import type { Vault } from './vault-context.ts';
+import { knownRequest } from './vault-requests.ts';
+import type { Answers } from './vault-service.ts';
+
+/** The newest requests that a buyer can start from and compare prices with. */
+const PAST_REQUESTS_MAX = 200;
+
+export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answers, `${'catalogue' | 'terms' | 'market'}.${string}`>> {
+  const { participant } = vault;
+  const { trade } = participant;
+  const isNew = tradesByVersion2(participant);
+  const changing = async (work: Promise<unknown>) => {
+    // A change that fails may have reached some storage nodes.
+    await work.finally(() => vault.changed('catalogue'));
+    return {};
+  };
+  return {
+    'catalogue.list': async () => (await readCatalogue(participant)).map(withTerms),
+    'catalogue.own': async ({ datasetId }) => {
+      const listing = await ownListing(participant, datasetId as Hex);
+      return listing && withTerms(listing);
+    },
+    'catalogue.proposal': async ({ datasetId }) => withTerms(await proposedListing(participant, datasetId as Hex)),
+    'catalogue.add': ({ datasetId, title, keywords }) => changing(listDataset(participant, datasetId as Hex, { title, keywords })),
+    'catalogue.remove': ({ datasetId }) => changing(unlistDataset(participant, datasetId as Hex)),
+    'terms.attached': async ({ datasetId }) => termsView(await termsOfDataset(participant, datasetId as Hex)),
+    'terms.attach': ({ datasetId, text }) => changing(attachTerms(participant, datasetId as Hex, text)),
+    'terms.text': async ({ hash }) => ({ text: await termsText(participant, hash as Hex) }),
+    'market.requests': () => (isNew ? pastRequests(vault) : []),
+    'market.pastTrades': ({ owner }) => (isNew ? pastTrades(trade, { owner: owner as Hex }) : { paid: 0, buyers: 0, atFault: 0 }),
+    'market.stated': async ({ offerId }) => {
+      if (!isNew || (await trade.offer(BigInt(offerId))) === null) return { terms: null, extent: null };
+      return withTerms(statedIn((await trade.offerWords(BigInt(offerId))).words));
+    },
+    'market.origin': async ({ offerId }) => {
+      const origin = await originOf(participant, offerId);
+      if (origin === null) return null;
+      const { requirement, request, extent, isAsStated, terms, termsChanged } = origin;
+      return withTerms({ words: requirement, price: String(request.price), extent, isAsStated, terms, termsChanged });
+    },
+  };
+}
+
+async function pastRequests(vault: Vault): Promise<ResponseOf<'market.requests'>> {
+  const { trade } = vault.participant;
+  const found: ResponseOf<'market.requests'> = [];
+  for (const requestId of (await trade.requestIds()).slice(-PAST_REQUESTS_MAX).reverse()) {
+    const known = await knownRequest(vault, requestId);
+    if (known === undefined) continue;
+    const { paid } = await pastTrades(trade, { requestId });
+    found.push({ requestId, words: known.requirement, price: String(known.request.price), paid });
+  }
+  return found;
+}
+
+function termsView(hash: Hex | null): TermsOfUseView {
+  return hash === null ? null : { hash, licence: licenceOf(hash) };
+}
+
+function withTerms<Value extends { readonly terms: Hex | null }>({ terms, ...rest }: Value) {
+  return { ...rest, terms: termsView(terms) };
+}
