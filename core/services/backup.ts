@@ -5,9 +5,10 @@
  * Invariants: the documents are those of one moment, so is a database, and every other file that is saved never changes under its name;
  * nothing is at the place of a restored home before all of it was verified there.
  */
+
 import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, readFile, rename, rm, rmdir, stat, statfs } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, readFile, rm, rmdir, stat, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { systemSealing } from '../adapters/home/argon2id.ts';
@@ -25,7 +26,7 @@ import {
 } from '../adapters/home/backup-manifest.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { documentFile, HomeStore } from '../adapters/home/home-store.ts';
-import { flushFolder, partialSuffix, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
+import { flushFolder, partialSuffix, renameDurably, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
 import { fileSource } from '../adapters/system/encrypted-file.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
@@ -239,8 +240,7 @@ export async function restoreBackup(
     await requireEmpty(target);
     await writing(target, async () => {
       if (existsSync(target)) await rmdir(target);
-      await rename(partial, target);
-      await flushFolder(parent);
+      await renameDurably(partial, target);
     });
     const kind = kindOfBackup(manifest);
     if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator) await placeNetworkFiles(target);

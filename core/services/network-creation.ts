@@ -3,8 +3,9 @@
  * its services, and last the signed network file. Until that file is there the network does not exist; a creation
  * that was interrupted goes on with the keys that it had made.
  */
+
 import { existsSync } from 'node:fs';
-import { copyFile, link, mkdir, rename } from 'node:fs/promises';
+import { copyFile, link, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { deployContracts } from '../adapters/chain/contract-deployment.ts';
@@ -18,7 +19,7 @@ import type { CertificateFiles } from '../adapters/http/service-certificate.ts';
 import { readGenesisFile } from '../adapters/ledger/genesis-file.ts';
 import type { ArtifactFile } from '../adapters/proving/built-artifacts.ts';
 import { circuitArtifacts, makeMissingCircuits } from '../adapters/proving/circuit-artifacts.ts';
-import { partialSuffix, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
+import { partialSuffix, renameDurably, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
 import { freePorts, requireFreePorts } from '../adapters/system/free-ports.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { textFile } from '../adapters/system/text-file.ts';
@@ -353,7 +354,7 @@ async function publish({ path, sha256, bytes }: ArtifactFile, folder: string): P
       const partial = `${target}${partialSuffix}`;
       await writing(target, async () => {
         await copyFile(path, partial);
-        await rename(partial, target);
+        await renameDurably(partial, target);
       });
     });
   }

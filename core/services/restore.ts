@@ -7,13 +7,13 @@
  */
 
 import { existsSync } from 'node:fs';
-import { mkdir, rename } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../adapters/chain/chain-history.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { holdsTable } from '../adapters/datasets/table-folder.ts';
-import { flushFolder, writing } from '../adapters/system/atomic-file.ts';
+import { renameDurably, writing } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
@@ -340,8 +340,7 @@ class Restoration {
     const place = join(this.#home, 'datasets', datasetId.slice(2));
     await writing(place, async () => {
       await mkdir(dirname(place), { recursive: true, mode: 0o700 });
-      await rename(tables.receivedFolder(offerId), place);
-      await flushFolder(dirname(place));
+      await renameDurably(tables.receivedFolder(offerId), place);
     });
   }
 

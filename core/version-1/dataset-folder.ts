@@ -2,12 +2,13 @@
  * A dataset on disk: the original file, the canonical integers of each promised column, and `dataset.json` that describes them. Written beside its
  * place under another name and moved there complete and flushed, so a folder that exists under its own name is whole.
  */
+
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { type FileHandle, mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { type FileHandle, mkdir, open, readFile, rm, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { flushFolder } from '../adapters/system/atomic-file.ts';
+import { flushFolder, renameDurably } from '../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -119,8 +120,7 @@ export class DatasetFolderWriter {
       }
       await flushFolder(this.#partial);
       if (await exists(this.#folder)) throw folderExists(this.#folder);
-      await rename(this.#partial, this.#folder);
-      await flushFolder(dirname(this.#folder));
+      await renameDurably(this.#partial, this.#folder);
       return document;
     });
   }

@@ -22,6 +22,7 @@ export class PowerLossDisk implements LogFiles {
   failure = 'EIO';
   /** What a sync waits for. */
   gate: Promise<void> = Promise.resolve();
+  readonly #open = new Set<Content | undefined>();
   #names = new Map<string, Content>();
   #syncedNames = new Map<string, Content>();
 
@@ -68,6 +69,8 @@ export class PowerLossDisk implements LogFiles {
     this.#call();
     const content = this.#names.get(from);
     if (content === undefined) throw Object.assign(new Error('no such file'), { code: 'ENOENT' });
+    // As on Windows.
+    if (this.#open.has(this.#names.get(to))) throw Object.assign(new Error('the file is open'), { code: 'EPERM' });
     this.#names.delete(from);
     this.#names.set(to, content);
   }
@@ -83,6 +86,7 @@ export class PowerLossDisk implements LogFiles {
   }
 
   #fileOf(content: Content): LogFile {
+    this.#open.add(content);
     return {
       append: async (bytes) => {
         const isLast = this.calls + 1 === this.failAt;
@@ -102,7 +106,7 @@ export class PowerLossDisk implements LogFiles {
         content.synced = content.written;
       },
       close: async () => {
-        await Promise.resolve();
+        this.#open.delete(content);
       },
     };
   }

@@ -1,9 +1,10 @@
 /** Where the files of a home's datasets are, and how they get there or go. */
+
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
-import { clearPartialFiles, flushFolder, ifWritable } from '../system/atomic-file.ts';
+import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-file.ts';
 
 export const datasetPaths = {
   own: (home: string, datasetId: Hex): string => join(home, 'datasets', datasetId.slice(2)),
@@ -31,8 +32,7 @@ export async function settleFolders(home: string, datasetIds: readonly Hex[]): P
 
 /** Puts an imported dataset in its place. */
 export async function finishImport(home: string, datasetId: Hex): Promise<void> {
-  await rename(datasetPaths.imported(home, datasetId), datasetPaths.own(home, datasetId));
-  await flushFolder(join(home, 'datasets'));
+  await renameDurably(datasetPaths.imported(home, datasetId), datasetPaths.own(home, datasetId));
 }
 
 /** Deletes the files of an own dataset. */

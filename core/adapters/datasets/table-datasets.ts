@@ -1,7 +1,8 @@
 /** The files of a home's datasets of version 2: tables, their commitments and proofs, encrypted payloads, and what was received. */
+
 import { createReadStream, existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { say, verbatim } from '../../base/sentence.ts';
@@ -22,7 +23,7 @@ import { type Exported, type ExportTarget, exportTable } from '../export/export-
 import { type Inputs, inputFiles, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
-import { flushFolder, writeFileAtomically, writing } from '../system/atomic-file.ts';
+import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
 import { copyToNewFile } from './copy-to-new-file.ts';
 import { datasetPaths, finishImport, removeDatasetFiles } from './home-folders.ts';
@@ -253,8 +254,7 @@ export class TableDatasets {
       });
     }
     if (verdict.ok) {
-      await rename(`${folder}.check`, folder);
-      await flushFolder(dirname(folder));
+      await renameDurably(`${folder}.check`, folder);
     }
     return verdict;
   }
@@ -278,8 +278,7 @@ export class TableDatasets {
       options,
     );
     if (verdict.ok) {
-      await rename(`${folder}.check`, folder);
-      await flushFolder(dirname(folder));
+      await renameDurably(`${folder}.check`, folder);
     }
     return verdict;
   }

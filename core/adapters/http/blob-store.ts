@@ -4,12 +4,13 @@
  *
  * Invariant: a blob that is there is whole; its name was checked against its bytes before it got it.
  */
+
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Hex } from '../../base/bytes.ts';
-import { flushFolder } from '../system/atomic-file.ts';
+import { flushFolder, renameDurably } from '../system/atomic-file.ts';
 
 /** Bytes `start` to `end`, both included. */
 export interface ByteRange {
@@ -68,8 +69,7 @@ export class DiskBlobStore implements BlobStore {
     } finally {
       await file.close();
     }
-    await rename(path, this.#path(sha256));
-    await flushFolder(this.#folder);
+    await renameDurably(path, this.#path(sha256));
     await flushFolder(dirname(path));
   }
 

@@ -5,9 +5,10 @@
  * Invariant: one download at a time in a folder, of all processes: two that append to one file would spoil it,
  * and one could go on writing to a file whose hash the other has checked.
  */
+
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -15,7 +16,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english, say } from '../../base/sentence.ts';
 import { type HomeLock, isHeldByAnother, lockFile } from '../home/home-lock.ts';
-import { flushFolder, writeFailure, writing } from '../system/atomic-file.ts';
+import { renameDurably, writeFailure, writing } from '../system/atomic-file.ts';
 import type { RequestSigner } from './request-signature.ts';
 import type { ServiceConnection } from './service-connection.ts';
 
@@ -92,8 +93,7 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
     );
   }
   await writing(destination, async () => {
-    await rename(partial, destination);
-    await flushFolder(dirname(destination));
+    await renameDurably(partial, destination);
   });
 }
 

@@ -2,16 +2,16 @@
  * The folder of a ledger, and the one beside it in which a copy of the others' ledger is made. A whole copy gets a name of its own in one
  * rename; from then on the next start puts it in the place of the ledger, however often it is interrupted. Before, a start removes it.
  */
+
 import { existsSync } from 'node:fs';
-import { rename, rm, statfs } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { rm, statfs } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { snapshotBytesMax, stateEntriesMax } from '../../consensus/limits.ts';
 import { LedgerCopy, type LedgerCopyOptions } from '../../ledger/ledger-copy.ts';
 import { type LedgerStore, pendingRange, type StoreView } from '../../ledger/ledger-store.ts';
 import { mempoolTransactionsMax } from '../../ledger/limits.ts';
-import { flushFolder } from '../system/atomic-file.ts';
+import { flushFolder, renameDurably } from '../system/atomic-file.ts';
 import { openLevelLedgerStore } from './level-ledger-store.ts';
 
 /** Bytes that a copy leaves free on the disk: the ledger and the vote log go on being written, and a validator that cannot write them ends. */
@@ -24,8 +24,7 @@ const whole = (folder: string): string => `${folder}-next`;
 export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
   if (existsSync(whole(folder))) {
     await rm(folder, { recursive: true, force: true });
-    await rename(whole(folder), folder);
-    await flushFolder(dirname(folder));
+    await renameDurably(whole(folder), folder);
   }
   await rm(unfinished(folder), { recursive: true, force: true });
   return openLevelLedgerStore(folder);
@@ -103,8 +102,7 @@ export class CopyFolder {
     await store.close();
     this.#begun = null;
     await flushFolder(unfinished(this.#folder));
-    await rename(unfinished(this.#folder), whole(this.#folder));
-    await flushFolder(dirname(this.#folder));
+    await renameDurably(unfinished(this.#folder), whole(this.#folder));
   }
 }
 

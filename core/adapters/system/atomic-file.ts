@@ -3,9 +3,11 @@
  * name, flushed, renamed, and the folder flushed (POSIX rename is atomic). A half-written file never
  * carries the final name; what a crash leaves behind ends in `.partial` and is cleared at the next start.
  */
+
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
@@ -57,9 +59,8 @@ export class AtomicFile {
     await writing(this.path, async () => {
       await this.#handle.sync();
       await this.#handle.close();
-      await rename(this.#partialPath, this.path);
+      await renameDurably(this.#partialPath, this.path);
       this.#ended = true;
-      await flushFolder(dirname(this.path));
     });
   }
 
@@ -80,7 +81,7 @@ export async function replacing<T>(path: string, write: (partialPath: string) =>
   const partialPath = `${path}${partialSuffix}`;
   await rm(partialPath, { force: true });
   const written = await write(partialPath);
-  await writing(path, () => rename(partialPath, path));
+  await writing(path, () => renameDurably(partialPath, path));
   return written;
 }
 
@@ -132,7 +133,33 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
   }
 }
 
-/** Makes renames and removals in `folder` durable; Windows has no such call and flushes them itself. */
+/** Renames a file or folder so that the new name survives a power cut. Windows refuses to replace a file that is open. */
+export async function renameDurably(from: string, to: string): Promise<void> {
+  await retryWhileHeld(() => rename(from, to));
+  if (process.platform !== 'win32') return flushFolder(dirname(to));
+  // Windows writes the new name with a flush of what was renamed, which needs the right to write.
+  const handle = await retryWhileHeld(() => open(to, 'r+'));
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** On Windows, virus scanners and indexers hold new files for moments. Repeats the step for about ten seconds there. */
+export async function retryWhileHeld<T>(step: () => Promise<T>, platform = process.platform, wait = (ms: number) => delay(ms)): Promise<T> {
+  for (let waitMs = 10; ; waitMs *= 2) {
+    try {
+      return await step();
+    } catch (error) {
+      const isHeld = platform === 'win32' && ['EPERM', 'EACCES', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '');
+      if (!isHeld || waitMs > 6_000) throw error;
+      await wait(waitMs);
+    }
+  }
+}
+
+/** Makes new and removed names in `folder` durable, except on Windows. On macOS it also empties the cache of the drive. */
 export async function flushFolder(folder: string): Promise<void> {
   if (process.platform === 'win32') return;
   const handle = await open(folder, 'r');

@@ -1,8 +1,9 @@
 /** The system calls under the vote log, one each: so that a test can let the power fail between any two of them. */
+
 import { constants } from 'node:fs';
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { open, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { flushFolder } from '../system/atomic-file.ts';
+import { flushFolder, renameDurably } from '../system/atomic-file.ts';
 
 /** An open file that only grows, or is cut. */
 export interface LogFile {
@@ -24,6 +25,7 @@ export interface LogFiles {
   open(name: string): Promise<LogFile>;
   /** Makes a file, in place of one of that name. */
   create(name: string): Promise<LogFile>;
+  /** Neither file may be open. */
   rename(from: string, to: string): Promise<void>;
   /** Removes a file, if there is one. */
   remove(name: string): Promise<void>;
@@ -41,7 +43,8 @@ export function filesIn(folder: string): LogFiles {
           offset += bytesWritten;
         }
       },
-      truncate: (length) => handle.truncate(length),
+      // By its name: on Windows, a handle that appends may not cut.
+      truncate: (length) => truncate(join(folder, name), length),
       sync: () => handle.datasync(),
       close: () => handle.close(),
     };
@@ -58,7 +61,7 @@ export function filesIn(folder: string): LogFiles {
     },
     open: (name) => openFile(name, constants.O_WRONLY | constants.O_APPEND),
     create: (name) => openFile(name, constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_TRUNC),
-    rename: (from, to) => rename(join(folder, from), join(folder, to)),
+    rename: (from, to) => renameDurably(join(folder, from), join(folder, to)),
     remove: (name) => rm(join(folder, name), { force: true }),
     sync: () => flushFolder(folder),
   };

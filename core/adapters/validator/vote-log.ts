@@ -107,8 +107,7 @@ export class FileVoteLog implements VoteLog {
       if ((await files.read(voteLogName)) !== null) throw existing(files.folder);
       if (isCut) await markCut(files);
       const logId = random.bytes(logIdBytes);
-      const written = await replaceLog(files, logId, random.bytes(logIdBytes), []);
-      await written.file.close();
+      await replaceLog(files, logId, random.bytes(logIdBytes), []);
       return logId;
     });
   }
@@ -212,15 +211,15 @@ export class FileVoteLog implements VoteLog {
     const { files, logId } = this.#options;
     this.#needed = neededRecords(this.#needed, this.#options.settledHeight());
     const marker = this.#random.bytes(logIdBytes);
-    const old = this.#file;
-    const { file, batches, bytes } = await replaceLog(files, logId, marker, this.#needed);
-    this.#file = file;
+    // Windows refuses to replace an open file.
+    await this.#file.close();
+    const { batches, bytes } = await replaceLog(files, logId, marker, this.#needed);
+    this.#file = await files.open(voteLogName);
     this.#marker = marker;
     this.#batches = batches;
     this.#bytes = bytes;
     // A ledger that lags makes much needed: then the file may grow before the next attempt.
     this.#compactAt = Math.max(this.#options.compactionBytes ?? compactionBytes, 2 * bytes);
-    await old.close();
   }
 
   /** Does something with the disk; false after an error, which is the last. */
@@ -244,21 +243,25 @@ async function replaceLog(
   logId: Uint8Array,
   marker: Uint8Array,
   records: readonly DurableRecord[],
-): Promise<{ readonly file: LogFile; readonly batches: number; readonly bytes: number }> {
+): Promise<{ readonly batches: number; readonly bytes: number }> {
   const file = await files.create(partialName);
   const header = encodeHeader({ logId, marker });
-  await file.append(header);
   let batches = 0;
   let bytes = header.length;
-  for (const part of partsOf(records.map(encodeRecord))) {
-    const batch = encodeBatch(marker, batches++, part);
-    bytes += batch.length;
-    await file.append(batch);
+  try {
+    await file.append(header);
+    for (const part of partsOf(records.map(encodeRecord))) {
+      const batch = encodeBatch(marker, batches++, part);
+      bytes += batch.length;
+      await file.append(batch);
+    }
+    await file.sync();
+  } finally {
+    await file.close();
   }
-  await file.sync();
   await files.rename(partialName, voteLogName);
   await files.sync();
-  return { file, batches, bytes };
+  return { batches, bytes };
 }
 
 /** Encoded records in parts, each of them small enough for one batch. */

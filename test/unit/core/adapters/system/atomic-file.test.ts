@@ -1,9 +1,10 @@
-/** What a crash leaves of a large file in a folder of the user's. */
+/** What a crash leaves of a file, and files that another program holds. */
+
 import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { AtomicFile, clearAbandoned } from '../../../../../core/adapters/system/atomic-file.ts';
+import { AtomicFile, clearAbandoned, retryWhileHeld } from '../../../../../core/adapters/system/atomic-file.ts';
 
 test('a hidden part of a file is removed once nobody writes to it, and nothing else is', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
@@ -33,4 +34,20 @@ test('a folder that is gone in the middle is named', async () => {
   } finally {
     rmSync(folder);
   }
+});
+
+test.each([
+  ['win32', 'EPERM', 3, 'done after 4'],
+  ['win32', 'EACCES', 1, 'done after 2'],
+  ['win32', 'EBUSY', 99, 'EBUSY after 11'],
+  ['win32', 'ENOENT', 1, 'ENOENT after 1'],
+  ['linux', 'EPERM', 1, 'EPERM after 1'],
+] as const)('on %s, a step that fails with %s %i times ends with %s tries', async (platform, code, failures, expected) => {
+  let tries = 0;
+  const step = async () => {
+    if (++tries <= failures) throw Object.assign(new Error('held'), { code });
+    return 'done';
+  };
+  const end = await retryWhileHeld(step, platform, async () => undefined).catch((error) => error.code);
+  expect(`${end} after ${tries}`).toBe(expected);
 });
