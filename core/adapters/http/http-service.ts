@@ -159,7 +159,6 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
       : {
           https: {
             ...readCertificate(listen.tls),
-            minVersion: 'TLSv1.3',
             maxHeaderSize: limits.headerBytesMax,
             headersTimeout: limits.headersTimeoutMs,
             connectionsCheckingInterval: 1000,

@@ -17,7 +17,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
   // The network's own authority is made only after this check.
   const trial = makeAuthority();
   const word = randomBytes(16).toString('hex');
-  const server = createServer({ ...readCertificate(files ?? issueCertificate(trial, host)), minVersion: 'TLSv1.3' }, (_, response) =>
+  const server = createServer(readCertificate(files ?? issueCertificate(trial, host)), (_, response) =>
     response.setHeader('etag', word).end(),
   );
   const url = `https://${host}:${port}/`;

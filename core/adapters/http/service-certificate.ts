@@ -27,13 +27,15 @@ export type ServiceCertificate = CertificateFiles | CertificatePair;
 const rereadMs = 3_600_000;
 
 /** What a TLS server is given. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
-export function readCertificate(source: ServiceCertificate): CertificatePair {
-  if ('cert' in source) return source;
+export function readCertificate(source: ServiceCertificate): CertificatePair & { readonly minVersion: 'TLSv1.3' } {
+  // A server forgets its least version with each new certificate.
+  const minVersion = 'TLSv1.3';
+  if ('cert' in source) return { ...source, minVersion };
   const { certificate, privateKey } = source;
   try {
     const pair = { cert: readFileSync(certificate, 'utf8'), key: readFileSync(privateKey, 'utf8') };
     createSecureContext(pair);
-    return pair;
+    return { ...pair, minVersion };
   } catch (cause) {
     throw new AppError(
       'SERVICE_CERTIFICATE_UNUSABLE',

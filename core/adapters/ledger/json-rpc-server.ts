@@ -116,7 +116,7 @@ export async function startJsonRpcServer({ listen, handler }: { listen: ListenAd
 
 function secureServer(files: ServiceCertificate): FastifyInstance {
   const { idleTimeoutMs: connectionTimeout, requestTimeoutMs: requestTimeout } = defaultHttpLimits;
-  const https = { ...readCertificate(files), minVersion: 'TLSv1.3' as const };
+  const https = readCertificate(files);
   return fastify({
     bodyLimit: guestRequestBytesMax,
     forceCloseConnections: true,
