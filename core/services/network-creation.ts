@@ -221,12 +221,16 @@ async function deploy(
   const enrolmentAccount = authority.enrolmentAccount.address.toLowerCase() as Hex;
   const deployment = { provider, deployerKey, enrolmentAccount, parametersHash, development: true, verifyingKeys, onStep };
   await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: enrolmentAccount, value: JUDGE_WEI }, 0);
-  return deployContracts({ ...deployment, proxies: proxyKeys.map(({ account }) => account.address), threshold: plan.threshold });
+  const firstBlock = Math.max(0, (await provider.getBlockNumber()) - (plan.externalChain?.confirmations ?? 0));
+  return {
+    firstBlock,
+    ...(await deployContracts({ ...deployment, proxies: proxyKeys.map(({ account }) => account.address), threshold: plan.threshold })),
+  };
 }
 
 /** What was made for a network, and goes into its file. */
 interface NetworkParts {
-  readonly contracts: Awaited<ReturnType<typeof deployContracts>>;
+  readonly contracts: Awaited<ReturnType<typeof deployContracts>> & { readonly firstBlock: number };
   readonly circuits: Network['circuits'];
   readonly ports: Ports;
   readonly chain: Pick<Network['chain'], 'genesisHash' | 'rpcUrls'>;
@@ -262,7 +266,13 @@ function describeNetwork(plan: NetworkPlan, { ports, chain, contracts, authority
   const { entityRegistry, dataRecords, groth16Verifier: verifier, tradeMarket: address } = contracts;
   const signing = proxies.map((proxy, position) => ({ ...proxy, account: (proxyKeys[position] as ProxyKeys).account.address }));
   const market = { version: 2 as const, address, verifier, circuits, threshold, proxies: signing };
-  return { ...common, version: 2, serial: 1, contracts: { entityRegistry, dataRecords, markets: [market] } };
+  return {
+    ...common,
+    version: 2,
+    serial: 1,
+    firstBlock: contracts.firstBlock,
+    contracts: { entityRegistry, dataRecords, markets: [market] },
+  };
 }
 
 /** Leaves in the homes of the PKG and the proxies what they need to start. */

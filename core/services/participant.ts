@@ -5,11 +5,10 @@
  * Invariant: the phrase and what derives from it stay in this process and in the sealed home.
  */
 
-import type { JsonRpcProvider } from 'ethers';
 import type { z } from 'zod';
 import { BlockClock } from '../adapters/chain/block-clock.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
-import { providerOf } from '../adapters/chain/ethers-provider.ts';
+import { type ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../adapters/chain/ethers-transaction-sender.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
@@ -122,7 +121,7 @@ export class Participant {
   readonly #pkgClient: PkgClient;
   readonly #keys = new Map<number, PseudonymKeys>();
   #identity: Identity;
-  readonly #provider: JsonRpcProvider;
+  readonly #provider: ChainProvider;
   readonly #rpcUrl: string | undefined;
   readonly #workplace: Workplace;
   readonly #filesOf: FilesOfCircuit;

@@ -125,6 +125,8 @@ const secondVersion = z.object({
   version: z.literal(2),
   /** A file replaces one with a lower number. */
   serial: z.int().positive(),
+  /** The height of the chain before the first contract was deployed. */
+  firstBlock: z.int().min(0).optional(),
   authority: authority.optional(),
   contracts: z.object({
     entityRegistry: hexOf(20),
@@ -147,13 +149,14 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly contracts: ContractAddresses;
   /** 0 for a file of version 1. */
   readonly serial: number;
+  readonly firstBlock: number;
   readonly authority?: NetworkAuthority | undefined;
   /** Markets of version 2; the last one takes new trades. */
   readonly markets: readonly TradeMarket[];
 }
 
 function networkOf(content: NetworkContent): Network {
-  if (content.version === 1) return { ...content, serial: 0, markets: [] };
+  if (content.version === 1) return { ...content, serial: 0, firstBlock: 0, markets: [] };
   const { markets, ...contracts } = content.contracts;
   const newest = markets.at(-1) as TradeMarket;
   return {
@@ -165,6 +168,7 @@ function networkOf(content: NetworkContent): Network {
       sharingMarket: contracts.sharingMarket ?? noContract,
       tradeMarket: newest.address,
     },
+    firstBlock: content.firstBlock ?? 0,
     markets,
     proxies: newest.proxies,
     threshold: newest.threshold,

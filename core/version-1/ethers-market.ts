@@ -1,7 +1,9 @@
 /** The market read over Ethereum JSON-RPC: {@link MarketReader} with ethers. */
-import { Contract, type JsonRpcProvider, type Result, zeroPadValue } from 'ethers';
+
+import { Contract, type Result, zeroPadValue } from 'ethers';
 import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
 import { asking, type ContractEvent, finalBlock, finalEvents, hex, newestSeconds, topicOf } from '../adapters/chain/contract-events.ts';
+import type { ChainProvider } from '../adapters/chain/ethers-provider.ts';
 import { timelineEntry } from '../adapters/chain/timeline-entry.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { ContractAddresses } from '../sharing/chain.ts';
@@ -16,7 +18,7 @@ const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`
 type EventContract = 'entityRegistry' | 'dataRecords' | 'sharingMarket';
 
 /** A reader of the market over one provider; `confirmations` is the network's. */
-export function createEthersMarket(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): MarketReader {
+export function createEthersMarket(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): MarketReader {
   const open = (name: EventContract) => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
   const contracts: Record<EventContract, Contract> = {
     entityRegistry: open('entityRegistry'),

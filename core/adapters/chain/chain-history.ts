@@ -1,9 +1,11 @@
 /** What a pseudonym did on chain, from events and calldata: all that a home which was lost can be rebuilt from. */
-import { Contract, type JsonRpcProvider, zeroPadValue } from 'ethers';
+
+import { Contract, zeroPadValue } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { ContractAddresses } from '../../sharing/chain.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
 
 /** Calldata is looked through for a salt up to here: far beyond what the contracts' own calls take. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
@@ -48,7 +50,7 @@ export interface ChainHistory {
 }
 
 /** The history over one provider; `confirmations` is the network's. */
-export function createChainHistory(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): ChainHistory {
+export function createChainHistory(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): ChainHistory {
   const open = (name: 'sharingMarket' | 'dataRecords') => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('sharingMarket'), open('dataRecords')];
   const { tradeMarket } = addresses;

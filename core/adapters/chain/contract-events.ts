@@ -1,11 +1,16 @@
 /** Events of contracts over Ethereum JSON-RPC, and the errors of a chain that does not answer. */
-import { type Contract, type JsonRpcProvider, type LogDescription, Result } from 'ethers';
+
+import { type Contract, type Filter, type JsonRpcProvider, type Log, type LogDescription, Result } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { systemClock } from '../system/system-clock.ts';
+import type { ChainProvider } from './ethers-provider.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
-/** Blocks that one log query spans: what ordinary nodes allow. */
+/** Blocks that a log query spans at first. */
 const LOG_BLOCKS_MAX = 10_000;
+/** How nodes say that a query spans too many blocks or finds too many events. They share no error code for it. */
+const tooWide =
+  /range|(?:blocks?|results|logs|response).*(?:exceed|limit|large)|(?:more than|too many|limited to|at most|max).*(?:block|results|logs)/i;
 
 /** An event with its arguments. */
 export interface ContractEvent {
@@ -31,28 +36,37 @@ export async function newestSeconds(provider: JsonRpcProvider): Promise<bigint> 
 
 /** The final events of a contract under these topics, oldest first. */
 export async function finalEvents(
-  provider: JsonRpcProvider,
+  provider: ChainProvider,
   contract: Contract,
   topics: (string | string[] | null)[],
   confirmations: number,
 ): Promise<ContractEvent[]> {
   const last = await finalBlock(provider, confirmations);
   const address = await contract.getAddress();
-  const found: ContractEvent[] = [];
-  for (let fromBlock = 0; fromBlock <= last; fromBlock += LOG_BLOCKS_MAX) {
-    const toBlock = Math.min(last, fromBlock + LOG_BLOCKS_MAX - 1);
-    for (const log of await provider.getLogs({ address, topics, fromBlock, toBlock })) {
-      const parsed = contract.interface.parseLog(log);
-      if (parsed)
-        found.push({
-          event: parsed.name,
-          blockNumber: log.blockNumber,
-          transactionHash: hex(log.transactionHash),
-          args: argumentsOf(parsed),
-        });
+  return (await logsUpTo(provider, { address, topics }, last)).flatMap((log) => {
+    const parsed = contract.interface.parseLog(log);
+    if (!parsed) return [];
+    return { event: parsed.name, blockNumber: log.blockNumber, transactionHash: hex(log.transactionHash), args: argumentsOf(parsed) };
+  });
+}
+
+/** Reads the logs in ranges of blocks, and halves a range that the node refuses. */
+export async function logsUpTo(provider: ChainProvider, filter: Filter, last: number): Promise<Log[]> {
+  const found: Log[][] = [];
+  let blocksMax = LOG_BLOCKS_MAX;
+  for (let fromBlock = provider.firstBlock; fromBlock <= last; ) {
+    const blocks = Math.min(blocksMax, last - fromBlock + 1);
+    try {
+      found.push(await provider.getLogs({ ...filter, fromBlock, toBlock: fromBlock + blocks - 1 }));
+      fromBlock += blocks;
+    } catch (error) {
+      // Hosted nodes refuse with an HTTP status, others with an error of JSON-RPC.
+      const { error: refusal, info } = error as { error?: { message?: unknown }; info?: { responseBody?: unknown } };
+      if (blocks === 1 || !tooWide.test(String(refusal?.message ?? info?.responseBody).slice(0, 500))) throw error;
+      blocksMax = Math.ceil(blocks / 2);
     }
   }
-  return found;
+  return found.flat();
 }
 
 /** Nothing checks that texts on the chain are UTF-8, and ethers throws when one that is not is read. Here it is empty. */

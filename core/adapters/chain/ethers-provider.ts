@@ -1,7 +1,10 @@
 /** The connection to a chain over Ethereum JSON-RPC, by one of several nodes that answer for it. */
+
 import type { Agent } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   FetchRequest,
+  type FetchResponse,
   isError,
   type JsonRpcPayload,
   JsonRpcProvider,
@@ -30,6 +33,14 @@ function networkFailure(error: unknown): unknown {
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
 }
 
+/** A busy node names seconds in `Retry-After`, which ethers takes for milliseconds. False if the wait is too long for this request. */
+async function waitAsTold(request: FetchRequest, response: FetchResponse): Promise<boolean> {
+  const waitMs = 1000 * Number(/^\d+$/.exec(response.headers['retry-after'] ?? '')?.[0] ?? 0);
+  if (waitMs >= request.timeout) return false;
+  await delay(waitMs);
+  return true;
+}
+
 /**
  * Asks one node as long as it answers, so that what was written is read, and the next one from then on when it does not.
  * Trusts no cache (nonces go stale with instant blocks) and does not ask for the network again.
@@ -38,6 +49,8 @@ export class ChainProvider extends JsonRpcProvider {
   readonly #nodes: readonly FetchRequest[];
   /** The connections to each node. ethers leaves one open whose answer it gave up, and the process would not end before the node does. */
   readonly #agents: readonly Agent[];
+  /** No event of the network is older than this block. */
+  readonly firstBlock: number;
   #current = 0;
   /** For the request that is sent next. */
   #answerMs = answerMsMax;
@@ -46,14 +59,16 @@ export class ChainProvider extends JsonRpcProvider {
   constructor(
     rpcUrls: readonly string[],
     chainId: number,
-    { batches, authority }: { batches?: boolean } & Pick<Network, 'authority'> = {},
+    { batches, authority, firstBlock = 0 }: { batches?: boolean; firstBlock?: number } & Pick<Network, 'authority'> = {},
   ) {
     assert(rpcUrls.length > 0, 'a chain has the address of a node');
     super(rpcUrls[0], chainId, { staticNetwork: true, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
+    this.firstBlock = firstBlock;
     this.#agents = rpcUrls.map((url) => newAgent({ url, authority }));
     this.#nodes = rpcUrls.map((url, position) => {
       const node = new FetchRequest(url);
       node.getUrlFunc = FetchRequest.createGetUrlFunc({ agent: this.#agents[position] });
+      node.retryFunc = waitAsTold;
       return node;
     });
   }
@@ -107,6 +122,9 @@ export class ChainProvider extends JsonRpcProvider {
 }
 
 /** The chain of a network, by the nodes that its file names or by `rpcUrl`. */
-export function providerOf({ chain, authority }: Pick<Network, 'chain' | 'authority'>, rpcUrl?: string): ChainProvider {
-  return new ChainProvider(rpcUrl === undefined ? chain.rpcUrls : [rpcUrl], chain.chainId, { authority });
+export function providerOf(
+  { chain, authority, firstBlock }: Pick<Network, 'chain' | 'authority' | 'firstBlock'>,
+  rpcUrl?: string,
+): ChainProvider {
+  return new ChainProvider(rpcUrl === undefined ? chain.rpcUrls : [rpcUrl], chain.chainId, { authority, firstBlock });
 }

@@ -1,12 +1,13 @@
 /** The market of version 2 read over Ethereum JSON-RPC: {@link TradeReader} with ethers. */
 
-import { Contract, type JsonRpcProvider, type Result, zeroPadValue } from 'ethers';
+import { Contract, type Result, zeroPadValue } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { addressOf, type ContractAddresses } from '../../sharing/chain.ts';
 import type { TimelineEntry } from '../../sharing/timeline.ts';
 import { saleStates, type TradeOffer, type TradeReader, type TradeRequest } from '../../sharing/trade/market.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalBlock, finalEvents, hex, newestSeconds, topicOf } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
 import { timelineEntry } from './timeline-entry.ts';
 
 const integer = (value: unknown): bigint => BigInt(String(value));
@@ -14,7 +15,7 @@ const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`
 const zeroAddress = `0x${'0'.repeat(40)}`;
 
 /** A reader of the market over one provider; `confirmations` is the network's. */
-export function createEthersTrade(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): TradeReader {
+export function createEthersTrade(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): TradeReader {
   const open = (name: 'tradeMarket' | 'dataRecords') => new Contract(addressOf(addresses, name), loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('tradeMarket'), open('dataRecords')];
   const topic = (event: string): string => topicOf(market, event);

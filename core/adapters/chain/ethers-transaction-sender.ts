@@ -241,7 +241,7 @@ async function broadcast(provider: ChainProvider, transaction: SignedTransaction
     const message = String(answer?.message ?? (error as Error).message);
     if (answer?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
     // The chain has this transaction already, or its nonce is used: the receipt and the nonce, asked next, tell which.
-    if (!/already known|already imported|nonce too low|known transaction|nonce has already been used/i.test(message)) throw error;
+    if (!/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message)) throw error;
   }
 }
 

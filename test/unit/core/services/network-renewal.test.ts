@@ -8,7 +8,7 @@ import type { Network, SignedNetwork } from '../../../../core/sharing/network-fi
 import { paperNetwork, repeated } from '../../../kit/network-file.ts';
 
 const signer = repeated('0a', 32);
-const known: SignedNetwork = { network: { ...paperNetwork, serial: 4, markets: [] }, signer };
+const known: SignedNetwork = { network: { ...paperNetwork, firstBlock: 0, serial: 4, markets: [] }, signer };
 const next = (change: Partial<Network>, by: Hex = signer): SignedNetwork => ({
   network: { ...known.network, serial: 5, ...change },
   signer: by,

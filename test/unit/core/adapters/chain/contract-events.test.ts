@@ -1,7 +1,9 @@
 /** Events that anybody can publish, read for everybody: one with bytes that are no text must not hide the others. */
-import type { Contract, JsonRpcProvider } from 'ethers';
+
+import type { Contract } from 'ethers';
 import { expect, test } from 'vitest';
 import { loadContractArtifact } from '../../../../../core/adapters/chain/contract-artifacts.ts';
+import type { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../../../../../core/adapters/chain/ethers-trade.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 
@@ -10,11 +12,12 @@ const contracts = { entityRegistry: account, dataRecords: account, groth16Verifi
 const requestId: Hex = `0x${'22'.repeat(32)}`;
 
 /** A chain with one request, whose words are these bytes. */
-function chainWith(words: string): JsonRpcProvider {
+function chainWith(words: string): ChainProvider {
   const { abi } = loadContractArtifact('tradeMarket') as unknown as { abi: Contract['interface'] };
   const { data, topics } = abi.encodeEventLog('Published', [requestId, account, 5n, [10n, 1n, 0n, true], 'abcd']);
   const log = { topics, data: data.replace('61626364', words), blockNumber: 1, transactionHash: `0x${'33'.repeat(32)}` };
   return {
+    firstBlock: 0,
     getBlockNumber: async () => 1,
     getLogs: async ({ address }: { address: string }) => (address === account ? [log] : []),
   } as never;

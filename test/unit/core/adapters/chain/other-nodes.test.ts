@@ -1,0 +1,80 @@
+/** Limits and words of nodes that others make, such as Besu, Nethermind and hosted ones. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { logsUpTo } from '../../../../../core/adapters/chain/contract-events.ts';
+import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
+import { EthersTransactionSender } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+
+vi.mock('node:timers/promises', () => ({ setTimeout: vi.fn(async () => undefined) }));
+
+interface Call {
+  readonly id: number;
+  readonly method: string;
+  readonly params: [{ fromBlock: string; toBlock: string }];
+}
+
+async function nodeThat(answer: (call: Call) => { status?: number; result?: unknown; refusal?: string }): Promise<ChainProvider> {
+  const server = createServer(async (request, response) => {
+    const call = (await json(request)) as Call;
+    const { status = 200, result, refusal } = answer(call);
+    const error = refusal && { code: -32010, message: refusal };
+    response.writeHead(status, { 'retry-after': '3' }).end(JSON.stringify({ jsonrpc: '2.0', id: call.id, result, error }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const provider = new ChainProvider([`http://127.0.0.1:${(server.address() as AddressInfo).port}`], 5, { firstBlock: 70_000 });
+  onTestFinished(() => {
+    provider.destroy();
+    server.close();
+  });
+  return provider;
+}
+
+test.each([
+  [200, 'Requested range exceeds maximum RPC range limit'],
+  [200, 'query returned more than 10000 results'],
+  [400, 'Log response size exceeded.'],
+])('reads each block since the deployment once, if the node answers %i "%s"', async (status, refusal) => {
+  const read: string[] = [];
+  const provider = await nodeThat(({ params: [range] }) => {
+    const [from, to] = [Number(range.fromBlock), Number(range.toBlock)];
+    if (to - from >= 3_000) return { status, refusal };
+    read.push(`${from}-${to}`);
+    return { result: [] };
+  });
+  await logsUpTo(provider, {}, 80_000);
+  expect(read).toEqual(['70000-72499', '72500-74999', '75000-77499', '77500-79999', '80000-80000']);
+});
+
+test('gives up when the node refuses a single block', async () => {
+  await expect(logsUpTo(await nodeThat(() => ({ refusal: 'bad range' })), {}, 80_000)).rejects.toThrow('bad range');
+});
+
+test('takes Retry-After as seconds', async () => {
+  let calls = 0;
+  const provider = await nodeThat(() => (calls++ === 0 ? { status: 429 } : { result: '0x7' }));
+  expect(await provider.getBlockNumber()).toBe(7);
+  expect(delay).toHaveBeenCalledWith(3_000);
+});
+
+test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction that is %s', async (refusal) => {
+  const enough = new AbortController();
+  let sent = 0;
+  const provider = await nodeThat(({ method }) => {
+    if (method !== 'eth_sendRawTransaction') return { result: method === 'eth_getTransactionCount' ? '0x0' : null };
+    if (++sent === 2) enough.abort();
+    return { refusal };
+  });
+  const from: Hex = `0x${'11'.repeat(20)}`;
+  const sender = new EthersTransactionSender(
+    provider,
+    { entityRegistry: from, dataRecords: from, groth16Verifier: from, sharingMarket: from },
+    0,
+  );
+  await expect(sender.deliver({ raw: '0x', hash: `0x${'22'.repeat(32)}`, from, nonce: 0 }, enough.signal)).rejects.toThrow();
+  expect(sent).toBe(2);
+});
