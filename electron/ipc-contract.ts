@@ -53,6 +53,7 @@ import {
   offerView,
   outboxView,
   paceView,
+  paymentView,
   personView,
   presetView,
   progressView,
@@ -68,6 +69,7 @@ import {
   serviceView,
   settingsView,
   statementView,
+  statisticsView,
   tablePlace,
   tableView,
   taskView,
@@ -242,6 +244,7 @@ export const contract = {
   'dataset.remove': call('vault', datasetRef, done),
   'dataset.activity': call('vault', datasetRef, z.array(activityView)),
   'table.rows': call('data', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
+  'table.statistics': call('data', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
   'table.series': call(
     'data',
     z.strictObject({
@@ -278,7 +281,7 @@ export const contract = {
 
   // Trades
   /** `columns` answer the slots in order; those with the titles asked for where it is null. */
-  'offer.dryRun': task(
+  'offer.dryRun': call(
     'vault',
     z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
     dryRunView,
@@ -290,6 +293,7 @@ export const contract = {
   ),
   'offer.continue': task('vault', offerRef, offerView),
   'offer.list': call('vault', nothing, z.array(offerView)),
+  'offer.payments': call('vault', nothing, z.array(paymentView)),
   'offer.get': call('vault', offerRef, offerView),
   'offer.step': task('vault', z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, false),
   'purchase.fetch': task('vault', offerRef, offerView),

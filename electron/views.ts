@@ -98,6 +98,8 @@ export const profileView = z.strictObject({
   watchesFolder: z.boolean(),
 });
 export type ProfileView = z.infer<typeof profileView>;
+/** The name of the network that "Try with sample data" makes. */
+export const sampleNetworkName = 'Sample network';
 /** A network that this installation made and can run. */
 export const ownNetworkView = z.strictObject({
   id: localId,
@@ -325,6 +327,14 @@ export const seriesView = z.strictObject({
   minimum: z.array(z.number().nullable()),
   maximum: z.array(z.number().nullable()),
 });
+const timeSpan = z.strictObject({ from: z.number(), to: z.number() });
+/** Of a column of numbers, with times in milliseconds; core/dataset/table/statistics.ts. */
+export const statisticsView = z.strictObject({
+  values: z.int(),
+  missing: z.int(),
+  range: z.strictObject({ least: z.number(), mean: z.number(), greatest: z.number() }).nullable(),
+  time: timeSpan.extend({ step: z.number(), gaps: z.int(), longest: z.array(timeSpan) }).nullable(),
+});
 
 // Requirements
 
@@ -357,16 +367,17 @@ export const requirementView = z.strictObject({
   obstacle: errorView.nullable(),
 });
 export type RequirementView = z.infer<typeof requirementView>;
-/** How a dataset of the user stands to a requirement, from its columns alone. */
+/** How a dataset of the user stands to a requirement; core/services/matcher.ts. */
 export const matchView = z.strictObject({
   datasetId: id32,
   datasetName: line(200),
-  /** `all`: found by their names; `some`: there are columns that could answer; `none`: something is asked that no column measures. */
-  columns: z.enum(['all', 'some', 'none']),
-  enoughRows: z.boolean(),
+  verdict: z.enum(['meets', 'other-names', 'no-unit', 'unchecked', 'fails', 'no-column', 'unreadable']),
+  columns: z.array(z.int().nullable()),
   ready: z.boolean(),
 });
 export type MatchView = z.infer<typeof matchView>;
+/** Verdicts on data whose values meet every condition. */
+export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /** A requirement tried on a dataset: its slots and their claims in the order of the words. */
 export const dryRunView = z.strictObject({
   holds: z.boolean(),
@@ -420,6 +431,9 @@ export const offerView = z.strictObject({
   received: z.boolean(),
 });
 export type OfferView = z.infer<typeof offerView>;
+/** A trade that was paid, and when. */
+export const paymentView = z.strictObject({ offer: offerView, atSeconds: seconds });
+export type PaymentView = z.infer<typeof paymentView>;
 export const receivedView = z.strictObject({
   offerId: offerIdText,
   requestId: id32,

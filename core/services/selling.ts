@@ -78,6 +78,8 @@ export async function importTable(participant: Participant, files: Inputs, choic
   return work;
 }
 
+/** The document that names the successor of a dataset of version 1. */
+export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.slice(2)}`;
 const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
 
 /** A dataset as version 2 has it. One of version 1 is imported again, once, from the file in its folder; its old trades keep the old one. */
@@ -85,7 +87,7 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   const work = await datasetNamed(participant, datasetId);
   if (work.version === 2) return work;
   const { documents } = participant;
-  const document = `renewed-${datasetId.slice(2)}`;
+  const document = renewedDocument(datasetId);
   const renewed = await documents.load(document, renewedSchema);
   if (renewed !== undefined) return datasetNamed(participant, renewed.datasetId);
   const files = await participant.firstFiles;

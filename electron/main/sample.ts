@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { writing } from '../../core/adapters/system/atomic-file.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
+import { sampleNetworkName } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation } from './installation.ts';
 import { type Networks, scaled } from './networks.ts';
@@ -30,7 +31,7 @@ export interface SamplePorts {
 
 /** `profile.trySample`. Cancelled, failed or ended on the way, it leaves nothing that would stand beside the next one. */
 export async function trySample(ports: SamplePorts, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
-  const network = await ports.networks.create({ name: 'Sample network', proxies: 4, threshold: 2 }, scaled(context, 0, 0.5));
+  const network = await ports.networks.create({ name: sampleNetworkName, proxies: 4, threshold: 2 }, scaled(context, 0, 0.5));
   ports.installation.update({ unfinishedSample: network });
   try {
     const people = await makePeople(ports, network, context);

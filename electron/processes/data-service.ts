@@ -22,6 +22,7 @@ import { morePaths, path } from './work-shapes.ts';
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'table.rows': contract['table.rows'].request.extend({ home: path }),
+  'table.statistics': contract['table.statistics'].request.extend({ home: path }),
   'table.series': contract['table.series'].request.extend({ home: path }),
 } as const;
 
@@ -80,6 +81,10 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     'table.rows': async (value: unknown, context: CallContext) => {
       const { home, place, offset, count } = windowShapes['table.rows'].parse(value);
       return (await tableOf(home, place)).rows(offset, count, { signal: context.signal, onProgress: stepOf('index', context).tell });
+    },
+    'table.statistics': async (value: unknown, { signal }: CallContext) => {
+      const { home, place, source } = windowShapes['table.statistics'].parse(value);
+      return (await tableOf(home, place)).statistics(source, signal);
     },
     'table.series': async (value: unknown, { signal }: CallContext) => {
       const { home, place, ...request } = windowShapes['table.series'].parse(value);

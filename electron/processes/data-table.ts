@@ -1,6 +1,7 @@
 /** Rows and series of datasets for windows, however many rows there are. Memory is bounded by what is asked for. */
 import { holdsTable } from '../../core/adapters/datasets/table-folder.ts';
 import { AppError } from '../../core/base/app-error.ts';
+import { type Statistics, statisticsOf } from '../../core/dataset/table/statistics.ts';
 import type { TransferOptions } from '../../core/sharing/service-ports.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
 import type { ColumnView } from '../views.ts';
@@ -90,6 +91,21 @@ export class DataTable {
       }
     }
     return series;
+  }
+
+  /** Figures and gaps of a column. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
+  async statistics(source: number, signal: AbortSignal): Promise<Statistics> {
+    const cells = this.#cells;
+    const column = cells.columns.find((each) => each.source === source);
+    if (column?.type !== 'number') throw notNumbers();
+    const time = cells.columns.find(({ type }) => type === 'time');
+    return statisticsOf(async function* () {
+      for (let row = 0; row < cells.totalRows; row += BATCH_ROWS) {
+        signal.throwIfAborted();
+        const rows = Math.min(BATCH_ROWS, cells.totalRows - row);
+        yield { values: await cells.numbers(column, row, rows), times: time === undefined ? [] : await cells.numbers(time, row, rows) };
+      }
+    });
   }
 
   close(): Promise<void> {

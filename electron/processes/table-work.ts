@@ -63,6 +63,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   recompute: { takes: [offerIdText, id] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
   commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },
+  facts: { takes: [facts] },
   cells: { takes: [id, position] },
   encrypt: { takes: [facts, bytes(32, 32), label], writes: ({ datasetId }) => datasetId },
   receive: { takes: [offerIdText, id, bytes(32, 32), label, expected], writes: (offerId) => offerId },

@@ -28,6 +28,7 @@ import {
   receivedSave,
   requirementOffers,
 } from './vault-first-trades.ts';
+import { paymentList } from './vault-payments.ts';
 import { openRequests, ownRequests, requestCheck, requestContinue, requestDiscard, requestGet, requestPublish } from './vault-requests.ts';
 import {
   boughtCheck,
@@ -100,6 +101,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
       return (await saleGet(vault, offerId)) ?? offerGet(vault, offerId);
     },
     'offer.list': async () => [...(isNew ? await saleList(vault) : []), ...(await offerList(vault))],
+    'offer.payments': () => paymentList(vault),
     'offer.get': async ({ offerId }) => ((await isFirst(offerId)) ? undefined : await saleGet(vault, offerId)) ?? offerGet(vault, offerId),
     'offer.step': async ({ offerId, step }) => ((await isFirst(offerId)) ? offerStep(vault, offerId, step) : saleTakeBack(vault, offerId)),
     'purchase.fetch': ({ offerId }, context) => goOn(offerId, {}, context),

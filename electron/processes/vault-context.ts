@@ -3,6 +3,7 @@
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Agenda, EntryName, EntryProgress } from '../../core/services/agenda.ts';
+import type { Matcher } from '../../core/services/matcher.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import type { DatasetDocument } from '../../core/version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../core/version-1/dataset-work.ts';
@@ -18,6 +19,7 @@ export type Topic = EventOf<'data.changed'>['topics'][number];
 export interface Vault {
   readonly participant: Participant;
   readonly agenda: Agenda;
+  readonly matcher: Matcher;
   readonly chain: ChainMemory;
   /** `dataset.json` of a dataset, which never changes; undefined when its files are not here. */
   readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;

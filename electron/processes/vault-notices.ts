@@ -1,9 +1,11 @@
-/** Tells the user what it waits for has happened: an offer arrived, was accepted, data can be received, a trade was paid. Each is told once. */
+/** Tells the user what it waits for has happened: a request matches, an offer arrived or was bought, a trade was paid. Each is told once. */
 import { type Said, type Sentence, say } from '../../core/base/sentence.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
-import type { AboutView, OfferView } from '../views.ts';
+import { type AboutView, matchingVerdicts, type OfferView } from '../views.ts';
 import type { Vault } from './vault-context.ts';
 import { offerList } from './vault-first-trades.ts';
+import { roleNames } from './vault-people.ts';
+import { openRequests } from './vault-requests.ts';
 import { saleList } from './vault-sales.ts';
 
 /** What main shows as a notice of the system. */
@@ -38,13 +40,36 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
 export class VaultNotices {
   readonly #tell: (notice: Notice) => void;
   #seen: Map<string, OfferView['chainState']> | undefined;
+  #requests: Set<string> | undefined;
 
   constructor(tell: (notice: Notice) => void) {
     this.#tell = tell;
   }
 
-  /** Looks at every trade; what had happened before the first look is no news. */
+  /** Looks at every trade and request; what had happened before the first look is no news. */
   async look(vault: Vault): Promise<void> {
+    await this.#lookAtTrades(vault);
+    const { participant } = vault;
+    if (tradesByVersion2(participant) && roleNames(participant.applied.roles).includes('owner')) await this.#lookAtRequests(vault);
+  }
+
+  async #lookAtRequests(vault: Vault): Promise<void> {
+    const open = await openRequests(vault);
+    const before = this.#requests;
+    this.#requests = new Set([...(before ?? []), ...open.map(({ requirement }) => requirement.requestId)]);
+    if (before === undefined) return;
+    for (const { requirement, matches } of open) {
+      const match = matches.find(({ verdict }) => matchingVerdicts.includes(verdict));
+      if (match === undefined || before.has(requirement.requestId)) continue;
+      this.#tell({
+        about: { kind: 'requirement', id: requirement.requestId, side: 'owner' },
+        title: say`A new request matches your data`,
+        body: say`A buyer asks for data like "${match.datasetName}".`,
+      });
+    }
+  }
+
+  async #lookAtTrades(vault: Vault): Promise<void> {
     const trades = [...(tradesByVersion2(vault.participant) ? await saleList(vault) : []), ...(await offerList(vault))];
     const before = this.#seen;
     this.#seen = new Map(trades.map(({ offerId, side, chainState }) => [`${side} ${offerId}`, chainState]));

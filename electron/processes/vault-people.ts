@@ -20,6 +20,7 @@ import { activityCsv } from './activity-csv.ts';
 import { clipped } from './data-columns.ts';
 import { isOwn, type Vault, whileOnline } from './vault-context.ts';
 import { offerList } from './vault-first-trades.ts';
+import { openRequests } from './vault-requests.ts';
 import { saleList, saleTimeline } from './vault-sales.ts';
 
 const peopleDocument = 'people';
@@ -106,6 +107,8 @@ export async function personList(vault: Vault): Promise<PersonView[]> {
     if (!isNobody(consumer)) meet(consumer, 'consumer', 1);
   }
   await whileOnline(async () => {
+    for (const { requirement } of tradesByVersion2(participant) ? await openRequests(vault) : [])
+      meet(requirement.publisher, 'consumer', 0);
     for (const requestId of await chain.requirementIds()) {
       const requirement = await chain.requirement(requestId);
       if (requirement !== null) meet(requirement.publisher, 'consumer', 0);

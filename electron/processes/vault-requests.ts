@@ -3,16 +3,9 @@
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Said } from '../../core/base/sentence.ts';
-import { ucumOf } from '../../core/dataset/import/units.ts';
-import { quantityOf } from '../../core/dataset/table/conversion.ts';
-import type { Column } from '../../core/dataset/table/table.ts';
-import { unitInSi } from '../../core/dataset/table/units.ts';
-import { columnsAsked } from '../../core/proofs/conditions/trial.ts';
-import type { Requirement, RequirementSlot } from '../../core/proofs/conditions/words.ts';
 import { askFor, requests, requirementProblem } from '../../core/services/buying.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { type KnownRequest, requestNamed, requestsSeen } from '../../core/services/selling.ts';
-import type { DatasetWork } from '../../core/sharing/dataset-record.ts';
 import { isPast } from '../../core/sharing/terms.ts';
 import { depositOf } from '../../core/sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../core/sharing/trade/request-workflow.ts';
@@ -60,43 +53,9 @@ export async function openRequests(vault: Vault): Promise<{ requirement: Require
       .filter(({ request }) => !isPast(request.deadline, now))
       .map(async (known) => ({
         requirement: await viewOfKnown(vault, known),
-        matches: await Promise.all(own.map((work) => matchOf(vault, known.requirement, work))),
+        matches: await vault.matcher.matches(known, isOwn(vault, known.request.buyer) ? [] : own),
       })),
   );
-}
-
-async function matchOf(vault: Vault, requirement: Requirement, work: DatasetWork): Promise<MatchView> {
-  const { columns, rows } = await shapeOf(vault, work);
-  const areNamed = columnsAsked(requirement, columns).every((position) => position !== null);
-  const canAnswer = requirement.slots.every((slot) => columns.some((column) => measuresWhatIsAsked(slot, column)));
-  const asked = requirement.slots.flatMap(({ claims }) =>
-    claims.flatMap((claim) => (claim.fact === 'values' && 'atLeast' in claim ? Number(claim.atLeast) : [])),
-  );
-  return {
-    datasetId: work.datasetId,
-    datasetName: work.name,
-    columns: !canAnswer ? 'none' : areNamed ? 'all' : 'some',
-    enoughRows: asked.every((least) => rows >= least),
-    ready: work.state === 'ready',
-  };
-}
-
-/** Whether a column holds such values, in a unit that can be converted. */
-function measuresWhatIsAsked(slot: RequirementSlot, { kind, unit }: Pick<Column, 'kind' | 'unit'>): boolean {
-  return kind === slot.kind && (slot.kind !== 'number' || quantityOf(unitInSi(unit)) === quantityOf(unitInSi(slot.unit)));
-}
-
-/** Columns and rows of a dataset, also of one of version 1, which is imported again before it is offered. */
-async function shapeOf({ participant, description }: Vault, { version, datasetId }: DatasetWork) {
-  const tables = await participant.tables;
-  if (version === 2) return tables.document(datasetId).catch(() => ({ columns: [], rows: 0 })); // its own page says that its files are gone
-  const document = await description({ kind: 'own', datasetId });
-  const kinds = { number: 'number', time: 'time', category: 'text', text: 'text' } as const;
-  const columns = (document?.schema.columns ?? []).map((column) => {
-    const unit = column.type === 'number' ? column.unit : '';
-    return { kind: kinds[column.type], title: column.name, unit: ucumOf(unit) ?? unit, decimals: 0, rounded: false };
-  });
-  return { columns, rows: document?.rows ?? 0 };
 }
 
 /** One's own requests, drafts among them, the newest deadline first. */

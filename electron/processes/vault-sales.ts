@@ -6,10 +6,12 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { replacing } from '../../core/adapters/system/atomic-file.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { readPublishedAnswer } from '../../core/proofs/conditions/answer.ts';
+import { tryColumns } from '../../core/proofs/conditions/matching.ts';
+import { columnsAsked } from '../../core/proofs/conditions/trial.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { boughtNamed, boughtOffers, checkBought, exportReceived, requests, saveBought } from '../../core/services/buying.ts';
 import { datasets } from '../../core/services/datasets.ts';
-import { draftSale, sales, tableOfDataset, takeBack, tryRequest } from '../../core/services/selling.ts';
+import { draftSale, requestNamed, sales, tableOfDataset, takeBack } from '../../core/services/selling.ts';
 import type { DatasetWork } from '../../core/sharing/dataset-record.ts';
 import type { TimelineEntry } from '../../core/sharing/timeline.ts';
 import { depositOf, marketOutcomes, type TradeOffer } from '../../core/sharing/trade/market.ts';
@@ -26,7 +28,8 @@ import { knownRequest, offersOf, timeNow } from './vault-requests.ts';
 
 const nobody: Hex = `0x${'00'.repeat(20)}`;
 
-function offerOnChain({ participant, chain }: Vault, offerId: string): Promise<TradeOffer | null> {
+/** An offer as the market has it, asked once a block. */
+export function offerOnChain({ participant, chain }: Vault, offerId: string): Promise<TradeOffer | null> {
   return chain.once(`sale ${offerId}`, () => participant.trade.offer(BigInt(offerId)));
 }
 
@@ -49,9 +52,9 @@ export async function saleDryRun(
 ): Promise<DryRunView> {
   const { participant } = vault;
   const watch = { signal, onTransfer: progressOf('check', onProgress) };
-  const { datasetId: table } = await tableOfDataset(participant, datasetId, watch);
-  const { slots } = await tryRequest(participant, requestId, table, columns ?? undefined, watch);
-  return trialView(slots, (await (await participant.tables).document(table)).columns);
+  const { requirement } = await requestNamed(participant, requestId);
+  const known = await vault.matcher.columnsOf(await tableOfDataset(participant, datasetId, watch));
+  return trialView(tryColumns(requirement, known, columns ?? columnsAsked(requirement, known)), known);
 }
 
 /** Offers an own dataset: from here on it goes on by itself, to the end of the trade. */

@@ -12,6 +12,7 @@ import { english, say } from '../../core/base/sentence.ts';
 import { Agenda } from '../../core/services/agenda.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { importPresets, removePreset } from '../../core/services/import-presets.ts';
+import { Matcher } from '../../core/services/matcher.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/participant-home.ts';
 import type { DatasetDocument } from '../../core/version-1/dataset-folder.ts';
@@ -154,6 +155,7 @@ async function serve(
   const vault: Vault = {
     participant,
     agenda,
+    matcher: new Matcher(participant),
     chain,
     changed,
     description: async (which: DatasetPlace) => {

@@ -127,7 +127,7 @@ export function makeQueryClient(): QueryClient {
 type Topic = EventOf<'data.changed'>['topics'][number];
 const channelsOf: Record<Topic, readonly string[]> = {
   datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open'],
-  requirements: ['requirement.'],
+  requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],
   activity: ['activity.', 'dataset.activity'],

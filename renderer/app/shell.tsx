@@ -2,6 +2,7 @@
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { useEvent } from '../api/client.ts';
+import { Guide } from '../features/home/checklist.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, Skeleton } from '../ui/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
@@ -69,25 +70,27 @@ function Frame() {
       <Rail screens={available} current={current} />
       <main ref={main} tabIndex={-1} className={styles.main}>
         <FailingServices />
-        <div className={styles.screen}>
-          <ErrorBoundary key={current?.name ?? path}>
-            <Suspense fallback={<Skeleton lines={5} />}>
-              <Switch>
-                <Route path="/welcome">
-                  <FirstStart />
-                </Route>
-                {available.map(({ name, path: base, Content }) => (
-                  <Route key={name} path={base === '/' ? '/' : `${base}/*?`}>
-                    <Content />
+        <Guide>
+          <div className={styles.screen}>
+            <ErrorBoundary key={current?.name ?? path}>
+              <Suspense fallback={<Skeleton lines={5} />}>
+                <Switch>
+                  <Route path="/welcome">
+                    <FirstStart />
                   </Route>
-                ))}
-                <Route>
-                  <Redirect to={trader === null ? operatorPath : '/'} replace />
-                </Route>
-              </Switch>
-            </Suspense>
-          </ErrorBoundary>
-        </div>
+                  {available.map(({ name, path: base, Content }) => (
+                    <Route key={name} path={base === '/' ? '/' : `${base}/*?`}>
+                      <Content />
+                    </Route>
+                  ))}
+                  <Route>
+                    <Redirect to={trader === null ? operatorPath : '/'} replace />
+                  </Route>
+                </Switch>
+              </Suspense>
+            </ErrorBoundary>
+          </div>
+        </Guide>
       </main>
       {drawer && <TasksDrawer onClose={() => setDrawer(false)} />}
       <Palette isOpen={palette} onClose={() => setPalette(false)} onTasks={() => setDrawer(true)} />

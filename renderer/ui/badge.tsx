@@ -24,6 +24,7 @@ export function Badge({
   );
 }
 
+/** States that ask nothing of anybody have no colour. */
 const tones: Readonly<Record<string, Tone>> = {
   ready: 'success',
   verified: 'success',
@@ -33,15 +34,6 @@ const tones: Readonly<Record<string, Tone>> = {
   running: 'success',
   reachable: 'success',
   online: 'success',
-  open: 'accent',
-  delivered: 'accent',
-  granted: 'accent',
-  accepted: 'accent',
-  recorded: 'accent',
-  uploaded: 'accent',
-  encrypted: 'accent',
-  proving: 'accent',
-  starting: 'accent',
   restarting: 'warning',
   pending: 'warning',
   'partly-running': 'warning',

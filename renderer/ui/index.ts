@@ -9,6 +9,7 @@ export * from './drop-zone.tsx';
 export * from './dropped-files.ts';
 export * from './feedback.tsx';
 export * from './fields.tsx';
+export * from './figures.tsx';
 export * from './format.ts';
 export * from './layout.tsx';
 export * from './list-header.tsx';

@@ -19,7 +19,7 @@ export function Amount({ wei, sign = false }: { readonly wei: string; readonly s
   return (
     <span className={styles.number}>
       {sign ? '+' : ''}
-      {t('amount', { amount: text })}
+      {t(text === '1' ? 'amount.single' : 'amount', { amount: text })}
     </span>
   );
 }

@@ -28,6 +28,8 @@ async function look({ app, window }: Seen, name: string, page: Page): Promise<st
   const faults: string[] = [];
   const add = (how: string, found: readonly string[]) => faults.push(...found.map((fault) => `${name}, ${how}: ${fault}`));
   await page.mouse.move(0, 0);
+  const primary = await page.locator('main :is(a, button)[class*="primary"]:visible').allInnerTexts();
+  if (primary.length > 1) add('more than one primary button', primary);
   const { theme: ownTheme, language: ownLanguage } = (await ask(window, 'app.get', {})).settings;
   for (const theme of ['light', 'dark'] as const) {
     await ask(window, 'app.settings', { theme });

@@ -1,7 +1,8 @@
 /**
- * The first page of the README, done by mouse and keyboard: from a cold start to a dataset that somebody received. Each step is timed
- * and told; none is asserted, since a machine may be slow.
+ * From a cold start to the payment, by the checklist alone: the test presses its buttons, and types and presses what its texts quote.
+ * Each step is timed and told; none is asserted, since a machine may be slow.
  */
+import type { Locator } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { handsAt } from './hands.ts';
@@ -15,6 +16,25 @@ beforeAll(async () => {
   running.window.setDefaultTimeout(30_000);
 });
 afterAll(() => running.close());
+
+/** Follows the checklist to a step, through another profile if it says so. Gives the words that the step quotes. */
+async function reach(guide: Locator, step: number): Promise<string[]> {
+  const onHome = guide.getByText(`${step - 1} of 5 done`);
+  await onHome.or(guide.getByText(`Step ${step} of 5`)).waitFor({ timeout: PATIENCE_MS });
+  const button = guide.getByRole('button').first();
+  const other = /^Continue as (.*)/.exec(await button.innerText())?.[1];
+  if (other !== undefined) {
+    await button.click();
+    await guide
+      .page()
+      .getByRole('heading', { name: `Hello, ${other}` })
+      .waitFor();
+    await onHome.waitFor();
+  }
+  await button.click();
+  await guide.getByText(`Step ${step} of 5`).waitFor();
+  return (await guide.getByText('“').innerText()).match(/(?<=“)[^”]+/g) ?? [];
+}
 
 test('a newcomer takes data from Ada to Carl', async () => {
   const { window, app } = running;
@@ -32,7 +52,8 @@ test('a newcomer takes data from Ada to Carl', async () => {
     times.push(`${((performance.now() - from) / 1000).toFixed(1).padStart(7)} s  ${name}`);
     await picture(app, `newcomer-${times.length}`);
   };
-  const { button, press, open, choose, agree, type, become } = handsAt(window);
+  const { press, agree, type } = handsAt(window);
+  const guide = window.getByRole('region', { name: 'Your first trade' });
 
   await step('Try with sample data', async () => {
     await window.getByRole('button', { name: /^Try with sample data/ }).click();
@@ -40,49 +61,31 @@ test('a newcomer takes data from Ada to Carl', async () => {
     await press('Set it up');
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: PATIENCE_MS });
   });
-  await step('Carl says what he needs', async () => {
-    await become('Carl');
-    await open('My requests');
-    await press('New request');
-    await window.getByLabel('What it measures').fill('temperature');
-    // The rest of the form by keyboard alone.
-    await type({ 'At least': '0', 'At most': '110', 'Rows, at least': '1000', Price: '5' });
-    await press('Publish');
-    await agree('Publish');
-    await window
-      .getByRole('region', { name: /request/i })
-      .getByText('Open', { exact: true })
-      .waitFor({ timeout: PATIENCE_MS });
+  await step('Carl asks for data', async () => {
+    const [measure = '', least = '', most = '', price = '', publish = ''] = await reach(guide, 1);
+    await window.getByLabel('What it measures').fill(measure);
+    await type({ 'At least': least, 'At most': most, Price: price });
+    await press(publish);
+    await agree(publish);
   });
-  await step('Ada encrypts and records her data', async () => {
-    await become('Ada');
-    await open('My data');
-    await choose(/Machine temperature/);
-    await press('Encrypt & record');
-    await button('See requests').first().waitFor({ timeout: PATIENCE_MS });
+  await step('Ada encrypts and records', async () => {
+    for (const words of await reach(guide, 2)) await press(words);
   });
-  await step('Ada tries the request and offers', async () => {
-    await press('See requests');
-    await choose(/temperature/);
-    await press('Try it');
-    // Her column has another name.
-    await window.getByRole('button', { name: /Your column for “temperature”/ }).click({ timeout: PATIENCE_MS });
-    await window.getByRole('option', { name: 'value' }).click();
-    await window.getByText('Your data meets the request', { exact: true }).waitFor({ timeout: PATIENCE_MS });
-    await press('Offer');
-    await window.getByText('You need not be online', { exact: false }).first().waitFor({ timeout: PATIENCE_MS });
+  await step('Ada offers', async () => {
+    for (const words of await reach(guide, 3)) await press(words);
   });
-  await step('Carl buys, receives and pays', async () => {
-    await become('Carl');
-    await open('My requests');
-    await choose(/temperature/);
-    await press('Buy');
-    await agree('Buy');
-    await window.getByText('See the data').click({ timeout: PATIENCE_MS });
-    await window.getByText('2013-12-02', { exact: false }).first().waitFor();
-    await window.getByText('Complete', { exact: true }).first().waitFor({ timeout: PATIENCE_MS });
+  await step('Carl buys', async () => {
+    const [buy = ''] = await reach(guide, 4);
+    await press(buy);
+    await agree(buy);
+    await guide.getByText('Your first trade is complete.').waitFor({ timeout: PATIENCE_MS });
+  });
+  await step('Ada is paid', async () => {
+    await guide.getByRole('button', { name: 'Continue as Ada' }).click();
+    await guide.getByRole('button', { name: 'See earnings' }).click();
+    await window.getByText('You earned 5 coins from one sale.').waitFor();
   });
   const total = (performance.now() - begun) / 1000;
   process.stdout.write(`${times.join('\n')}\n${total.toFixed(1).padStart(7)} s  in all\n`);
-  expect(times).toHaveLength(5);
+  expect(times).toHaveLength(6);
 });

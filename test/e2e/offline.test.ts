@@ -85,7 +85,7 @@ describe('with the network stopped', () => {
     await window.getByRole('button', { name: /tasks|Tasks/ }).click();
     const drawer = window.getByRole('complementary', { name: 'Tasks' });
     await drawer.getByText('Waiting for the network').nth(1).waitFor();
-    await drawer.getByText('Share a dataset').first().waitFor();
+    await drawer.getByText('Record a dataset').first().waitFor();
     await picture(running.app, 'offline-tasks');
     await window.keyboard.press('Escape');
     await window.getByRole('navigation').getByRole('link', { name: 'Home', exact: true }).click();

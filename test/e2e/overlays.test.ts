@@ -132,7 +132,7 @@ describe('before and over the screens', () => {
       await window.getByRole('button', { name: 'Close tasks' }).click();
 
       await window.keyboard.press('ControlOrMeta+k');
-      await window.getByRole('dialog', { name: 'Commands' }).waitFor();
+      await window.getByRole('dialog', { name: 'Search' }).waitFor();
       await look('palette');
       await window.keyboard.type('zzz');
       await window.getByText('Nothing has that name.').waitFor();
@@ -255,7 +255,8 @@ describe('before and over the screens', () => {
       await look('tasks-done');
       await window.getByRole('button', { name: 'Close tasks' }).click();
       await goTo(`/grants/${offerId}`);
-      await press('Take back');
+      await press('More actions');
+      await window.getByRole('menuitem', { name: 'Take back' }).click();
       await lookAndCancel('ask-take-back');
 
       await ask(window, 'profile.switch', { profileId: carl });
@@ -272,10 +273,8 @@ describe('before and over the screens', () => {
         ({ pseudonyms }) => pseudonyms.some(({ credit }) => credit !== null && credit !== '0'),
       );
       await goTo('/settings/identity');
-      await window
-        .getByRole('button', { name: /^Withdraw from pseudonym/, disabled: false })
-        .first()
-        .click();
+      await press('More actions for pseudonym 1');
+      await window.getByRole('menuitem', { name: 'Pay out to an address' }).click();
       await lookAndCancel('ask-withdraw');
     }));
 

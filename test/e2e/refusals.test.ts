@@ -70,7 +70,6 @@ describe('what is refused', () => {
     await hands.open('Requests');
     await hands.choose(/value at most 50/i);
     await window.getByRole('main').getByText('Machine temperature', { exact: true }).click();
-    await hands.press('Try it');
     await window.getByText('Your data does not meet the request').waitFor();
     await window
       .getByText(/^Yours: \d/)

@@ -31,6 +31,7 @@ const screens: readonly Screen[] = [
   { name: 'open-requirement', route: '/open-requirements/:requestId', as: 'owner' },
   { name: 'grants', route: '/grants', as: 'owner' },
   { name: 'grant', route: '/grants/:offerId', as: 'owner' },
+  { name: 'earnings', route: '/earnings/all', as: 'owner' },
   { name: 'home-consumer', route: '/', as: 'consumer' },
   { name: 'requirements', route: '/requirements', as: 'consumer' },
   { name: 'requirement', route: '/requirements/:requestId', as: 'consumer' },
@@ -49,6 +50,9 @@ const screens: readonly Screen[] = [
   { name: 'pkg', route: '/pkg', as: 'operator' },
   { name: 'proxy', route: '/proxy', as: 'operator' },
   { name: 'settings', route: '/settings', as: 'owner' },
+  { name: 'settings-profile', route: '/settings/profile', as: 'owner' },
+  { name: 'settings-identity', route: '/settings/identity', as: 'owner' },
+  { name: 'settings-network', route: '/settings/network', as: 'owner' },
   { name: 'settings-services', route: '/settings/services', as: 'owner' },
   { name: 'new-profile', route: '/welcome', as: 'owner' },
 ];

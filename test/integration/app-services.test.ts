@@ -189,7 +189,7 @@ describe('two profiles of the app', () => {
     const { requestId } = requirement;
     const [open] = await owner.ask('requirement.open', {});
     expect(open?.requirement).toMatchObject({ requestId, mine: false });
-    expect(open?.matches).toEqual([{ datasetId, datasetName: 'Machine', columns: 'some', enoughRows: true, ready: true }]);
+    expect(open?.matches).toEqual([{ datasetId, datasetName: 'Machine', verdict: 'other-names', columns: [1], ready: true }]);
     expect(await owner.ask('offer.dryRun', { requestId, datasetId, columns: null })).toMatchObject({
       holds: false,
       slots: [{ column: null }],
@@ -246,6 +246,9 @@ describe('two profiles of the app', () => {
       timeout: 60_000,
       interval: 500,
     });
+    const [payment] = await owner.ask('offer.payments', {});
+    const ended = (await owner.ask('activity.list', {})).find(({ event }) => event === 'Ended');
+    expect(payment).toMatchObject({ offer: { offerId, price, side: 'owner' }, atSeconds: ended?.atSeconds });
     const identity = await owner.ask('identity.get', {});
     expect(identity.pseudonyms[0]?.credit).toBe(String(5n * ether + ether / 2n));
     await owner.ask('identity.withdraw', { pseudonymIndex: 0, to: identity.pseudonyms[0]?.address as string });
@@ -276,6 +279,7 @@ describe('two profiles of the app', () => {
     expect(waiting).toMatchObject({ state: 'encrypted', publishing: true, obstacle: { code: 'SERVICE_UNREACHABLE' } });
     expect(await owner.ask('outbox.list', {})).toContainEqual(expect.objectContaining({ kind: 'dataset', state: 'waiting' }));
     expect(await owner.ask('network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
+    await expect(owner.ask('offer.payments', {})).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
     expect((await owner.ask('dataset.list', {})).map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();

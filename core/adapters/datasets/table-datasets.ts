@@ -17,6 +17,7 @@ import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
+import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportTarget, exportTable } from '../export/export-table.ts';
@@ -192,6 +193,15 @@ export class TableDatasets {
     );
     await writeFileAtomically(place, utf8(JSON.stringify(commitment, withIntegers)));
     return commitment;
+  }
+
+  /** The facts of each column. It writes nothing, so it need not wait for other work on the dataset. */
+  async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
+    const folder = this.ownFolder(dataset.datasetId);
+    const columns = existsSync(join(folder, commitmentName))
+      ? (await this.commitment(dataset)).columns
+      : await withTable(folder, sampleColumns);
+    return columns.map(({ facts }) => facts);
   }
 
   /** The cells of a number or time column, as proofs show them. */

@@ -1,16 +1,15 @@
-/** One dataset: where it stands, the next action, and what is known of it in four tabs. */
+/** One dataset: where it stands, the next action, and what is known of it in tabs. */
 import { Lock, Pause, Play, Search, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
 import {
   Button,
   ConfirmDialog,
   DetailPane,
   ErrorPanel,
-  formatCount,
   Menu,
   Notice,
   ProgressList,
@@ -19,11 +18,13 @@ import {
   StateBadge,
   Tabs,
   TaskProgress,
+  Text,
   toast,
 } from '../../ui/index.ts';
 import { DatasetData } from './dataset-data.tsx';
-import { DatasetOverview } from './dataset-overview.tsx';
+import { DatasetFacts } from './dataset-facts.tsx';
 import { datasetSteps, goesOnByItself, nextAction } from './dataset-progress.ts';
+import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
 import { DatasetTimeline } from './dataset-timeline.tsx';
 
@@ -61,7 +62,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       actions={
         <>
           {next === 'offer' ? (
-            <Button kind="primary" icon={<Search />} onPress={() => navigate('/open-requirements')}>
+            <Button kind="primary" icon={<Search />} onPress={() => navigate(`/open-requirements/for/${datasetId}`)}>
               {t('action.offer')}
             </Button>
           ) : null}
@@ -97,10 +98,11 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           selected={tab}
           onSelect={setTab}
           tabs={[
-            { id: 'overview', label: t('tab.overview'), content: <DatasetOverview dataset={dataset} /> },
+            { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
             { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: dataset.offers, content: <DatasetSharing dataset={dataset} /> },
             { id: 'timeline', label: t('tab.timeline'), content: <DatasetTimeline dataset={dataset} /> },
+            { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}
         />
       </Stack>
@@ -150,14 +152,10 @@ function Progress({
   readonly publish: ReturnType<typeof useTask<'dataset.publish'>>;
 }) {
   const t = useTexts('datasets');
-  const language = useLanguage();
   const network = useCall('network.status', {});
-  const { obstacle, publishing, recordedInBlock } = dataset;
+  const { obstacle, publishing } = dataset;
   const offline = network.data !== undefined && !network.data.online;
-  const detail = (id: DatasetView['state'], state: string, waitsFor: string): string | undefined => {
-    if (state === 'done') {
-      return id === 'recorded' && recordedInBlock !== null ? t('step.final', { block: formatCount(recordedInBlock, language) }) : undefined;
-    }
+  const detail = (state: string, waitsFor: string): string | undefined => {
     if (state === 'waiting' && obstacle !== null && goesOnByItself(dataset)) return t('step.held', { waitsFor: t(`waits.${waitsFor}`) });
     return state === 'running' || state === 'failed' ? t(`waits.${waitsFor}`) : undefined;
   };
@@ -165,14 +163,18 @@ function Progress({
   const current = steps.find(({ state }) => state !== 'done')?.id;
   return (
     <Stack gap={3}>
-      <ProgressList
-        label={t('progress')}
-        steps={steps.map(({ id, state, waitsFor }) => {
-          // What lies further on says nothing yet; only the step at hand tells who is waited for.
-          const text = id === current || state === 'done' ? detail(id, state, waitsFor) : undefined;
-          return { id, state, label: t(`step.${id}`), ...(text === undefined ? {} : { detail: text }) };
-        })}
-      />
+      {nextAction(dataset) === 'publish' ? (
+        <Text tone="quiet">{t('action.publish-help')}</Text>
+      ) : (
+        <ProgressList
+          label={t('progress')}
+          steps={steps.map(({ id, state, waitsFor }) => {
+            // What lies further on says nothing yet; only the step at hand tells who is waited for.
+            const text = id === current ? detail(state, waitsFor) : undefined;
+            return { id, state, label: t(`step.${id}`), ...(text === undefined ? {} : { detail: text }) };
+          })}
+        />
+      )}
       {publish.running ? <TaskProgress task={publish} title={t('progress.running')} /> : null}
       {publish.running ? null : <Obstacle error={publish.error} obstacle={obstacle} passes={goesOnByItself(dataset)} />}
       {offline ? <Notice kind="info">{t(publishing ? 'offline.publishing' : 'offline.idle')}</Notice> : null}

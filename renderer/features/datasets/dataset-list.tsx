@@ -5,17 +5,16 @@ import { Text as DropText, DropZone } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import type { DatasetView, FileView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
-  Badge,
   Button,
-  Bytes,
   Count,
   type DataColumn,
   DataTable,
   droppedDataFiles,
   EmptyState,
   ErrorPanel,
+  formatCount,
   LinkButton,
   ListHeader,
   ListPane,
@@ -24,7 +23,10 @@ import {
   Row,
   SplitView,
   StateBadge,
+  TitleCell,
 } from '../../ui/index.ts';
+import { useUnderWay } from '../home/under-way.ts';
+import { forDataset, matchingRequests } from '../open-requirements/matching.ts';
 import { DatasetDetail } from './dataset-detail.tsx';
 import styles from './dataset-list.module.css';
 
@@ -56,7 +58,11 @@ export function DatasetList({
                     <LinkButton to="/datasets/watched" kind="quiet" icon={<FolderSync />}>
                       {t('watch.title')}
                     </LinkButton>
-                    <LinkButton to="/datasets/import" kind="primary" icon={<Plus />}>
+                    <LinkButton
+                      to="/datasets/import"
+                      kind={selected === null && datasets.data?.length !== 0 ? 'primary' : 'secondary'}
+                      icon={<Plus />}
+                    >
                       {t('import')}
                     </LinkButton>
                   </Row>
@@ -107,29 +113,24 @@ function DatasetTable({
 }) {
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
+  const language = useLanguage();
+  const { open, offers } = useUnderWay().world;
   const columns: readonly DataColumn<DatasetView>[] = [
     {
       id: 'name',
       header: t('name'),
-      width: '2fr',
-      cell: (row: DatasetView) => (
-        <span className={styles.name}>
-          <strong>{row.name}</strong>
-          {row.fileName === row.name ? null : <span className={styles.file}>{row.fileName}</span>}
-        </span>
-      ),
+      cell: ({ name, rows }) => <TitleCell title={name}>{t('rows.count', { count: rows, rows: formatCount(rows, language) })}</TitleCell>,
     },
-    { id: 'state', header: t('state'), width: '9rem', cell: (row: DatasetView) => <StateBadge state={row.state} /> },
-    { id: 'rows', header: t('rows'), width: '7rem', align: 'end', secondary: true, cell: (row: DatasetView) => <Count value={row.rows} /> },
+    { id: 'state', header: t('state'), width: '7rem', cell: ({ state }) => <StateBadge state={state} /> },
     {
-      id: 'size',
-      header: t('size'),
-      width: '7rem',
+      id: 'wanted',
+      header: t('wanted'),
+      width: '9rem',
       align: 'end',
       secondary: true,
-      cell: (row: DatasetView) => <Bytes value={row.fileBytes} />,
+      cell: ({ datasetId }) => <Count value={matchingRequests(forDataset(open, datasetId), offers).length} />,
     },
-    { id: 'shared', header: t('shared'), width: '9rem', secondary: true, cell: (row: DatasetView) => <SharedBadge dataset={row} /> },
+    { id: 'offers', header: t('tab.sharing'), width: '6rem', align: 'end', secondary: true, cell: (row) => <Count value={row.offers} /> },
   ];
   return (
     <DataTable
@@ -142,12 +143,6 @@ function DatasetTable({
       empty={empty}
     />
   );
-}
-
-function SharedBadge({ dataset }: { readonly dataset: DatasetView }) {
-  const t = useTexts('datasets');
-  if (dataset.offers > 0) return <Badge tone="accent">{t('shared.offers', { count: dataset.offers })}</Badge>;
-  return <Badge tone="neutral">{t(dataset.state === 'ready' ? 'shared.can-be' : 'shared.no')}</Badge>;
 }
 
 /** The screen as a target for a file; what cannot be taken is said in place of being ignored. */

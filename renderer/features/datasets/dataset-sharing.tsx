@@ -23,7 +23,7 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
               title={t('sharing.none')}
               text={t(dataset.state === 'ready' ? 'sharing.none-ready' : 'sharing.none-yet')}
               action={
-                <LinkButton to="/open-requirements" kind="secondary">
+                <LinkButton to={`/open-requirements/for/${dataset.datasetId}`} kind="secondary">
                   {t('action.offer')}
                 </LinkButton>
               }
@@ -39,10 +39,10 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
                   id: 'with',
                   header: t('sharing.with'),
                   width: '2fr',
-                  cell: (offer: OfferView) => <PersonName address={offer.consumer} />,
+                  cell: (offer: OfferView) => <PersonName address={offer.consumer} side="consumer" plain />,
                 },
-                { id: 'state', header: t('state'), width: '9rem', cell: (offer) => <StateBadge state={offer.chainState} /> },
-                { id: 'price', header: t('sharing.price'), width: '8rem', align: 'end', cell: (offer) => <Amount wei={offer.price} /> },
+                { id: 'state', header: t('state'), width: '2fr', cell: (offer) => <StateBadge state={offer.chainState} /> },
+                { id: 'price', header: t('sharing.price'), width: '5rem', align: 'end', cell: (offer) => <Amount wei={offer.price} /> },
               ]}
               rows={own}
               rowKey={({ offerId }) => offerId}

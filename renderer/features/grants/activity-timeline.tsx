@@ -1,7 +1,8 @@
 /** Events of the chain as a timeline, newest first. What is listed is final; nothing else is called done. */
 import type { ActivityView } from '../../../electron/views.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
-import { Copyable, formatCount, Row, Timeline } from '../../ui/index.ts';
+import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';
+import { Disclosure } from '../requirements/disclosure.tsx';
 
 const tones: Readonly<Record<string, 'success' | 'danger' | 'warning'>> = {
   OfferVerified: 'success',
@@ -14,34 +15,49 @@ const tones: Readonly<Record<string, 'success' | 'danger' | 'warning'>> = {
   DeliveryMissing: 'warning',
 };
 
-/** The timeline. */
-export function ActivityTimeline({ label, entries }: { readonly label: string; readonly entries: readonly ActivityView[] }) {
+/** The timeline. Blocks, hashes and `ids` are under its details. */
+export function ActivityTimeline({
+  label,
+  entries,
+  ids = [],
+}: {
+  readonly ids?: readonly KeyValue[];
+  readonly label: string;
+  readonly entries: readonly ActivityView[];
+}) {
   const t = useTexts('grants');
   const language = useLanguage();
   const newest = entries
     .map((entry, place) => ({ entry, place }))
     .toSorted((left, right) => right.entry.blockNumber - left.entry.blockNumber || right.place - left.place);
   return (
-    <Timeline
-      label={label}
-      items={newest.map(({ entry, place }) => {
-        const { event, blockNumber, atSeconds, transactionHash, fields } = entry;
-        const tone = tones[event];
-        return {
-          id: `${transactionHash} ${place}`,
-          title: hasText('grants', `event.${event}`)
-            ? t(`event.${event}`, { ...fields, segment: Number(fields.segmentIndex ?? 0) + 1 })
-            : event,
-          at: atSeconds,
-          detail: (
-            <Row gap={2} align="center" wrap>
-              <span>{t('final-in', { block: formatCount(blockNumber, language) })}</span>
-              <Copyable text={transactionHash} short label={t('transaction')} />
-            </Row>
-          ),
-          ...(tone === undefined ? {} : { tone }),
-        };
-      })}
-    />
+    <Stack>
+      <Timeline
+        label={label}
+        items={newest.map(({ entry, place }) => {
+          const { event, atSeconds, transactionHash, fields } = entry;
+          const tone = tones[event];
+          return {
+            id: `${transactionHash} ${place}`,
+            title: hasText('grants', `event.${event}`)
+              ? t(`event.${event}`, { ...fields, segment: Number(fields.segmentIndex ?? 0) + 1 })
+              : event,
+            at: atSeconds,
+            ...(tone === undefined ? {} : { tone }),
+          };
+        })}
+      />
+      <Disclosure title={t('details')}>
+        <KeyValueList
+          items={[
+            ...ids,
+            ...[...new Map(newest.map(({ entry }) => [entry.transactionHash, entry.blockNumber]))].map(([hash, block], place, all) => ({
+              label: t('details.transaction', { number: all.length - place, block: formatCount(block, language) }),
+              value: <Copyable text={hash} />,
+            })),
+          ]}
+        />
+      </Disclosure>
+    </Stack>
   );
 }

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import {
   Amount,
   Button,
@@ -13,9 +13,9 @@ import {
   DetailPane,
   Due,
   ErrorPanel,
-  formatCoins,
   KeyValueList,
   LinkButton,
+  Menu,
   Notice,
   PersonName,
   ProgressList,
@@ -58,11 +58,19 @@ function Grant({ offer, onClose }: { readonly offer: OfferView; readonly onClose
       badge={<StateBadge state={chainState} />}
       onClose={onClose}
       actions={
-        canContinue(offer) ? (
-          <Button kind="primary" icon={<Play />} busy={goOn.running} onPress={() => goOn.start({ offerId })}>
-            {t(chainState === 'accepted' ? 'action.grant' : 'action.continue')}
-          </Button>
-        ) : null
+        <>
+          {canContinue(offer) && (
+            <Button kind="primary" icon={<Play />} busy={goOn.running} onPress={() => goOn.start({ offerId })}>
+              {t(chainState === 'accepted' ? 'action.grant' : 'action.continue')}
+            </Button>
+          )}
+          {chainState === 'paid' && (
+            <LinkButton to="/earnings" kind="primary">
+              {t('action.earnings')}
+            </LinkButton>
+          )}
+          <Steps offer={offer} />
+        </>
       }
     >
       <Stack gap={6}>
@@ -90,16 +98,10 @@ function Grant({ offer, onClose }: { readonly offer: OfferView; readonly onClose
             label: t(`stage.${id}`),
           }))}
         />
-        <Steps offer={offer} />
-        <Section title={t('asked')}>
+        <Section title={words?.title || t('asked')}>
           <Stack gap={4}>
             {words === null ? null : <RequirementWords words={words} />}
-            <KeyValueList
-              items={[
-                { label: t('consumer'), value: <PersonName address={consumer} /> },
-                { label: t('offer-id'), value: <Copyable text={offerId} short /> },
-              ]}
-            />
+            <KeyValueList items={[{ label: t('consumer'), value: <PersonName address={consumer} side="consumer" /> }]} />
             <Row gap={2} wrap>
               <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">
                 {t('open-requirement')}
@@ -107,6 +109,7 @@ function Grant({ offer, onClose }: { readonly offer: OfferView; readonly onClose
               <LinkButton to={`/datasets/${offer.datasetId}`} kind="secondary">
                 {t('open-dataset')}
               </LinkButton>
+              <LinkButton to={`/people/${consumer}`}>{t('name-buyer')}</LinkButton>
             </Row>
           </Stack>
         </Section>
@@ -123,27 +126,36 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
   return myTurn ? 'warning' : 'info';
 }
 
-/** Steps outside the straight path, each with what it would do. */
+/** Steps outside the straight path. Each asks first, and dangerous ones are in a menu. */
 function Steps({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('grants');
   const task = useTask('offer.step');
   const [asked, setAsked] = useState<OfferView['possibleSteps'][number] | null>(null);
   const { offerId, possibleSteps } = offer;
   if (possibleSteps.length === 0) return null;
+  const labelOf = (step: (typeof possibleSteps)[number]) => t(`step.${stepKey(step, offer)}.button`);
   const key = asked === null ? null : stepKey(asked, offer);
   return (
-    <Section title={t('steps.title')} lead={t('steps.lead')}>
-      <KeyValueList
-        columns={1}
-        items={possibleSteps.map((step) => ({
-          label: t(`step.${stepKey(step, offer)}.what`),
-          value: (
-            <Button kind={isDangerous(step) ? 'danger' : 'secondary'} size="small" onPress={() => setAsked(step)}>
-              {t(`step.${stepKey(step, offer)}.button`)}
-            </Button>
-          ),
-        }))}
-      />
+    <>
+      {possibleSteps
+        .filter((step) => !isDangerous(step))
+        .map((step, place) => (
+          <Button
+            key={step}
+            kind={place === 0 && isMyTurn(offer) && !canContinue(offer) ? 'primary' : 'secondary'}
+            onPress={() => setAsked(step)}
+          >
+            {labelOf(step)}
+          </Button>
+        ))}
+      {possibleSteps.some(isDangerous) && (
+        <Menu
+          label={t('action.more')}
+          items={possibleSteps
+            .filter(isDangerous)
+            .map((step) => ({ id: step, label: labelOf(step), danger: true, onAction: () => setAsked(step) }))}
+        />
+      )}
       {asked === null || key === null ? null : (
         <ConfirmDialog
           isOpen
@@ -159,49 +171,31 @@ function Steps({ offer }: { readonly offer: OfferView }) {
           {t(`step.${key}.consequence`)}
         </ConfirmDialog>
       )}
-    </Section>
+    </>
   );
 }
 
 function Money({ offer: { price, deposit, chainState } }: { readonly offer: OfferView }) {
   const t = useTexts('grants');
-  const language = useLanguage();
-  const identity = useCall('identity.get', {});
-  const credit = (identity.data?.pseudonyms ?? []).reduce((sum, pseudonym) => sum + BigInt(pseudonym.credit ?? '0'), 0n);
   const over = isOver({ chainState });
   return (
     <Section title={t('money.title')}>
-      <Stack gap={3}>
-        <KeyValueList
-          items={[
-            {
-              label: t('money.price'),
-              value: <Amount wei={price} />,
-              help: t(
-                over
-                  ? 'money.price-over'
-                  : ['none', 'open', 'proving', 'verified'].includes(chainState)
-                    ? 'money.price-open'
-                    : 'money.price-locked',
-              ),
-            },
-            { label: t('money.deposit'), value: <Amount wei={deposit} />, help: t(over ? 'money.deposit-over' : 'money.deposit-help') },
-          ]}
-        />
-        {credit > 0n ? (
-          <Notice
-            kind="success"
-            title={t('money.credit')}
-            action={
-              <LinkButton to="/settings/identity" kind="secondary">
-                {t('money.withdraw')}
-              </LinkButton>
-            }
-          >
-            {t('money.credit-text', { amount: formatCoins(credit.toString(), language) })}
-          </Notice>
-        ) : null}
-      </Stack>
+      <KeyValueList
+        items={[
+          {
+            label: t('money.price'),
+            value: <Amount wei={price} />,
+            help: t(
+              over
+                ? 'money.price-over'
+                : ['none', 'open', 'proving', 'verified'].includes(chainState)
+                  ? 'money.price-open'
+                  : 'money.price-locked',
+            ),
+          },
+          { label: t('money.deposit'), value: <Amount wei={deposit} />, help: t(over ? 'money.deposit-over' : 'money.deposit-help') },
+        ]}
+      />
     </Section>
   );
 }
@@ -214,7 +208,11 @@ function What({ offerId }: { readonly offerId: string }) {
       <Query result={activity}>
         {(all) => {
           const own = all.filter((entry) => entry.offerId === offerId);
-          return own.length === 0 ? <p>{t('timeline-none')}</p> : <ActivityTimeline label={t('timeline')} entries={own} />;
+          return own.length === 0 ? (
+            <p>{t('timeline-none')}</p>
+          ) : (
+            <ActivityTimeline label={t('timeline')} entries={own} ids={[{ label: t('offer-id'), value: <Copyable text={offerId} /> }]} />
+          );
         }}
       </Query>
     </Section>

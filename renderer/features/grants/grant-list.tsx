@@ -16,13 +16,14 @@ import {
   ListHeader,
   ListPane,
   matches,
-  PersonName,
   Query,
   SplitView,
   StateBadge,
+  TitleCell,
+  usePersonName,
 } from '../../ui/index.ts';
+import { useRequestTitle } from '../open-requirements/request-title.ts';
 import { GrantDetail } from './grant-detail.tsx';
-import styles from './grant-list.module.css';
 import { isMyTurn, isOver, listedOffers, type OfferFilter } from './offer-turn.ts';
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const satisfies readonly OfferFilter[];
@@ -32,10 +33,9 @@ export function GrantList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('grants');
   const [, navigate] = useLocation();
   const offers = useCall('offer.list', {});
-  const people = useCall('person.list', {});
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<OfferFilter>('all');
-  const nameOf = (address: string) => people.data?.find((person) => person.address === address)?.name ?? '';
+  const nameOf = usePersonName();
   return (
     <SplitView
       detailLabel={t('detail')}
@@ -64,7 +64,8 @@ export function GrantList({ selected }: { readonly selected: string | null }) {
                     search,
                     offer.datasetName ?? '',
                     offer.consumer,
-                    nameOf(offer.consumer),
+                    nameOf(offer.consumer, 'consumer'),
+                    offer.words?.title,
                     offer.offerId,
                     ...(offer.words?.slots ?? []).map(({ asks }) => asks),
                   ),
@@ -106,52 +107,30 @@ function OfferTable({
 }) {
   const t = useTexts('grants');
   const [, navigate] = useLocation();
+  const nameOf = usePersonName();
+  const titleOf = useRequestTitle();
   const columns: readonly DataColumn<OfferView>[] = [
     {
       id: 'dataset',
-      header: t('column.dataset'),
-      width: '2fr',
-      cell: (offer: OfferView) => (
-        <span className={styles.name}>
-          <strong>{offer.datasetName ?? t('unnamed')}</strong>
-          <PersonName address={offer.consumer} />
-        </span>
+      header: t('detail'),
+      cell: ({ datasetName, consumer, words }) => (
+        <TitleCell title={datasetName ?? t('unnamed')}>{`${nameOf(consumer, 'consumer')} · ${titleOf(words)}`}</TitleCell>
       ),
     },
     {
       id: 'state',
       header: t('column.state'),
-      width: '9rem',
-      cell: (offer: OfferView) => <StateBadge state={offer.chainState} />,
-    },
-    {
-      id: 'turn',
-      header: t('column.turn'),
-      width: '2fr',
-      secondary: true,
-      cell: (offer: OfferView) =>
-        isMyTurn(offer) ? (
-          <Badge tone="warning">{t('waits.me')}</Badge>
-        ) : (
-          <span className={styles.quiet}>{t(`waits.${offer.waitsFor}`)}</span>
-        ),
+      width: '7rem',
+      cell: (offer) => (isMyTurn(offer) ? <Badge tone="warning">{t('waits.me')}</Badge> : <StateBadge state={offer.chainState} />),
     },
     {
       id: 'due',
       header: t('column.due'),
       width: '8rem',
       secondary: true,
-      cell: (offer: OfferView) =>
-        offer.dueAt === null || isOver(offer) ? <span className={styles.quiet}>—</span> : <Due seconds={offer.dueAt} />,
+      cell: (offer) => (offer.dueAt === null || isOver(offer) ? '–' : <Due seconds={offer.dueAt} />),
     },
-    {
-      id: 'price',
-      header: t('money.price'),
-      width: '8rem',
-      align: 'end',
-      secondary: true,
-      cell: (offer: OfferView) => <Amount wei={offer.price} />,
-    },
+    { id: 'price', header: t('money.price'), width: '7rem', align: 'end', secondary: true, cell: ({ price }) => <Amount wei={price} /> },
   ];
   return (
     <DataTable

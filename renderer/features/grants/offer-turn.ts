@@ -35,9 +35,9 @@ const reachedBy: Record<ChainState, number> = {
 };
 const ended: ReadonlySet<ChainState> = new Set([...offerOutcomes, ...marketOutcomes]);
 
-/** Whether the trade is over on chain. */
-export function isOver({ chainState }: Pick<OfferView, 'chainState'>): boolean {
-  return ended.has(chainState);
+/** Whether the trade is over. While the chain is away, what this computer saw last counts. */
+export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
+  return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
 }
 
 /** The stages. A trade that ended early shows the first stage that it will not reach as failed. */

@@ -1,14 +1,15 @@
 /** What waits for the user and what waits for others, from everything that a profile has under way. Pure; texts are keys. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView, DatasetView, IdentityView, OfferView, RequirementView } from '../../../electron/views.ts';
+import { goesOnByItself } from '../datasets/dataset-progress.ts';
 import { isMyTurn, isOver, turnKey } from '../grants/offer-turn.ts';
-import { bestFit } from '../open-requirements/matching.ts';
+import { matchingRequests, rankedMatches } from '../open-requirements/matching.ts';
 import { buyerTurn } from '../requirements/buyer-turn.ts';
 
 /** A line of the home screen. */
 export interface WaitingItem {
   readonly id: string;
-  readonly kind: 'offer' | 'purchase' | 'dataset' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
+  readonly kind: 'offer' | 'purchase' | 'dataset' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
   /** Area and key of the sentence. */
   readonly text: { readonly area: string; readonly key: string; readonly values?: Readonly<Record<string, string | number>> };
   /** What it is about, where it has a name. */
@@ -54,7 +55,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
         id: `purchase-${offer.offerId}`,
         kind: 'purchase',
         text: { area: 'requirements', key: `turn.${turn}` },
-        subject: null,
+        subject: offer.words?.title ?? null,
         to: `/requirements/${offer.requestId}`,
         dueAt: isOver(offer) ? null : offer.dueAt,
       });
@@ -79,7 +80,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
     });
   }
   for (const dataset of datasets) {
-    if (dataset.obstacle === null || dataset.state === 'ready') continue;
+    if (dataset.obstacle === null || dataset.state === 'ready' || goesOnByItself(dataset)) continue;
     forMe.push({
       id: `dataset-${dataset.datasetId}`,
       kind: 'dataset',
@@ -89,14 +90,13 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       dueAt: null,
     });
   }
-  const offered = new Set(offers.filter(({ side }) => side === 'owner').map(({ requestId }) => requestId));
-  for (const { requirement, matches } of open) {
-    if (requirement.mine || requirement.state !== 'open' || offered.has(requirement.requestId) || bestFit(matches) === 'no') continue;
+  for (const { requirement, matches } of matchingRequests(open, offers)) {
+    const [best] = rankedMatches(matches);
     forMe.push({
       id: `match-${requirement.requestId}`,
-      kind: 'requirement',
-      text: home('requirement.fits'),
-      subject: matches.find(({ columns }) => columns !== 'none')?.datasetName ?? null,
+      kind: 'match',
+      text: home(`match.${best?.fit}`, { dataset: best?.datasetName ?? '' }),
+      subject: requirement.words?.title ?? null,
       to: `/open-requirements/${requirement.requestId}`,
       dueAt: requirement.terms.deadline,
     });
@@ -109,7 +109,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       id: `requirement-${requirement.requestId}`,
       kind: 'requirement',
       text: home(unfinished ? 'requirement.unfinished' : 'requirement.open'),
-      subject: requirement.words?.slots[0]?.asks ?? null,
+      subject: requirement.words?.title ?? requirement.words?.slots[0]?.asks ?? null,
       to: `/requirements/${requirement.requestId}`,
       dueAt: unfinished ? null : requirement.terms.deadline,
     });

@@ -1,86 +1,42 @@
 /** The trial: each condition on the user's own data, before anything leaves this machine. */
-import { Check, FlaskConical, X } from 'lucide-react';
+import { Check, X } from 'lucide-react';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
-import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { type Claim, figureText, type Slot } from '../../model/requirement-sentence.ts';
-import { Button, Notice, Row, Section, Select, Stack, TaskProgress, VisuallyHidden } from '../../ui/index.ts';
+import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
 import styles from './dry-run.module.css';
 
-/** The button and, once it ran, the outcome. `onResult` is told each outcome. */
-export function DryRun({
-  requestId,
+/** Each condition with what the data has. `onChoose` gets the columns for all slots when the owner changes one. */
+export function Conditions({
+  result: { slots, columns },
   words,
-  datasetId,
-  onResult,
-}: {
-  readonly requestId: string;
-  readonly words: RequirementWordsView;
-  readonly datasetId: string;
-  readonly onResult: (result: DryRunView) => void;
-}) {
-  const t = useTexts('open-requirements');
-  const run = useTask('offer.dryRun');
-  const start = (columns: (number | null)[] | null) => {
-    run.run({ requestId, datasetId, columns }).then(onResult, () => undefined); // shown below
-  };
-  const { value } = run;
-  /** Answers one slot with another column. Two slots never have the same one. */
-  const choose = (slot: number, column: number) =>
-    start((value?.slots ?? []).map((tried, index) => (index === slot ? column : tried.column === column ? null : tried.column)));
-  return (
-    <Section title={t('dry-run.title')} lead={t('dry-run.lead')}>
-      <Stack gap={4}>
-        <Row>
-          <Button
-            kind={value === undefined ? 'primary' : 'secondary'}
-            icon={<FlaskConical />}
-            busy={run.running}
-            onPress={() => start(null)}
-          >
-            {t(value === undefined ? 'dry-run.start' : 'dry-run.again')}
-          </Button>
-        </Row>
-        {run.running || run.error !== null ? <TaskProgress task={run} title={t('dry-run.running')} /> : null}
-        {value === undefined ? null : <Outcome result={value} words={words} isDisabled={run.running} onChoose={choose} />}
-      </Stack>
-    </Section>
-  );
-}
-
-function Outcome({
-  result: { holds, slots, columns },
-  words,
-  isDisabled,
   onChoose,
 }: {
   readonly result: DryRunView;
   readonly words: RequirementWordsView;
-  readonly isDisabled: boolean;
-  readonly onChoose: (slot: number, column: number) => void;
+  readonly onChoose: (columns: (number | null)[]) => void;
 }) {
   const t = useTexts('open-requirements');
+  // Two slots never have the same column.
+  const choose = (slot: number, column: number) =>
+    onChoose(slots.map((tried, index) => (index === slot ? column : tried.column === column ? null : tried.column)));
   return (
-    <Stack gap={4}>
-      <Notice kind={holds ? 'success' : 'danger'} title={t(holds ? 'dry-run.meets' : 'dry-run.fails')}>
-        {t(holds ? 'dry-run.meets-text' : 'dry-run.fails-text')}
-      </Notice>
-      <ul className={styles.slots} aria-label={t('dry-run.conditions')}>
+    <Section title={t('dry-run.conditions')} lead={t('dry-run.lead')}>
+      <ul className={styles.slots}>
         {words.slots.map((slot, index) => {
           const tried = slots[index];
           return tried === undefined ? null : (
             <SlotRow
-              key={`${slot.asks} ${slot.kind} ${tried.column}`}
+              key={JSON.stringify(slot)}
               slot={slot}
               tried={tried}
               columns={columns.filter(({ type }) => type === slot.kind)}
-              isDisabled={isDisabled}
-              onChoose={(column) => onChoose(index, column)}
+              onChoose={(column) => choose(index, column)}
             />
           );
         })}
       </ul>
-    </Stack>
+    </Section>
   );
 }
 
@@ -89,13 +45,11 @@ function SlotRow({
   slot,
   tried: { column, fits, claims },
   columns,
-  isDisabled,
   onChoose,
 }: {
   readonly slot: Slot;
   readonly tried: DryRunView['slots'][number];
   readonly columns: readonly ColumnView[];
-  readonly isDisabled: boolean;
   readonly onChoose: (column: number) => void;
 }) {
   const t = useTexts('open-requirements');
@@ -106,7 +60,7 @@ function SlotRow({
         label={t('dry-run.answers', { column: slot.asks })}
         value={column === null ? null : String(column)}
         placeholder={t('dry-run.no-column')}
-        isDisabled={isDisabled || columns.length === 0}
+        isDisabled={columns.length === 0}
         onChange={(chosen) => onChoose(Number(chosen))}
         options={columns.map(({ source, name, unit: own }) => ({ id: String(source), label: own === '' ? name : `${name} (${own})` }))}
       />

@@ -2,8 +2,11 @@
 import { useRoute } from 'wouter';
 import { RequirementList } from './requirement-list.tsx';
 
-/** Routes: `/open-requirements`, `/open-requirements/:requestId`. */
+/** Routes: `/open-requirements/:requestId?`, and `/open-requirements/for/:datasetId/:requestId?` for one dataset alone. */
 export default function OpenRequirements() {
   const [, chosen] = useRoute('/open-requirements/:requestId');
-  return <RequirementList selected={chosen?.requestId ?? null} />;
+  const [, filtered] = useRoute<{ datasetId: string; requestId?: string }>('/open-requirements/for/:datasetId/:requestId?');
+  return (
+    <RequirementList key={filtered?.datasetId} datasetId={filtered?.datasetId ?? null} selected={(filtered ?? chosen)?.requestId ?? null} />
+  );
 }

@@ -4,7 +4,7 @@ import { useLocation } from 'wouter';
 import type { ColumnView, RequirementView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Card, formatCoins, Notice, Row, Stack, TaskProgress, Text, Time, toast } from '../../ui/index.ts';
+import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 
 /** The last step, once the trial has shown that the data meets the request. `answers` are the columns that answer it. */
 export function MakeOffer({
@@ -34,12 +34,12 @@ export function MakeOffer({
   );
   return (
     <Card title={t('make.title')}>
-      <Stack gap={4}>
+      <Stack gap={2}>
         <Text>{t('make.price', { price: formatCoins(terms.price, language) })}</Text>
         <Text>{t('make.deposit', { deposit: formatCoins(terms.deposit, language) })}</Text>
         {terms.exclusiveUntil === 0 ? null : (
           <Notice kind="warning" title={t('make.exclusive')}>
-            {t('make.exclusive-text')} <Time seconds={terms.exclusiveUntil} />
+            {t('make.exclusive-text', { time: formatTime(terms.exclusiveUntil * 1000, language) })}
           </Notice>
         )}
         <Text tone="quiet">{t('make.public', { columns })}</Text>
@@ -49,9 +49,11 @@ export function MakeOffer({
           <Button kind="primary" icon={<ShieldCheck />} busy={make.running} onPress={start}>
             {t('make.start')}
           </Button>
-          <Text tone="quiet" size="small">
-            {t('make.cancel-note')}
-          </Text>
+          {make.running && (
+            <Text tone="quiet" size="small">
+              {t('make.cancel-note')}
+            </Text>
+          )}
         </Row>
       </Stack>
     </Card>

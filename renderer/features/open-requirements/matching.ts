@@ -1,27 +1,44 @@
 /** How open requirements stand to the user's datasets: which can be met, what an offer needs, and how they are ordered. Pure. */
 import { isPast } from '../../../core/sharing/terms.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import type { MatchView, RequirementView } from '../../../electron/views.ts';
+import { type MatchView, matchingVerdicts, matchView, type OfferView, type RequirementView } from '../../../electron/views.ts';
 
 /** A requirement of others with the user's datasets beside it. */
 export type OpenRequirement = ResponseOf<'requirement.open'>[number];
 
-/** How well a dataset seems to fit, from its columns alone: the dry run decides. */
-export type Fit = 'fits' | 'not-ready' | 'partly' | 'no';
+/** `nearly`: the owner can do what is missing. */
+export type Fit = 'fits' | 'nearly' | 'no';
 
 /** How one dataset fits. */
-export function fitOf({ columns, enoughRows, ready }: MatchView): Fit {
-  if (columns === 'all' && enoughRows) return ready ? 'fits' : 'not-ready';
-  return columns === 'none' ? 'no' : 'partly';
+export function fitOf({ verdict, ready }: MatchView): Fit {
+  if (verdict === 'meets' && ready) return 'fits';
+  return matchingVerdicts.includes(verdict) ? 'nearly' : 'no';
 }
 
-const order: readonly Fit[] = ['fits', 'not-ready', 'partly', 'no'];
+const order: readonly Fit[] = ['fits', 'nearly', 'no'];
+const rankOf = ({ verdict, ready }: MatchView) => 2 * matchView.shape.verdict.options.indexOf(verdict) + (ready ? 0 : 1);
+
+/** The requests that have an offer of the user. One that ended unsold can be made again. */
+export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<string> {
+  return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));
+}
+
+/** The requests that some dataset fits or nearly fits, and that have no offer of the user. */
+export function matchingRequests(all: readonly OpenRequirement[], offers: readonly OfferView[]): readonly OpenRequirement[] {
+  const offered = offeredRequests(offers);
+  return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));
+}
+
+/** The requests as they stand to one dataset alone. */
+export function forDataset(all: readonly OpenRequirement[], datasetId: string): readonly OpenRequirement[] {
+  return all.map(({ requirement, matches }) => ({ requirement, matches: matches.filter((match) => match.datasetId === datasetId) }));
+}
 
 /** The datasets, best first, each with its fit. */
 export function rankedMatches(matches: readonly MatchView[]): readonly (MatchView & { readonly fit: Fit })[] {
   return matches
     .map((match) => ({ ...match, fit: fitOf(match) }))
-    .toSorted((left, right) => order.indexOf(left.fit) - order.indexOf(right.fit) || left.datasetName.localeCompare(right.datasetName));
+    .toSorted((left, right) => rankOf(left) - rankOf(right) || left.datasetName.localeCompare(right.datasetName));
 }
 
 /** The best fit among the user's datasets. */
@@ -40,9 +57,7 @@ export function listed(
 ): readonly OpenRequirement[] {
   const passes = ({ requirement, matches }: OpenRequirement) => {
     if (filter === 'offered') return offered.has(requirement.requestId);
-    if (filter === 'all') return true;
-    const fit = bestFit(matches);
-    return fit === 'fits' || fit === 'not-ready';
+    return filter === 'all' || bestFit(matches) !== 'no';
   };
   return all
     .filter(passes)

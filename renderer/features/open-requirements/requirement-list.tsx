@@ -1,7 +1,7 @@
 /** The list of open requirements, those that can be met first, with the selected one beside it. */
 import { Inbox, SearchX } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
-import { useLocation } from 'wouter';
+import { useState } from 'react';
+import { Link, useLocation } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -11,74 +11,73 @@ import {
   DataTable,
   Due,
   EmptyState,
+  LinkButton,
   ListHeader,
   ListPane,
   matches,
   Query,
+  Row,
   SplitView,
+  Text,
+  TitleCell,
 } from '../../ui/index.ts';
-import { bestFit, type Fit, listed, type OpenRequirement, type RequirementFilter } from './matching.ts';
+import { bestFit, forDataset, listed, type OpenRequirement, offeredRequests, type RequirementFilter } from './matching.ts';
+import { useRequestTitle } from './request-title.ts';
 import { RequirementDetail } from './requirement-detail.tsx';
-import styles from './requirement-list.module.css';
 import { useRequirementText } from './requirement-words.tsx';
 
 const filters = ['all', 'can-meet', 'offered'] as const satisfies readonly RequirementFilter[];
-const tones = { fits: 'success', 'not-ready': 'accent', partly: 'warning', no: 'neutral' } as const satisfies Record<Fit, string>;
+const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;
 
-/** How well the user's data fits, as a badge. */
-export function FitBadge({ fit }: { readonly fit: Fit }) {
-  const t = useTexts('open-requirements');
-  return <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge>;
-}
-
-/** The list and the detail. */
-export function RequirementList({ selected }: { readonly selected: string | null }) {
+/** The list and the detail. With `datasetId` both know that dataset only. */
+export function RequirementList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
   const t = useTexts('open-requirements');
   const [, navigate] = useLocation();
   const open = useCall('requirement.open', {});
   const offers = useCall('offer.list', {});
   const [search, setSearch] = useState('');
-  const [filter, setFilter] = useState<RequirementFilter>('all');
-  const offered = new Set((offers.data ?? []).filter(({ side }) => side === 'owner').map(({ requestId }) => requestId));
+  const [filter, setFilter] = useState<RequirementFilter>(datasetId === null ? 'all' : 'can-meet');
+  const offered = offeredRequests((offers.data ?? []).filter((offer) => datasetId === null || offer.datasetId === datasetId));
+  const columns = useColumns(offered, selected === null);
   const text = useRequirementText();
-  const sentence = ({ requirement }: OpenRequirement) => text(requirement.words);
-  const entry = open.data?.find(({ requirement }) => requirement.requestId === selected);
+  const base = datasetId === null ? '/open-requirements' : `/open-requirements/for/${datasetId}`;
+  const all = datasetId === null ? (open.data ?? []) : forDataset(open.data ?? [], datasetId);
+  const entry = all.find(({ requirement }) => requirement.requestId === selected);
+  const close = () => navigate(base);
+  const header = (
+    <>
+      <ListHeader
+        title={t('title')}
+        search={{ label: t('search'), value: search, onChange: setSearch }}
+        filter={{
+          label: t('filter'),
+          value: filter,
+          onChange: setFilter,
+          options: filters.map((id) => ({ id, label: t(`filter.${id}`) })),
+        }}
+      />
+      {datasetId !== null && <OnlyFor datasetId={datasetId} />}
+    </>
+  );
   return (
     <SplitView
       detailLabel={t('detail')}
-      onClose={() => navigate('/open-requirements')}
-      detail={selected === null ? null : <RequirementDetail key={selected} requestId={selected} matches={entry?.matches ?? []} />}
+      onClose={close}
+      detail={selected === null ? null : <RequirementDetail key={selected} requestId={selected} matches={entry?.matches} onClose={close} />}
       list={
-        <ListPane
-          header={
-            <ListHeader
-              title={t('title')}
-              search={{ label: t('search'), value: search, onChange: setSearch }}
-              filter={{
-                label: t('filter'),
-                value: filter,
-                onChange: setFilter,
-                options: filters.map((id) => ({ id, label: t(`filter.${id}`) })),
-              }}
-            />
-          }
-        >
+        <ListPane header={header}>
           <Query result={open}>
-            {(all) => (
-              <RequirementTable
-                entries={listed(all, filter, offered).filter((candidate) =>
-                  matches(search, sentence(candidate), candidate.requirement.requestId, ...(candidate.requirement.words?.keywords ?? [])),
+            {() => (
+              <DataTable
+                label={t('title')}
+                columns={columns}
+                rows={listed(all, filter, offered).filter(({ requirement: { words, requestId } }) =>
+                  matches(search, words?.title, text(words), requestId),
                 )}
-                sentence={sentence}
-                offered={offered}
+                rowKey={({ requirement }) => requirement.requestId}
                 selected={selected}
-                empty={
-                  all.length === 0 ? (
-                    <EmptyState icon={<Inbox />} title={t('empty.title')} text={t('empty.text')} />
-                  ) : (
-                    <EmptyState icon={<SearchX />} title={t('none-found.title')} text={t('none-found.text')} />
-                  )
-                }
+                onOpen={({ requirement }) => navigate(`${base}/${requirement.requestId}`)}
+                empty={<Empty isFiltered={all.length > 0} />}
               />
             )}
           </Query>
@@ -88,68 +87,69 @@ export function RequirementList({ selected }: { readonly selected: string | null
   );
 }
 
-function RequirementTable({
-  entries,
-  sentence,
-  offered,
-  selected,
-  empty,
-}: {
-  readonly entries: readonly OpenRequirement[];
-  readonly sentence: (entry: OpenRequirement) => string;
-  readonly offered: ReadonlySet<string>;
-  readonly selected: string | null;
-  readonly empty: ReactNode;
-}) {
+function OnlyFor({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('open-requirements');
-  const [, navigate] = useLocation();
-  const columns: readonly DataColumn<OpenRequirement>[] = [
+  const name = useCall('dataset.get', { datasetId }).data?.name;
+  return (
+    <Row justify="between" wrap>
+      <Text strong>{name !== undefined && t('only-for', { name })}</Text>
+      <Link to="/open-requirements">{t('only-for.end')}</Link>
+    </Row>
+  );
+}
+
+function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
+  const t = useTexts('open-requirements');
+  if (isFiltered) return <EmptyState icon={<SearchX />} title={t('none-found.title')} text={t('none-found.text')} />;
+  return (
+    <EmptyState
+      icon={<Inbox />}
+      title={t('empty.title')}
+      text={t('empty.text')}
+      action={
+        <LinkButton to="/datasets" kind="primary">
+          {t('empty.action')}
+        </LinkButton>
+      }
+    />
+  );
+}
+
+function useColumns(offered: ReadonlySet<string>, isWide: boolean): readonly DataColumn<OpenRequirement>[] {
+  const t = useTexts('open-requirements');
+  const text = useRequirementText();
+  const titleOf = useRequestTitle();
+  return [
     {
       id: 'words',
-      header: t('column.requirement'),
-      width: '4fr',
-      cell: (entry: OpenRequirement) => (
-        <span className={styles.words} title={sentence(entry)}>
-          {sentence(entry)}
-        </span>
+      header: t('detail'),
+      cell: ({ requirement: { words, terms } }) => (
+        <TitleCell title={titleOf(words)}>{isWide ? text(words) : <Amount wei={terms.price} />}</TitleCell>
       ),
     },
     {
       id: 'fit',
       header: t('column.fit'),
-      width: '9rem',
-      cell: (entry: OpenRequirement) =>
-        offered.has(entry.requirement.requestId) ? (
-          <Badge tone="accent">{t('fit.offered')}</Badge>
-        ) : (
-          <FitBadge fit={bestFit(entry.matches)} />
-        ),
-    },
-    {
-      id: 'price',
-      header: t('price'),
-      width: '8rem',
-      align: 'end',
-      secondary: true,
-      cell: (entry: OpenRequirement) => <Amount wei={entry.requirement.terms.price} />,
+      width: '6rem',
+      cell: (entry) => {
+        const fit = offered.has(entry.requirement.requestId) ? 'offered' : bestFit(entry.matches);
+        return <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge>;
+      },
     },
     {
       id: 'deadline',
       header: t('deadline'),
-      width: '8rem',
+      width: '7rem',
       secondary: true,
-      cell: (entry: OpenRequirement) => <Due seconds={entry.requirement.terms.deadline} />,
+      cell: ({ requirement }) => <Due seconds={requirement.terms.deadline} />,
+    },
+    {
+      id: 'price',
+      header: t('price'),
+      width: '7rem',
+      align: 'end',
+      secondary: true,
+      cell: ({ requirement }) => <Amount wei={requirement.terms.price} />,
     },
   ];
-  return (
-    <DataTable
-      label={t('title')}
-      columns={columns}
-      rows={entries}
-      rowKey={({ requirement }) => requirement.requestId}
-      selected={selected}
-      onOpen={({ requirement }) => navigate(`/open-requirements/${requirement.requestId}`)}
-      empty={empty}
-    />
-  );
 }

@@ -1,6 +1,7 @@
 /** The pseudonyms that this profile has met, with the names that the user gives them. The names stay on this machine. */
 import { Check, Pencil, Users, X } from 'lucide-react';
 import { useState } from 'react';
+import { useRoute } from 'wouter';
 import type { PersonView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
@@ -17,16 +18,19 @@ import {
   Query,
   SearchField,
   Stack,
-  shortHex,
   Text,
   TextField,
+  usePersonName,
 } from '../../ui/index.ts';
 import styles from './people.module.css';
 
-/** The screen. */
+/** Routes: `/people`, and `/people/:address`, which lists that person first. */
 export default function People() {
   const t = useTexts('people');
   const people = useCall('person.list', {});
+  const [, chosen] = useRoute('/people/:address');
+  const nameOf = usePersonName();
+  const isChosen = ({ address }: PersonView) => address === chosen?.address;
   const [query, setQuery] = useState('');
   return (
     <Page>
@@ -35,8 +39,11 @@ export default function People() {
         {(all) => {
           if (all.length === 0) return <EmptyState icon={<Users />} title={t('emptyTitle')} text={t('emptyText')} />;
           const found = all
-            .filter((person) => matches(query, person.name ?? '', person.address, ...person.roles.map((role) => roleText(t, role))))
-            .toSorted((left, right) => Number(right.mine) - Number(left.mine) || right.trades - left.trades);
+            .filter((person) => matches(query, nameOf(person.address), person.address, ...person.roles.map((role) => roleText(t, role))))
+            .toSorted(
+              (left, right) =>
+                Number(isChosen(right)) - Number(isChosen(left)) || Number(right.mine) - Number(left.mine) || right.trades - left.trades,
+            );
           return (
             <Stack gap={4}>
               <SearchField label={t('search')} value={query} onChange={setQuery} placeholder={t('search')} />
@@ -63,6 +70,7 @@ function roleText(t: ReturnType<typeof useTexts>, role: string): string {
 
 function Person({ person }: { readonly person: PersonView }) {
   const t = useTexts('people');
+  const who = usePersonName()(person.address);
   const [isNaming, setNaming] = useState(false);
   return (
     <li className={styles.person}>
@@ -72,18 +80,22 @@ function Person({ person }: { readonly person: PersonView }) {
           <Naming person={person} onDone={() => setNaming(false)} />
         ) : (
           <div className={styles.name}>
-            <span className={person.name === null ? styles.unnamed : styles.named}>{person.name ?? t(person.mine ? 'me' : 'unnamed')}</span>
+            <span className={person.name === null ? styles.unnamed : styles.named}>{person.mine ? (person.name ?? t('me')) : who}</span>
             <IconButton
-              label={t(person.name === null ? 'giveName' : 'changeName', { who: person.name ?? shortHex(person.address) })}
+              label={t(person.name === null ? 'giveName' : 'changeName', { who })}
               icon={<Pencil />}
               onPress={() => setNaming(true)}
             />
           </div>
         )}
-        <Copyable text={person.address} label={t('address')} />
+        <Copyable text={person.address} label={t('address')}>
+          <Text as="span" size="small" tone="quiet">
+            {t('addressTitle')}
+          </Text>
+        </Copyable>
       </div>
       <div className={styles.roles}>
-        {person.mine && <Badge tone="accent">{t('mine')}</Badge>}
+        {person.mine && <Badge>{t('mine')}</Badge>}
         {person.roles.map((role) => (
           <Badge key={role}>{roleText(t, role)}</Badge>
         ))}
@@ -97,6 +109,7 @@ function Person({ person }: { readonly person: PersonView }) {
 
 function Naming({ person: { address, name }, onDone }: { readonly person: PersonView; readonly onDone: () => void }) {
   const t = useTexts('people');
+  const who = usePersonName()(address);
   const [typed, setTyped] = useState(name ?? '');
   const naming = useAction('person.name');
   const save = async () => {
@@ -118,7 +131,7 @@ function Naming({ person: { address, name }, onDone }: { readonly person: Person
       }}
     >
       <TextField
-        label={t('nameOf', { who: shortHex(address) })}
+        label={t('nameOf', { who })}
         hideLabel
         value={typed}
         onChange={setTyped}

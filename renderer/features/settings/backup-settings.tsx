@@ -3,7 +3,7 @@ import { ArchiveRestore, Save } from 'lucide-react';
 import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatBytes, LinkButton, Notice, TaskProgress, Time, toast } from '../../ui/index.ts';
+import { Button, formatBytes, formatTime, LinkButton, Notice, TaskProgress, toast } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 /** The backup. */
@@ -30,15 +30,7 @@ export function BackupSettings() {
       <Rows>
         <SettingRow
           title={t('backup')}
-          help={
-            lastBackupAtMs === null ? (
-              t('backup.help')
-            ) : (
-              <>
-                {t('backup.last')} <Time ms={lastBackupAtMs} />
-              </>
-            )
-          }
+          help={lastBackupAtMs === null ? t('backup.help') : t('backup.last', { time: formatTime(lastBackupAtMs, language) })}
         >
           <Button kind="primary" icon={<Save />} busy={save.running} onPress={begin}>
             {t('backup.save')}

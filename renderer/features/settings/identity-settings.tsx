@@ -5,12 +5,15 @@ import { enrolmentBatchMax } from '../../../core/sharing/enrolment.ts';
 import type { IdentityView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
-import { useTexts } from '../../app/texts.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Amount,
   Button,
   Dialog,
   ErrorPanel,
+  formatCoins,
+  LinkButton,
+  Menu,
   NumberField,
   PersonName,
   Query,
@@ -22,6 +25,7 @@ import {
   TextField,
   toast,
 } from '../../ui/index.ts';
+import { balanceOf } from '../earnings/money.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 /** The identity. */
@@ -56,6 +60,9 @@ function Identity({ view }: { readonly view: IdentityView }) {
             </Button>
           </SettingRow>
         )}
+        <SettingRow title={t('people')} help={t('people.help')}>
+          <LinkButton to="/people">{t('people.open')}</LinkButton>
+        </SettingRow>
       </Rows>
       <TaskProgress task={enrol} />
       {view.pseudonyms.length > 0 && (
@@ -77,14 +84,16 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
   const t = useTexts('settings');
   const [to, setTo] = useState<string | null>(null);
   const withdraw = useTask('identity.withdraw');
+  const language = useLanguage();
+  const balance = balanceOf([pseudonym]);
   const credit = pseudonym.credit ?? '0';
   const address = to === null ? null : typedHex(to, 20);
   const send = () => {
     if (address === null) return;
     withdraw.run({ pseudonymIndex: pseudonym.index, to: address }).then(
-      ({ blockNumber }) => {
+      () => {
         setTo(null);
-        toast({ text: t('withdraw.done', { block: blockNumber }), kind: 'success' });
+        toast({ text: t('withdraw.done'), kind: 'success' });
       },
       () => undefined, // The error is in `withdraw.error`, which the dialog shows.
     );
@@ -98,27 +107,17 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
         </Text>
       </Stack>
       <Row gap={4}>
-        <Stack gap={0}>
-          {pseudonym.balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={pseudonym.balance} />}
-          {credit !== '0' && (
-            <Text size="small" tone="quiet">
-              <Amount wei={credit} sign /> {t('credit')}
-            </Text>
-          )}
-        </Stack>
-        <Button
-          isDisabled={credit === '0'}
-          onPress={() => setTo(pseudonym.address)}
-          label={t('withdraw.of', { number: pseudonym.index + 1 })}
-        >
-          {t('withdraw')}
-        </Button>
+        {balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={balance} />}
+        <Menu
+          label={t('pseudonym.more', { number: pseudonym.index + 1 })}
+          items={[{ id: 'pay', label: t('withdraw.title'), isDisabled: credit === '0', onAction: () => setTo(pseudonym.address) }]}
+        />
       </Row>
       <Dialog
         isOpen={to !== null}
         onClose={() => setTo(null)}
         title={t('withdraw.title')}
-        lead={t('withdraw.lead')}
+        lead={t('withdraw.lead', { amount: formatCoins(credit, language) })}
         size="small"
         footer={
           <>

@@ -14,20 +14,19 @@ import { NetworkSettings } from './network-settings.tsx';
 import { ProfileSettings } from './profile-settings.tsx';
 import { ServiceSettings } from './service-settings.tsx';
 import styles from './settings.module.css';
+import { personalParts, type settingsTopics } from './topics.ts';
 
 interface Part {
-  readonly id: string;
+  readonly id: keyof typeof settingsTopics;
   readonly icon: LucideIcon;
   readonly Content: ComponentType;
-  /** Only where there is a profile. */
-  readonly personal?: boolean;
 }
 const parts: readonly Part[] = [
   { id: 'general', icon: SlidersHorizontal, Content: GeneralSettings },
-  { id: 'profile', icon: UserRound, Content: ProfileSettings, personal: true },
-  { id: 'identity', icon: Fingerprint, Content: IdentitySettings, personal: true },
-  { id: 'network', icon: Network, Content: NetworkSettings, personal: true },
-  { id: 'backup', icon: Archive, Content: BackupSettings, personal: true },
+  { id: 'profile', icon: UserRound, Content: ProfileSettings },
+  { id: 'identity', icon: Fingerprint, Content: IdentitySettings },
+  { id: 'network', icon: Network, Content: NetworkSettings },
+  { id: 'backup', icon: Archive, Content: BackupSettings },
   { id: 'lock', icon: LockKeyhole, Content: LockSettings },
   { id: 'services', icon: ServerCog, Content: ServiceSettings },
   { id: 'about', icon: Info, Content: AboutSettings },
@@ -38,7 +37,7 @@ export default function Settings() {
   const t = useTexts('settings');
   const profile = useTrader();
   const [, params] = useRoute('/settings/:part/*?');
-  const available = parts.filter(({ personal }) => personal !== true || profile !== null);
+  const available = parts.filter(({ id }) => !personalParts.includes(id) || profile !== null);
   const chosen = available.find(({ id }) => id === params?.part) ?? available[0];
   if (chosen === undefined) return null;
   return (

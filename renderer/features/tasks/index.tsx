@@ -5,7 +5,7 @@ import type { TaskView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { routeOf } from '../../app/places.ts';
 import { hasText, useSaid, useTexts } from '../../app/texts.ts';
-import { Button, EmptyState, ErrorPanel, IconButton, ProgressBar, Query, StateBadge, shortHex, Time, useStepText } from '../../ui/index.ts';
+import { Button, EmptyState, ErrorPanel, IconButton, ProgressBar, Query, StateBadge, Time, useStepText } from '../../ui/index.ts';
 import styles from './tasks.module.css';
 
 /** The name of a kind of work. */
@@ -14,7 +14,7 @@ export function useTaskTitle(): (kind: string) => string {
   return (kind) => (hasText('tasks', `kind.${kind}`) ? t(`kind.${kind}`) : kind);
 }
 
-/** What a task is about, by the name that its user knows it by; the ends of its id where it has none. */
+/** What a task is about, by the name that its user knows it by; nothing where it has only an id. */
 function useSubject({ subject }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);
   const datasets = useCall('dataset.list', {}, { enabled: isId });
@@ -23,7 +23,7 @@ function useSubject({ subject }: TaskView): string {
   const name =
     datasets.data?.find(({ datasetId }) => datasetId === subject)?.name ??
     offers.data?.find(({ offerId }) => offerId === subject)?.datasetName;
-  return name ?? shortHex(subject);
+  return name ?? '';
 }
 
 /** One task. */

@@ -1,8 +1,20 @@
 /** What the owner's screens decide apart from any page: steps, matches and turns. */
 import { describe, expect, test } from 'vitest';
-import type { ErrorView, MatchView, OfferView, RequirementView, RequirementWordsView } from '../../../../electron/views.ts';
+import type {
+  AppView,
+  DatasetView,
+  ErrorView,
+  MatchView,
+  OfferView,
+  ProfileView,
+  RequirementView,
+  RequirementWordsView,
+} from '../../../../electron/views.ts';
 import { datasetSteps, goesOnByItself, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
+import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
 import { canContinue, isMyTurn, listedOffers, stagesOf, stepKey, turnKey } from '../../../../renderer/features/grants/offer-turn.ts';
+import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
+import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
 import { bestFit, closedBecause, fitOf, listed, rankedMatches } from '../../../../renderer/features/open-requirements/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
@@ -54,8 +66,8 @@ test('keywords are taken each once', () => {
 const match = (over: Partial<MatchView> = {}): MatchView => ({
   datasetId: id32('1'),
   datasetName: 'A',
-  columns: 'all',
-  enoughRows: true,
+  verdict: 'meets',
+  columns: [1],
   ready: true,
   ...over,
 });
@@ -75,18 +87,21 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
 });
 
 describe('open requirements', () => {
-  test('are met as far as columns, rows and keywords say', () => {
+  test('nearly fit if the owner can do what is missing', () => {
     expect(fitOf(match())).toBe('fits');
-    expect(fitOf(match({ ready: false }))).toBe('not-ready');
-    expect(fitOf(match({ enoughRows: false }))).toBe('partly');
-    expect(fitOf(match({ columns: 'none' }))).toBe('no');
+    expect(fitOf(match({ ready: false }))).toBe('nearly');
+    expect(fitOf(match({ verdict: 'fails' }))).toBe('no');
+    expect(fitOf(match({ verdict: 'no-column' }))).toBe('no');
     expect(bestFit([])).toBe('no');
     expect(
-      rankedMatches([match({ columns: 'some' }), match({ datasetName: 'B' }), match()]).map(({ datasetName, fit }) => [datasetName, fit]),
+      rankedMatches([match({ verdict: 'other-names' }), match({ datasetName: 'B' }), match()]).map(({ datasetName, fit }) => [
+        datasetName,
+        fit,
+      ]),
     ).toEqual([
       ['A', 'fits'],
       ['B', 'fits'],
-      ['A', 'partly'],
+      ['A', 'nearly'],
     ]);
   });
 
@@ -192,5 +207,52 @@ describe('an offer of the owner', () => {
     expect(ids('my-turn')).toEqual(['3']);
     expect(ids('running')).toEqual(['3', '2']);
     expect(ids('ended')).toEqual(['1']);
+  });
+});
+
+describe('money', () => {
+  test('the balance includes what the market holds, and is unknown offline', () => {
+    const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5' };
+    expect(balanceOf([pseudonym, pseudonym])).toBe('24');
+    expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();
+  });
+
+  test('sales are summed by local month and year', () => {
+    const sales = ['2025-12-31T23:59', '2026-01-01T00:00', '2026-01-31T23:59', '2026-10-01T00:00'].map((time) => ({
+      offer: offer(),
+      atSeconds: Date.parse(time) / 1000,
+    }));
+    expect(periodsOf(sales).map((period) => `${period}: ${totalOf(paidIn(period, sales))}`)).toEqual([
+      '2026-10: 5',
+      '2026-01: 10',
+      '2026: 15',
+      '2025-12: 5',
+    ]);
+  });
+});
+
+describe('the first trade outside the sample', () => {
+  const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
+    const profile = { roles: [role], networkId: null } as ProfileView;
+    const app = { profiles: [profile] } as AppView;
+    return firstTrade({ app, offers: [], datasets: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over }, profile)
+      .next?.id;
+  };
+
+  test('leads an owner from joining to the payment, and back after an unsold offer', () => {
+    const datasets = [{ state: 'ready' } as DatasetView];
+    expect(next('owner', { identity: { state: 'pending', reason: '', roles: [], pseudonyms: [] } })).toBe('join');
+    expect(next('owner', {})).toBe('import');
+    expect(next('owner', { datasets: [{ state: 'imported' } as DatasetView] })).toBe('record');
+    expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');
+    expect(next('owner', { datasets, offers: [offer({ chainState: 'open' })] })).toBe('paid');
+    expect(next('owner', { datasets, offers: [offer({ chainState: 'none', outcome: 'paid' })] })).toBeUndefined();
+  });
+
+  test('leads a buyer from the request to the data', () => {
+    expect(next('consumer', {})).toBe('ask');
+    expect(next('consumer', { mine: [requirement()] })).toBe('wait');
+    expect(next('consumer', { offers: [offer({ chainState: 'open' })] })).toBe('buy');
+    expect(next('consumer', { offers: [offer({ chainState: 'sold' })] })).toBe('receive');
   });
 });

@@ -1,13 +1,12 @@
-/** The facts of a dataset and its columns; hashes are one click away. */
-import { useId, useState } from 'react';
+/** The details of a dataset: its file, its columns and its hashes. */
 import type { DatasetView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Row, Section, Stack, Text, Time } from '../../ui/index.ts';
-import styles from './dataset-overview.module.css';
+import { Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Section, Stack, Text, Time } from '../../ui/index.ts';
+import styles from './dataset-facts.module.css';
 import { WideTable } from './parts.tsx';
 
 /** The tab. */
-export function DatasetOverview({ dataset }: { readonly dataset: DatasetView }) {
+export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const language = useLanguage();
   const { fileName, fileBytes, rows, columns, createdAtMs, owner, recordedInBlock } = dataset;
@@ -22,7 +21,7 @@ export function DatasetOverview({ dataset }: { readonly dataset: DatasetView }) 
           { label: t('fact.owner'), value: <PersonName address={owner} />, help: t('fact.owner-help') },
           {
             label: t('fact.recorded'),
-            value: recordedInBlock === null ? t('fact.not-recorded') : t('step.final', { block: formatCount(recordedInBlock, language) }),
+            value: recordedInBlock === null ? t('fact.not-recorded') : t('hash.block', { block: formatCount(recordedInBlock, language) }),
           },
         ]}
       />
@@ -55,33 +54,22 @@ export function DatasetOverview({ dataset }: { readonly dataset: DatasetView }) 
 
 function Hashes({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
-  const [open, setOpen] = useState(false);
-  const id = useId();
   const { datasetId, fileSha256, datasetRoot, headerHash, ciphertextHash } = dataset;
   const shown = (value: string | null) => (value === null ? t('fact.not-yet') : <Copyable text={value} short />);
   return (
     <Stack gap={3}>
-      <Row>
-        <Button kind="secondary" size="small" onPress={() => setOpen(!open)} aria-expanded={open} aria-controls={id}>
-          {t(open ? 'hash.hide' : 'hash.show')}
-        </Button>
-      </Row>
-      <div id={id} hidden={!open}>
-        <Stack gap={3}>
-          <Text tone="quiet" size="small">
-            {t('hash.lead')}
-          </Text>
-          <KeyValueList
-            items={[
-              { label: t('hash.id'), value: shown(datasetId), help: t('hash.id-help') },
-              { label: t('hash.file'), value: shown(fileSha256), help: t('hash.file-help') },
-              { label: t('hash.root'), value: shown(datasetRoot), help: t('hash.root-help') },
-              { label: t('hash.header'), value: shown(headerHash), help: t('hash.header-help') },
-              { label: t('hash.ciphertext'), value: shown(ciphertextHash), help: t('hash.ciphertext-help') },
-            ]}
-          />
-        </Stack>
-      </div>
+      <Text tone="quiet" size="small">
+        {t('hash.lead')}
+      </Text>
+      <KeyValueList
+        items={[
+          { label: t('hash.id'), value: shown(datasetId), help: t('hash.id-help') },
+          { label: t('hash.file'), value: shown(fileSha256), help: t('hash.file-help') },
+          { label: t('hash.root'), value: shown(datasetRoot), help: t('hash.root-help') },
+          { label: t('hash.header'), value: shown(headerHash), help: t('hash.header-help') },
+          { label: t('hash.ciphertext'), value: shown(ciphertextHash), help: t('hash.ciphertext-help') },
+        ]}
+      />
     </Stack>
   );
 }

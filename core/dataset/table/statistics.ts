@@ -1,0 +1,72 @@
+/** Figures about one column for people to read, and the gaps between its readings. Proofs use the exact facts instead (facts.ts). */
+
+/** Rows in the order of their times. Null is an empty cell; `times` is empty in a table without times. */
+export interface Readings {
+  readonly values: readonly (number | null)[];
+  readonly times: readonly (number | null)[];
+}
+
+interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Statistics {
+  readonly values: number;
+  readonly missing: number;
+  /** Null without values. */
+  readonly range: { readonly least: number; readonly mean: number; readonly greatest: number } | null;
+  /** Null unless there are readings at two times. `step` is the median time between two readings. */
+  readonly time: (Period & { readonly step: number; readonly gaps: number; readonly longest: Period[] }) | null;
+}
+
+/** A pause of more steps is a gap: one missed reading counts, a late one does not. */
+const GAP_STEPS = 1.5;
+const GAPS_LISTED = 5;
+/** The median is that of at most so many steps, spread evenly over the column. */
+const SAMPLED_STEPS = 8192;
+
+/** Reads the column twice, in constant memory. */
+export async function statisticsOf(read: () => AsyncIterable<Readings>): Promise<Statistics> {
+  let sampled: number[] = [];
+  let [steps, stride, from, to] = [0, 1, 0, 0];
+  const figures = await scan(read(), (before, at) => {
+    if (steps === 0) from = before;
+    to = at;
+    if (steps++ % stride === 0) sampled.push(at - before);
+    if (sampled.length < SAMPLED_STEPS) return;
+    sampled = sampled.filter((_, place) => place % 2 === 0);
+    stride *= 2;
+  });
+  const step = sampled.sort((left, right) => left - right)[Math.floor((sampled.length - 1) / 2)];
+  if (step === undefined) return { ...figures, time: null };
+  let longest: Period[] = [];
+  let gaps = 0;
+  await scan(read(), (before, at) => {
+    if (at - before <= GAP_STEPS * step) return;
+    gaps++;
+    longest = [...longest, { from: before, to: at }]
+      .sort((left, right) => right.to - right.from - (left.to - left.from))
+      .slice(0, GAPS_LISTED);
+  });
+  return { ...figures, time: { from, to, step, gaps, longest } };
+}
+
+async function scan(batches: AsyncIterable<Readings>, onStep: (before: number, at: number) => void): Promise<Omit<Statistics, 'time'>> {
+  let [rows, values, sum, least, greatest] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let before: number | null = null;
+  for await (const batch of batches) {
+    rows += batch.values.length;
+    for (const [row, value] of batch.values.entries()) {
+      if (value === null) continue;
+      values++;
+      sum += value;
+      least = Math.min(least, value);
+      greatest = Math.max(greatest, value);
+      const at: number | null = batch.times[row] ?? before;
+      if (at !== null && before !== null && at > before) onStep(before, at);
+      before = at;
+    }
+  }
+  return { values, missing: rows - values, range: values === 0 ? null : { least, mean: sum / values, greatest } };
+}

@@ -1,0 +1,64 @@
+/** Compares requests with the datasets of a home. Neither ever changes, so each pair is compared once. Nothing leaves the home. */
+import { holdsTable } from '../adapters/datasets/table-folder.ts';
+import type { Hex } from '../base/bytes.ts';
+import { type KnownColumn, type Match, matchOf } from '../proofs/conditions/matching.ts';
+import type { DatasetWork } from '../sharing/dataset-record.ts';
+import type { Participant } from './participant.ts';
+import { type KnownRequest, renewedDocument } from './selling.ts';
+
+/** How a dataset stands to a request. One of version 1 is `unchecked` until it is recorded again. */
+export interface DatasetMatch {
+  readonly datasetId: Hex;
+  readonly datasetName: string;
+  readonly ready: boolean;
+  readonly verdict: Match['verdict'] | 'unchecked' | 'unreadable';
+  readonly columns: Match['columns'];
+}
+
+export class Matcher {
+  readonly #participant: Participant;
+  readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
+  readonly #matches = new Map<string, Match>();
+
+  constructor(participant: Participant) {
+    this.#participant = participant;
+  }
+
+  /** Leaves out datasets whose files are gone, and those of version 1 that have a successor. */
+  async matches(known: KnownRequest, datasets: readonly DatasetWork[]): Promise<DatasetMatch[]> {
+    const tables = await this.#participant.tables;
+    const found: DatasetMatch[] = [];
+    for (const work of datasets) {
+      const { datasetId, name: datasetName, version, state } = work;
+      if (holdsTable(tables.ownFolder(datasetId)))
+        found.push({ datasetId, datasetName, ready: state === 'ready', ...(await this.#match(known, work)) });
+      else if (version !== 2 && (await this.#participant.documents.list(renewedDocument(datasetId))).length === 0)
+        found.push({ datasetId, datasetName, ready: false, verdict: 'unchecked', columns: [] });
+    }
+    return found;
+  }
+
+  /** The columns of a dataset with their facts. A failure is not remembered. */
+  columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
+    const read = async () => {
+      const tables = await this.#participant.tables;
+      const { columns } = await tables.document(work.datasetId);
+      const facts = await tables.facts(work);
+      return columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
+    };
+    const known = this.#columns.get(work.datasetId) ?? read();
+    this.#columns.set(work.datasetId, known);
+    known.catch(() => this.#columns.delete(work.datasetId));
+    return known;
+  }
+
+  async #match({ request, requirement }: KnownRequest, work: DatasetWork): Promise<Pick<DatasetMatch, 'verdict' | 'columns'>> {
+    // One damaged dataset must not hide all requests. A trial of it reports the error.
+    const [columns] = await Promise.allSettled([this.columnsOf(work)]);
+    if (columns.status === 'rejected') return { verdict: 'unreadable', columns: [] };
+    const pair = `${request.requestId} ${work.datasetId}`;
+    const match = this.#matches.get(pair) ?? matchOf(requirement, columns.value);
+    this.#matches.set(pair, match);
+    return match;
+  }
+}

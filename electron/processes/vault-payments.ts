@@ -1,0 +1,29 @@
+/** The trades of a profile that were paid, in both versions, each with the time of its payment. */
+import { assert } from '../../core/base/assert.ts';
+import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import type { OfferView, PaymentView } from '../views.ts';
+import { secondsView, type Vault } from './vault-context.ts';
+import { offerList } from './vault-first-trades.ts';
+import { offerOnChain, saleList } from './vault-sales.ts';
+
+/** The lists show an offer as `none` while the chain is away. It is asked for again here, so a statement is never silently short. */
+const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
+
+/** The newest first. @throws AppError `CHAIN_UNREACHABLE` */
+export async function paymentList(vault: Vault): Promise<PaymentView[]> {
+  const { participant, chain } = vault;
+  const payments: PaymentView[] = [];
+  for (const offer of (tradesByVersion2(participant) ? await saleList(vault) : []).filter(mayBePaid)) {
+    const held = await offerOnChain(vault, offer.offerId);
+    if (held?.state === 'paid') payments.push({ offer, atSeconds: secondsView(held.dueAt) });
+  }
+  for (const offer of (await offerList(vault)).filter(mayBePaid)) {
+    const held = await chain.offer(offer.offerId);
+    if (held?.state !== 'paid') continue;
+    // Only the end of access can follow the payment.
+    const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
+    assert(paid !== undefined, 'a paid offer has events');
+    payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });
+  }
+  return payments.sort((left, right) => right.atSeconds - left.atSeconds);
+}

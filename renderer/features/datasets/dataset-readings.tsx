@@ -1,0 +1,108 @@
+/** What a dataset opens with: the chart of one column, its statistics, and the gaps between its readings. */
+import { useState } from 'react';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import type { ColumnView, DatasetView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Chart, Figures, formatCount, formatTime, Query, Section, Select, Stack, Text } from '../../ui/index.ts';
+import styles from './dataset-data.module.css';
+
+type Statistics = ResponseOf<'table.statistics'>;
+const buckets = 600;
+
+/** The readings of the first column of numbers, or of the one that the user chooses. */
+export function DatasetReadings({ dataset: { datasetId, columns } }: { readonly dataset: DatasetView }) {
+  const t = useTexts('datasets');
+  const numbers = columns.filter(({ type }) => type === 'number');
+  const [chosen, setChosen] = useState('');
+  const column = numbers.find(({ source }) => String(source) === chosen) ?? numbers[0];
+  if (column === undefined) return <Text tone="quiet">{t('data.no-numbers')}</Text>;
+  return (
+    <Stack gap={4}>
+      {numbers.length > 1 && (
+        <div className={styles.choice}>
+          <Select
+            label={t('data.column')}
+            hideLabel
+            value={String(column.source)}
+            onChange={setChosen}
+            options={numbers.map(({ source, name, unit }) => ({ id: String(source), label: unit === '' ? name : `${name} (${unit})` }))}
+          />
+        </div>
+      )}
+      <Readings key={column.source} datasetId={datasetId} column={column} />
+    </Stack>
+  );
+}
+
+function Readings({ datasetId, column: { source, name, unit } }: { readonly datasetId: string; readonly column: ColumnView }) {
+  const t = useTexts('datasets');
+  const language = useLanguage();
+  const place = { kind: 'own', datasetId } as const;
+  const [[from, to], setRange] = useState<readonly [number | null, number | null]>([null, null]);
+  const series = useCall('table.series', { place, source, from, to, buckets }, { keepPrevious: true });
+  const statistics = useCall('table.statistics', { place, source });
+  return (
+    <Query result={series}>
+      {({ axis, at, minimum, maximum }) => (
+        <>
+          <Chart
+            label={name}
+            description={t('data.chart', { column: name, points: formatCount(at.length, language) })}
+            axis={axis}
+            at={at}
+            minimum={minimum}
+            maximum={maximum}
+            unit={unit}
+            zoomed={from !== null}
+            onRange={(start, end) => setRange([start, end])}
+          />
+          <Query result={statistics}>{(found) => <Summary statistics={found} />}</Query>
+        </>
+      )}
+    </Query>
+  );
+}
+
+function Summary({ statistics: { values, missing, range, time } }: { readonly statistics: Statistics }) {
+  const t = useTexts('datasets');
+  const language = useLanguage();
+  const number = new Intl.NumberFormat(language, {
+    maximumSignificantDigits: 5,
+    maximumFractionDigits: 0,
+    roundingPriority: 'morePrecision',
+  });
+  const figures = [
+    { label: t('statistics.values'), value: formatCount(values, language) },
+    ...(['least', 'mean', 'greatest'] as const).map((fact) => ({
+      label: t(`columns.${fact}`),
+      value: range && number.format(range[fact]),
+    })),
+    { label: t('columns.missing'), value: formatCount(missing, language) },
+  ];
+  return (
+    <>
+      <Figures small label={t('statistics')} items={figures} />
+      {time !== null && (
+        <Section
+          title={t('gaps', { count: time.gaps, number: formatCount(time.gaps, language) })}
+          lead={t('gaps.period', {
+            from: formatTime(time.from, language),
+            to: formatTime(time.to, language),
+            step: localDuration(time.step, language),
+          })}
+        >
+          {time.gaps > time.longest.length && <Text>{t('gaps.longest')}</Text>}
+          <ul>
+            {time.longest.map((gap) => (
+              <li key={gap.from}>
+                {t('gaps.gap', { from: formatTime(gap.from, language), length: localDuration(gap.to - gap.from, language) })}
+              </li>
+            ))}
+          </ul>
+        </Section>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,92 @@
+/** The sales of one month or year, and their statement. */
+import { useLocation } from 'wouter';
+import type { PaymentView } from '../../../electron/views.ts';
+import { useProfile } from '../../app/state.tsx';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Amount,
+  type DataColumn,
+  DataTable,
+  DetailPane,
+  formatCoins,
+  formatTime,
+  SaveStatement,
+  Time,
+  TitleCell,
+  usePersonName,
+} from '../../ui/index.ts';
+import { useRequestTitle } from '../open-requirements/request-title.ts';
+import { totalOf } from './money.ts';
+
+/** "March 2026" for `2026-03`, "Year 2026" for `2026`. */
+export function usePeriodName(): (period: string) => string {
+  const t = useTexts('earnings');
+  const months = new Intl.DateTimeFormat(useLanguage(), { month: 'long', year: 'numeric', timeZone: 'UTC' });
+  return (period) => (period.includes('-') ? months.format(new Date(period)) : t('year', { year: period }));
+}
+
+/** The detail beside the list. */
+export function PeriodDetail({
+  period,
+  sales,
+  onClose,
+}: {
+  readonly period: string;
+  readonly sales: readonly PaymentView[];
+  readonly onClose: () => void;
+}) {
+  const t = useTexts('earnings');
+  const language = useLanguage();
+  const profile = useProfile();
+  const [, navigate] = useLocation();
+  const nameOf = usePersonName();
+  const titleOf = useRequestTitle();
+  const name = usePeriodName()(period);
+  const statement = {
+    title: t('statement', { period: name }),
+    notes: [
+      t('statement.of', { name: profile?.name, network: profile?.networkName }),
+      t('statement.made', { time: formatTime(Date.now(), language, true) }),
+    ],
+    columns: [t('day'), t('dataset'), t('request'), t('buyer'), t('offer'), t('price-in-coins')],
+    rows: sales.toReversed().map(({ offer, atSeconds }) => [
+      { seconds: atSeconds },
+      offer.datasetName ?? '',
+      titleOf(offer.words),
+      nameOf(offer.consumer, 'consumer'),
+      // The sign keeps a spreadsheet from rounding the number.
+      `#${offer.offerId.slice(0, 12)}`,
+      { wei: offer.price },
+    ]),
+    total: [t('total'), '', '', '', '', { wei: totalOf(sales) }],
+  };
+  const columns: readonly DataColumn<PaymentView>[] = [
+    {
+      id: 'sale',
+      header: t('sale'),
+      cell: ({ offer, atSeconds }) => (
+        <TitleCell title={offer.datasetName ?? titleOf(offer.words)}>
+          {nameOf(offer.consumer, 'consumer')} · <Time seconds={atSeconds} />
+        </TitleCell>
+      ),
+    },
+    { id: 'price', header: t('price'), width: '7rem', align: 'end', cell: ({ offer }) => <Amount wei={offer.price} /> },
+  ];
+  return (
+    <DetailPane
+      title={name}
+      lead={t('summary', { count: sales.length, amount: formatCoins(totalOf(sales), language) })}
+      actions={<SaveStatement kind="primary" statement={statement} />}
+      onClose={onClose}
+      fills
+    >
+      <DataTable
+        label={name}
+        columns={columns}
+        rows={sales}
+        rowKey={({ offer }) => offer.offerId}
+        onOpen={({ offer }) => navigate(`/grants/${offer.offerId}`)}
+      />
+    </DetailPane>
+  );
+}

@@ -1,0 +1,63 @@
+/** The five steps of a first trade, and how far a profile has come. Nothing is stored: the steps follow from its trades. Pure. */
+import { type ProfileView, type RoleName, sampleNetworkName } from '../../../electron/views.ts';
+import { isOver, stagesOf } from '../grants/offer-turn.ts';
+import { matchingRequests } from '../open-requirements/matching.ts';
+import type { UnderWay } from './waiting.ts';
+
+/** In the sample, one person plays both sides. */
+const paths = {
+  sample: ['ask', 'record', 'offer', 'buy', 'paid'],
+  owner: ['join', 'import', 'record', 'offer', 'paid'],
+  consumer: ['join', 'ask', 'wait', 'buy', 'receive'],
+} as const;
+
+export interface FirstStep {
+  readonly id: (typeof paths)[keyof typeof paths][number];
+  readonly isDone: boolean;
+  /** Where it is done, and by whom. */
+  readonly to: string;
+  readonly by: ProfileView;
+}
+
+export interface FirstTrade {
+  readonly isSample: boolean;
+  readonly steps: readonly FirstStep[];
+  /** Undefined once a trade was paid. */
+  readonly next: FirstStep | undefined;
+}
+
+/** The checklist as `profile` sees it. */
+export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
+  const cast = [profile, ...world.app.profiles].filter(
+    ({ networkId, networkName }) => networkId !== null && networkId === profile.networkId && networkName === sampleNetworkName,
+  );
+  const playing = (role: RoleName) => cast.find(({ roles }) => roles.includes(role)) ?? profile;
+  const isSample = playing('owner') !== playing('consumer');
+  const buysFirst = !profile.roles.includes('owner') || (world.mine.length > 0 && world.datasets.length === 0);
+  const isPaid = world.offers.some(({ chainState, outcome }) => chainState === 'paid' || outcome === 'paid');
+  const states = stepStates(world);
+  const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
+    const [isDone, to] = states[id];
+    return { id, isDone: isPaid || isDone, to, by: playing(id === 'ask' || id === 'buy' ? 'consumer' : 'owner') };
+  });
+  return { isSample, steps, next: steps.find(({ isDone }) => !isDone) };
+}
+
+function stepStates({ offers, datasets, open, mine, identity }: UnderWay): Record<FirstStep['id'], readonly [isDone: boolean, to: string]> {
+  const reached = (stage: number) => offers.find((each) => !isOver(each) && stagesOf(each)[stage]?.state === 'done');
+  const offer = reached(1) ?? reached(0);
+  const isOffered = offer !== undefined;
+  const at = (screen: string, id: string | undefined) => (id === undefined ? screen : `${screen}/${id}`);
+  const request = at('/requirements', offer?.requestId);
+  return {
+    join: [identity === null || identity.state === 'enrolled', '/settings/identity'],
+    import: [datasets.length > 0, '/datasets/import'],
+    ask: [isOffered || open.length > 0 || mine.some(({ state }) => state === 'open'), '/requirements/new'],
+    record: [isOffered || datasets.some(({ state }) => state === 'ready'), at('/datasets', datasets[0]?.datasetId)],
+    offer: [isOffered, at('/open-requirements', matchingRequests(open, offers)[0]?.requirement.requestId)],
+    wait: [isOffered, request],
+    buy: [reached(1) !== undefined, request],
+    receive: [false, request],
+    paid: [false, at('/grants', offer?.offerId)],
+  };
+}

@@ -1,0 +1,44 @@
+/** The figures with which Home starts: the balance, and three for each role of the profile. */
+import type { RoleName } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Amount, type Figure, Figures } from '../../ui/index.ts';
+import { balanceOf, monthOf, paidIn, totalOf } from '../earnings/money.ts';
+import { isOver } from '../grants/offer-turn.ts';
+import { matchingRequests } from '../open-requirements/matching.ts';
+import { useUnderWay } from './under-way.ts';
+
+/** Fees leave a balance with 18 decimals. Home rounds it down to four. */
+const SHOWN_WEI = 10n ** 14n;
+
+/** The figures. One that is not known shows a dash, never 0. */
+export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
+  const t = useTexts('home');
+  const { world, isLoading, error } = useUnderWay();
+  const { offers, open, mine, identity, nowSeconds } = world;
+  const payments = useCall('offer.payments', {}).data;
+  const count = (things: readonly unknown[]) => (isLoading || error !== null ? null : things.length);
+  const thisMonth = (side: RoleName) =>
+    payments && <Amount wei={totalOf(paidIn(monthOf(nowSeconds), payments).filter(({ offer }) => offer.side === side))} />;
+  const running = (side: RoleName) => count(offers.filter((offer) => offer.side === side && !isOver(offer)));
+  const balance = identity && balanceOf(identity.pseudonyms);
+  const ofRole: Record<RoleName, readonly Figure[]> = {
+    owner: [
+      { label: t('figure.earned'), value: thisMonth('owner'), to: '/earnings' },
+      { label: t('figure.matching'), value: count(matchingRequests(open, offers)), to: '/open-requirements' },
+      { label: t('figure.offers'), value: running('owner'), to: '/grants' },
+    ],
+    consumer: [
+      { label: t('figure.spent'), value: thisMonth('consumer'), to: '/activity' },
+      { label: t('figure.requests'), value: count(mine.filter(({ state }) => state === 'open')), to: '/requirements' },
+      { label: t('figure.offered'), value: running('consumer'), to: '/requirements' },
+    ],
+  };
+  const shown = balance && <Amount wei={String(BigInt(balance) - (BigInt(balance) % SHOWN_WEI))} />;
+  return (
+    <Figures
+      label={t('figures')}
+      items={[{ label: t('figure.balance'), value: shown, to: '/settings/identity' }, ...roles.flatMap((role) => ofRole[role])]}
+    />
+  );
+}

@@ -1,0 +1,183 @@
+/** Which datasets fit a request, what the chosen one lacks, and the one step that brings it closer to an offer. */
+import { FileUp, Lock } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../electron/views.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  EmptyState,
+  ErrorPanel,
+  LinkButton,
+  Notice,
+  type NoticeProps,
+  Query,
+  RadioCards,
+  Row,
+  Section,
+  Stack,
+  TaskProgress,
+} from '../../ui/index.ts';
+import { Conditions } from './dry-run.tsx';
+import { MakeOffer } from './make-offer.tsx';
+import { rankedMatches } from './matching.ts';
+
+interface Asked {
+  readonly requirement: RequirementView;
+  readonly words: RequirementWordsView;
+}
+
+/** More datasets would push the next step out of sight. */
+const SHOWN_AT_FIRST = 3;
+
+/** The datasets, the best one chosen. */
+export function Answer({ matches, ...asked }: Asked & { readonly matches: readonly MatchView[] }) {
+  const t = useTexts('open-requirements');
+  const ranked = rankedMatches(matches);
+  const [picked, setPicked] = useState(ranked[0]?.datasetId);
+  const [showsAll, setShowsAll] = useState(false);
+  const match = ranked.find(({ datasetId }) => datasetId === picked) ?? ranked[0];
+  if (match === undefined)
+    return <EmptyState icon={<FileUp />} title={t('answer.none')} text={t('answer.none-text')} action={<ImportFor {...asked} />} />;
+  const shown = ranked.filter((each, place) => showsAll || place < SHOWN_AT_FIRST || each === match);
+  return (
+    <>
+      <Section
+        title={t('answer.title')}
+        actions={
+          shown.length < ranked.length && (
+            <Button size="small" onPress={() => setShowsAll(true)}>
+              {t('answer.all', { total: ranked.length })}
+            </Button>
+          )
+        }
+      >
+        <RadioCards
+          label={t('answer.dataset')}
+          hideLabel
+          value={match.datasetId}
+          onChange={setPicked}
+          options={shown.map(({ datasetId, datasetName, verdict, ready }) => ({
+            id: datasetId,
+            title: datasetName,
+            detail: t(verdict === 'meets' && !ready ? 'match.not-ready' : `match.${verdict}`),
+          }))}
+        />
+      </Section>
+      {match.verdict === 'unchecked' ? (
+        <RecordFirst key={match.datasetId} match={match} />
+      ) : (
+        <Trial key={match.datasetId} {...asked} match={match} />
+      )}
+    </>
+  );
+}
+
+function ImportFor({ requirement }: Asked) {
+  const t = useTexts('open-requirements');
+  return (
+    <LinkButton to={`/datasets/import/for/${requirement.requestId}`} kind="primary" icon={<FileUp />}>
+      {t('answer.prepare')}
+    </LinkButton>
+  );
+}
+
+function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
+  const t = useTexts('open-requirements');
+  const { requestId } = asked.requirement;
+  const { datasetId } = match;
+  // Null until the owner has chosen columns, or confirmed the proposed ones.
+  const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
+  const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
+  const offer = useCall('offer.list', {}).data?.find(
+    (each) => each.requestId === requestId && each.datasetId === datasetId && !['none', 'unsold'].includes(each.chainState),
+  );
+  if (offer !== undefined) {
+    return (
+      <Step kind="info" title={t('offered.title')} text={t(`grants:turn.${offer.chainState}`)}>
+        <LinkButton to={`/grants/${offer.offerId}`} kind="primary">
+          {t('offered.open')}
+        </LinkButton>
+      </Step>
+    );
+  }
+  return (
+    <Query result={trial}>
+      {(result) => (
+        <>
+          {!trial.isPlaceholderData && (
+            <NextStep {...asked} match={match} result={result} onConfirm={chosen === null ? () => setChosen(match.columns) : null} />
+          )}
+          <Conditions result={result} words={asked.words} onChoose={setChosen} />
+        </>
+      )}
+    </Query>
+  );
+}
+
+function NextStep({
+  match,
+  result,
+  onConfirm,
+  ...asked
+}: Asked & { readonly match: MatchView; readonly result: DryRunView; readonly onConfirm: (() => void) | null }) {
+  const t = useTexts('open-requirements');
+  if (!result.holds) {
+    const why = match.verdict === 'no-unit' ? 'no-unit' : 'fails';
+    return (
+      <Step kind={why === 'fails' ? 'info' : 'warning'} title={t(`dry-run.${why}`)} text={t(`dry-run.${why}-text`)}>
+        <ImportFor {...asked} />
+      </Step>
+    );
+  }
+  const answers = result.slots.flatMap(({ column }) => result.columns.filter(({ source }) => source === column));
+  if (match.verdict === 'other-names' && onConfirm !== null) {
+    const questions = asked.words.slots.flatMap(({ asks, kind }, slot) =>
+      kind === 'time' || answers[slot]?.name === asks ? [] : [t('confirm.question', { own: answers[slot]?.name, asks })],
+    );
+    return (
+      <Step kind="warning" title={questions.join(' ')} text={t('confirm.text')}>
+        <Button kind="primary" onPress={onConfirm}>
+          {t('confirm.yes', { count: questions.length })}
+        </Button>
+      </Step>
+    );
+  }
+  return match.ready ? (
+    <MakeOffer requirement={asked.requirement} datasetId={match.datasetId} answers={answers} />
+  ) : (
+    <RecordFirst match={match} />
+  );
+}
+
+function RecordFirst({ match: { datasetId } }: { readonly match: MatchView }) {
+  const t = useTexts('open-requirements');
+  const d = useTexts('datasets');
+  const publish = useTask('dataset.publish');
+  return (
+    <>
+      <Step kind="warning" title={t('answer.not-ready')} text={d('action.publish-help')}>
+        <Button kind="primary" icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
+          {d('action.publish')}
+        </Button>
+      </Step>
+      <TaskProgress task={publish} />
+      <ErrorPanel error={publish.value?.obstacle} compact />
+    </>
+  );
+}
+
+function Step({
+  text,
+  children,
+  ...notice
+}: Pick<NoticeProps, 'kind' | 'title'> & { readonly text: string; readonly children: ReactNode }) {
+  return (
+    <Notice {...notice}>
+      <Stack gap={3}>
+        <p>{text}</p>
+        <Row>{children}</Row>
+      </Stack>
+    </Notice>
+  );
+}

@@ -1,0 +1,160 @@
+/** An owner's story: get my data in, see who wants it, get paid. The screens on the way are looked at in every way (look.ts). */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { launch, newFolder, type RunningApp } from './app.ts';
+import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { type Sample, trySample } from './sample-trade.ts';
+import { buy } from './small-trade.ts';
+import { willChoose, willSaveTo } from './system-dialogs.ts';
+import { hearShell } from './system-words.ts';
+
+const PATIENCE_MS = 600_000;
+const wanted = 'Water pressure for the winter maintenance forecast';
+
+let running: RunningApp;
+let window: Page;
+let hands: ReturnType<typeof handsAt>;
+let sample: Sample;
+let coinsBefore: number;
+
+beforeAll(async () => {
+  running = await launch();
+  window = running.window;
+  window.setDefaultTimeout(60_000);
+  hands = handsAt(window);
+  sample = await trySample(window);
+}, PATIENCE_MS);
+afterAll(() => running.close());
+
+const see = (text: string | RegExp) => window.getByText(text).first().waitFor();
+const look = async (name: string) => expect.soft(await lookAt(running, `owner-${name}`)).toEqual([]);
+const balance = async () => Number((await window.getByRole('link', { name: /^Balance \d/ }).innerText()).replaceAll(/[^\d.]/g, ''));
+
+async function publish(title: string, asks: string, unit: string, atMost: string): Promise<void> {
+  await ask(window, 'requirement.publish', {
+    words: { version: 2, title, slots: [{ asks, kind: 'number', unit, claims: [{ fact: 'greatest', atMost }] }], keywords: [] },
+    price: String(125n * 10n ** 17n),
+    days: 7,
+    exclusiveDays: 0,
+    pseudonymIndex: 0,
+  });
+}
+
+async function search(text: string, found: RegExp): Promise<void> {
+  await window.keyboard.press('ControlOrMeta+k');
+  await window.getByRole('dialog').getByRole('searchbox').pressSequentially(text);
+  await window.getByRole('menuitem', { name: found }).and(window.locator('[data-focused]')).waitFor();
+  await window.keyboard.press('Enter');
+}
+
+test('an imported file opens with its chart, statistics and gaps', async () => {
+  const path = join(newFolder(), 'North pump.csv');
+  const hours = Array.from({ length: 48 }, (_, hour) => hour).filter((hour) => hour < 20 || hour > 23);
+  const rows = hours.map((hour) => `${new Date(Date.UTC(2026, 0, 1, hour)).toISOString()},${2 + (hour % 4) / 2}`);
+  writeFileSync(path, ['time,outlet (bar)', ...rows].join('\n'));
+  await hands.open('My data');
+  await hands.press('Import');
+  await willChoose(running.app, path);
+  await hands.press('Choose files');
+  await hands.press('Import 44 rows');
+  await window.getByRole('img', { name: /^outlet/ }).waitFor();
+  await see(/^5 hours without a reading/);
+  const figures = await window.getByRole('list', { name: 'Statistics' }).getByRole('listitem').allTextContents();
+  expect(figures).toEqual(['Readings 44', 'Least 2', 'Mean 2.75', 'Greatest 3.5', 'Missing 0']);
+  await look('dataset');
+});
+
+test('only requests that match notify the owner and count on Home and in the rail', async () => {
+  const shell = await hearShell(running.app);
+  await hands.become('Carl');
+  await publish('Low pressure', 'outlet', 'bar', '3');
+  await publish('Machine readings', 'value', '', '110');
+  await publish(wanted, 'pressure', 'kPa', '400');
+  const notices = await until('the notices', shell.notices, (said) => said.length >= 2, 120_000);
+  expect(notices.toSorted()).toEqual([expect.stringContaining('Machine temperature'), expect.stringContaining('North pump')]);
+  await hands.become('Ada');
+  await hands.button('Matching requests 2').waitFor();
+  await window.getByTitle('Requests: 2 wait for you').waitFor();
+  coinsBefore = await balance();
+  await look('home');
+});
+
+test('a request says what each dataset lacks, and one click fixes it', async () => {
+  await hands.open('Requests');
+  await look('requests');
+  await hands.choose(/Low pressure.*Does not fit/);
+  await see('Yours: 3.5 bar');
+  expect(await hands.button('Offer').count()).toBe(0);
+  await hands.choose(/Water pressure.*Nearly fits/);
+  await see('Does your column “outlet” hold “pressure”?');
+  await look('nearly');
+  await hands.press('Yes, use this column');
+  await hands.press('Encrypt & record');
+  await hands.button('Offer').waitFor({ timeout: PATIENCE_MS });
+});
+
+test('the requests of a dataset stay filtered to it, up to the offer', async () => {
+  await search('north', /North pump/);
+  await hands.press('See open requests');
+  await hands.choose(/Water pressure/);
+  await hands.press('Yes, use this column');
+  expect(await window.getByRole('row', { name: /fit/ }).count()).toBe(1);
+  expect(await window.getByRole('radio').count()).toBe(1);
+  await look('fits');
+  await hands.press('Offer');
+  await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
+});
+
+test('a notice leaves with its profile', async () => {
+  const notices = window.getByRole('region', { name: 'Notices' }).getByRole('listitem');
+  // A notice under the pointer does not expire.
+  await notices.last().hover();
+  await ask(window, 'profile.switch', { profileId: sample.consumer });
+  await hands.button('Profile Carl; switch').waitFor();
+  await expect.poll(() => notices.count(), { timeout: 30_000 }).toBe(0);
+});
+
+test('the price arrives in the balance, and the checklist is gone', async () => {
+  const [offer] = await until(
+    'the offer',
+    () => ask(window, 'offer.list', {}),
+    (all) => all.length > 0,
+    60_000,
+  );
+  await buy(window, sample.consumer, offer?.offerId ?? '');
+  await hands.become('Ada');
+  await hands.button('Earned this month 12.5 coins').waitFor();
+  await expect.poll(balance, { timeout: 60_000 }).toBeCloseTo(coinsBefore + 12.5);
+  await window.getByText('Your first trade').waitFor({ state: 'detached' });
+  expect(await window.getByRole('main').innerText()).not.toMatch(/0x|block/i);
+  await look('home-paid');
+});
+
+test('the search finds requests, settings and people, and the statement uses their names', async () => {
+  await search('winter', /Water pressure/);
+  await see('You have offered this dataset');
+  await search('passphrase', /Passphrase/);
+  await see('Who keeps the key');
+  await search('buyer', /Buyer [0-9A-F]{4}/);
+  await window.getByRole('button', { name: /^Give Buyer/ }).click();
+  await window.getByRole('textbox', { name: /^Name of/ }).fill('Waterworks');
+  await hands.press('Save the name');
+  await hands.open('Earnings');
+  await window.getByRole('row', { name: /Waterworks/ }).waitFor();
+  await look('earnings');
+  for (const [format, line] of [
+    ['CSV for a spreadsheet', new RegExp(`North pump.*,${wanted},Waterworks,#\\d+,12.5\r\n$`)],
+    ['Page to print', />Total<.*>12.5</],
+  ] as const) {
+    const path = join(newFolder(), 'statement');
+    await willSaveTo(running.app, path);
+    await hands.press('Save statement');
+    await window.getByRole('menuitem', { name: format }).click();
+    await see(path);
+    expect(readFileSync(path, 'utf8')).toMatch(line);
+  }
+});

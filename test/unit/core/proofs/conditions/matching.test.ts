@@ -1,0 +1,30 @@
+/** Which columns answer a requirement. */
+import { expect, test } from 'vitest';
+import { matchOf } from '../../../../../core/proofs/conditions/matching.ts';
+import { sampleColumns } from '../../../../../core/proofs/conditions/sample-trial.ts';
+import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
+import { tableOf } from '../../../../kit/small-table.ts';
+
+const column = (title: string, unit: string, greatest: bigint) =>
+  ({ kind: 'number', title, unit, decimals: 0, rounded: false, cells: [0n, greatest] }) as const;
+const slot = (asks: string, unit: string, atMost: string): RequirementSlot => ({
+  asks,
+  kind: 'number',
+  unit,
+  claims: [{ fact: 'greatest', atMost }],
+});
+const table = tableOf([column('inside', 'Cel', 20n), column('oven', '[degF]', 212n), column('level', '', 3n)]);
+
+test.each([
+  ['takes the column with the title, in another unit', [slot('Oven', 'Cel', '100')], 'meets', [1]],
+  ['never replaces the column with the title', [slot('oven', 'Cel', '99')], 'fails', [1]],
+  ['proposes a column with another name', [slot('room', 'Cel', '25')], 'other-names', [0]],
+  ['leaves a column to the slot that needs it', [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')], 'other-names', [1, 0]],
+  ['uses no column twice', [slot('inside', 'Cel', '25'), slot('b', 'Cel', '25')], 'fails', [0, 1]],
+  ['notices that only the unit is missing', [slot('level', 'm', '3')], 'no-unit', [2]],
+  ['checks the values of a column without a unit', [slot('level', 'm', '2')], 'fails', [2]],
+  ['finds nothing for another quantity', [slot('pressure', 'bar', '50')], 'no-column', [null]],
+])('%s', async (_, slots, verdict, columns) => {
+  const known = await sampleColumns(table);
+  expect(matchOf({ version: 2, slots, keywords: [] }, known)).toEqual({ verdict, columns });
+});
