@@ -39,7 +39,7 @@ export async function buildMain({ debugging = false } = {}): Promise<string[]> {
   const bundle = await rolldown({
     input: join(root, 'electron', 'main', 'main.ts'),
     platform: 'node',
-    external: (id) => id === 'electron' || id === 'electron-updater' || runFromSource.test(id),
+    external: (id) => ['electron', 'electron-updater', '@node-rs/argon2'].includes(id) || runFromSource.test(id),
   });
   const { output } = await bundle.write({
     dir,
