@@ -1,4 +1,6 @@
 /** A requirement as a sentence a person reads: "every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". Pure: no page is needed. */
+
+import { unitForPeople } from '../../core/dataset/import/units.ts';
 import type { RequirementWordsView } from '../../electron/views.ts';
 import { localDecimal, localDuration, localInteger, utcTime } from './figures.ts';
 
@@ -93,7 +95,7 @@ function slotClauses(
     const place = left.findIndex((claim) => claim.fact === fact && side in claim);
     return place < 0 ? undefined : figureText(left.splice(place, 1)[0] as Claim, '', language);
   };
-  const unit = slot.kind === 'number' ? slot.unit : '';
+  const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
   const column = unit === '' ? slot.asks : translate(`${catalogue}.columnWithUnit`, { column: slot.asks, unit });
   const parts: SentencePart[] = [];
   for (const [lower, upper, key] of ranges) {
@@ -114,7 +116,7 @@ function slotClauses(
     const values = { column, fact: translate(`${catalogue}.fact.${claim.fact}`), bound: figureText(claim, unit, language) };
     parts.push(say('atMost' in claim ? 'claim.most' : 'claim.least', values));
   }
-  return parts;
+  return parts.length > 0 ? parts : [say('any', { column })];
 }
 
 /** A figure of a fact as people read it; `text` is the claim's own bound unless given. */

@@ -1,9 +1,14 @@
 /** A series over time or rows: one line, or the band between the least and the greatest value of each bucket. Drawn by uPlot in the theme's colours. */
-import { useEffect, useRef } from 'react';
+
+import { ZoomIn, ZoomOut } from 'lucide-react';
+import { useEffect, useRef, useState } from 'react';
 import uPlot from 'uplot';
+import { unitForPeople } from '../../core/dataset/import/units.ts';
+import { localeOf } from '../../electron/language.ts';
+import { timeLabels } from './chart-times.ts';
 import 'uplot/dist/uPlot.min.css';
 import { useLanguage, useTexts } from '../app/texts.ts';
-import { Button } from './button.tsx';
+import { Button, IconButton } from './button.tsx';
 import styles from './chart.module.css';
 
 export interface ChartProps {
@@ -19,77 +24,116 @@ export interface ChartProps {
   readonly unit?: string;
   /** A part that was drawn over, or nulls for the whole again. */
   readonly onRange?: (from: number | null, to: number | null) => void;
-  readonly zoomed?: boolean;
+  /** The values that a request asked for, which are shaded. An open end is null. */
+  readonly asked?: readonly [number | null, number | null] | undefined;
 }
 
-/** The chart; as wide as its parent. */
-export function Chart({ label, description, axis, at, minimum, maximum, unit = '', onRange, zoomed = false }: ChartProps) {
+type Range = readonly [from: number, to: number];
+/** Height of the line with the values under the pointer. */
+const LEGEND_HEIGHT = 32;
+
+/** The chart; as wide as its parent. It remembers the steps of zooming until its label changes. */
+export function Chart(props: ChartProps) {
+  return <ZoomableChart key={props.label} {...props} unit={unitForPeople(props.unit ?? '')} />;
+}
+
+function ZoomableChart(props: ChartProps & { readonly unit: string }) {
+  const { label, description, at, unit, onRange, asked } = props;
   const t = useTexts('ui');
-  const language = useLanguage();
+  const number = new Intl.NumberFormat(useLanguage(), { maximumSignificantDigits: 6 });
+  const [steps, setSteps] = useState<readonly Range[]>([]);
+  const zoom = (next: readonly Range[]) => {
+    setSteps(next);
+    onRange?.(next.at(-1)?.[0] ?? null, next.at(-1)?.[1] ?? null);
+  };
+  const place = usePlot(props, (range) => zoom([...steps, range]));
+  const [from, to] = steps.at(-1) ?? [at[0] ?? 0, at.at(-1) ?? 0];
+  const quarter = (to - from) / 4;
+  const [low, high] = (asked ?? []).map((end) => (end === null ? null : `${number.format(end)} ${unit}`.trim()));
+  return (
+    <figure className={styles.chart}>
+      <figcaption className={styles.caption}>
+        <span>{unit === '' ? label : `${label} (${unit})`}</span>
+        {asked !== undefined && (
+          <span className={styles.asked}>
+            {t(low === null ? 'chart.askedMost' : high === null ? 'chart.askedLeast' : 'chart.asked', { low, high })}
+          </span>
+        )}
+        {onRange !== undefined && (
+          <span className={styles.zoom}>
+            {steps.length > 0 && (
+              <Button size="small" onPress={() => zoom([])}>
+                {t('chart.whole')}
+              </Button>
+            )}
+            <IconButton
+              size="small"
+              label={t('chart.out')}
+              icon={<ZoomOut />}
+              isDisabled={steps.length === 0}
+              onPress={() => zoom(steps.slice(0, -1))}
+            />
+            <IconButton
+              size="small"
+              label={t('chart.in')}
+              icon={<ZoomIn />}
+              isDisabled={quarter < 1}
+              onPress={() => zoom([...steps, [from + quarter, to - quarter]])}
+            />
+          </span>
+        )}
+      </figcaption>
+      <div ref={place} role="img" aria-label={description} className={styles.place} />
+    </figure>
+  );
+}
+
+/** Draws into the element that gets the returned ref, and follows its size and the theme. */
+function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
+  const t = useTexts('ui');
+  const locale = localeOf[useLanguage()];
   const place = useRef<HTMLDivElement>(null);
-  const range = useRef(onRange);
+  const select = useRef(onSelect);
   useEffect(() => {
-    range.current = onRange;
+    select.current = onSelect;
   });
+  const [low = null, high = null] = asked ?? [];
+  const zooms = onRange !== undefined;
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
     const scale = axis === 'time' ? 1000 : 1;
-    const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 6 });
+    const names = [
+      t(axis === 'time' ? 'chart.time' : 'table.row'),
+      ...(minimum === undefined ? [label] : [t('chart.maximum'), t('chart.minimum')]),
+    ];
     // A value between gaps is no line: it is seen as a point.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
-    const line = (name: string, colour: string): uPlot.Series => ({
-      label: name,
-      stroke: colour,
-      width: 1.25,
-      points: { show: isSparse, size: 5 },
-      value: (_, shown) => (shown === null ? '' : `${number.format(shown)} ${unit}`),
-    });
+    const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight - LEGEND_HEIGHT) });
+    const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();
+    const selected = (self: uPlot) => {
+      const { left, width } = self.select;
+      self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
+      if (width >= 4) select.current([self.posToVal(left, 'x') * scale, self.posToVal(left + width, 'x') * scale]);
+    };
     let plot: uPlot | undefined;
     const draw = () => {
       plot?.destroy();
-      const style = getComputedStyle(element);
-      const value = (name: string) => style.getPropertyValue(name).trim();
-      const axisStyle = {
-        stroke: value('--text-quiet'),
-        grid: { stroke: value('--chart-grid'), width: 1 },
-        ticks: { stroke: value('--chart-grid'), width: 1, size: 4 },
-        font: `${value('--size-1')} ${value('--font-text')}`,
+      const options: uPlot.Options = {
+        ...size(),
+        ...appearance({ isTime: axis === 'time', names, unit, locale, isSparse, token }),
+        cursor: { drag: { x: zooms, y: false, setScale: false }, points: { size: 6 } },
+        scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, [low, high]) } },
+        hooks: { setSelect: [selected], drawClear: [(self) => shade(self, low, high, token('--success-soft'))] },
       };
       plot = new uPlot(
-        {
-          width: Math.max(1, element.clientWidth),
-          height: Math.max(1, element.clientHeight - 32),
-          padding: [12, 12, 0, 4],
-          cursor: { drag: { x: true, y: false, setScale: false }, points: { size: 6 } },
-          scales: { x: { time: axis === 'time' } },
-          axes: [axisStyle, { ...axisStyle, size: 60, values: (_, splits) => splits.map((split) => number.format(split)) }],
-          series: [
-            axis === 'time' ? { label: t('chart.time') } : { label: t('table.row') },
-            line(minimum === undefined ? label : t('chart.maximum'), value('--chart-line')),
-            ...(minimum === undefined ? [] : [line(t('chart.minimum'), value('--chart-line'))]),
-          ],
-          bands: minimum === undefined ? [] : [{ series: [1, 2], fill: value('--chart-band') }],
-          hooks: {
-            setSelect: [
-              (self) => {
-                if (self.select.width < 4 || range.current === undefined) return;
-                const from = self.posToVal(self.select.left, 'x') * scale;
-                const to = self.posToVal(self.select.left + self.select.width, 'x') * scale;
-                self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
-                range.current(from, to);
-              },
-            ],
-          },
-        },
+        options,
         [at.map((value) => value / scale), [...maximum], ...(minimum === undefined ? [] : [[...minimum]])],
         element,
       );
     };
     draw();
-    const sizes = new ResizeObserver(() =>
-      plot?.setSize({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight - 32) }),
-    );
+    const sizes = new ResizeObserver(() => plot?.setSize(size()));
     sizes.observe(element);
     const theme = new MutationObserver(draw);
     theme.observe(document.documentElement, { attributes: true, attributeFilter: ['data-theme'] });
@@ -98,18 +142,70 @@ export function Chart({ label, description, axis, at, minimum, maximum, unit = '
       theme.disconnect();
       plot?.destroy();
     };
-  }, [label, axis, at, minimum, maximum, unit, language, t]);
-  return (
-    <figure className={styles.chart}>
-      <figcaption className={styles.caption}>
-        <span>{unit === '' ? label : `${label} (${unit})`}</span>
-        {zoomed && onRange !== undefined && (
-          <Button size="small" onPress={() => onRange(null, null)}>
-            {t('chart.whole')}
-          </Button>
-        )}
-      </figcaption>
-      <div ref={place} role="img" aria-label={description} className={styles.place} />
-    </figure>
-  );
+  }, [label, axis, at, minimum, maximum, unit, low, high, zooms, locale, t]);
+  return place;
+}
+
+interface Appearance {
+  readonly isTime: boolean;
+  /** Of the axis, then of each line. */
+  readonly names: readonly string[];
+  readonly unit: string;
+  readonly locale: string;
+  readonly isSparse: boolean;
+  readonly token: (name: string) => string;
+}
+
+function appearance({
+  isTime,
+  names: [along = '', ...lines],
+  unit,
+  locale,
+  isSparse,
+  token,
+}: Appearance): Omit<uPlot.Options, 'width' | 'height'> {
+  const number = new Intl.NumberFormat(locale, { maximumSignificantDigits: 6 });
+  const row = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 });
+  const moment = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium' });
+  const grid = { stroke: token('--chart-grid'), width: 1 };
+  const axis = { stroke: token('--text-quiet'), grid, ticks: { ...grid, size: 4 }, font: `${token('--size-1')} ${token('--font-text')}` };
+  const line = (label: string): uPlot.Series => ({
+    label,
+    stroke: token('--chart-line'),
+    width: 1.25,
+    points: { show: isSparse, size: 5 },
+    value: (_, shown) => (shown === null ? '–' : `${number.format(shown)} ${unit}`),
+  });
+  return {
+    padding: [12, 24, 0, 4],
+    axes: [
+      { ...axis, space: 72, values: (_, ticks, _axis, _space, step) => (isTime ? timeLabels(ticks, step, locale) : ticks.map(row.format)) },
+      { ...axis, size: 60, values: (_, ticks) => ticks.map(number.format) },
+    ],
+    series: [
+      { label: along, value: (_, shown) => (shown === null ? '–' : isTime ? moment.format(shown * 1000) : row.format(shown)) },
+      ...lines.map(line),
+    ],
+    bands: lines.length === 1 ? [] : [{ series: [1, 2], fill: token('--chart-band') }],
+  };
+}
+
+/** The axis includes an end of the asked range, unless that would flatten the line. */
+function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {
+  if (least === null || greatest === null) return [null, null];
+  const reach = 2 * (greatest - least);
+  const near = asked.filter((end) => end !== null).filter((end) => end >= least - reach && end <= greatest + reach);
+  return uPlot.rangeNum(Math.min(least, ...near), Math.max(greatest, ...near), 0.1, true);
+}
+
+function shade(plot: uPlot, low: number | null, high: number | null, colour: string): void {
+  if (low === null && high === null) return;
+  const { ctx, bbox } = plot;
+  const floor = bbox.top + bbox.height;
+  const top = high === null ? bbox.top : Math.max(bbox.top, plot.valToPos(high, 'y', true));
+  const bottom = low === null ? floor : Math.min(floor, plot.valToPos(low, 'y', true));
+  ctx.save();
+  ctx.fillStyle = colour;
+  ctx.fillRect(bbox.left, top, bbox.width, Math.max(0, bottom - top));
+  ctx.restore();
 }

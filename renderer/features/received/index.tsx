@@ -6,7 +6,6 @@ import type { ReceivedView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
-  Bytes,
   Count,
   DataTable,
   EmptyState,
@@ -17,7 +16,10 @@ import {
   PersonName,
   Query,
   SplitView,
+  TitleCell,
+  usePersonName,
 } from '../../ui/index.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 
@@ -44,10 +46,20 @@ function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]
   const t = useTexts('received');
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
-  const people = useCall('person.list', {});
-  const ownerName = (address: string) => people.data?.find((person) => person.address === address)?.name ?? '';
+  const nameOf = usePersonName();
+  const titleOf = useRequestTitle();
+  const requests = useCall('requirement.mine', {});
+  const requestOf = ({ requestId }: ReceivedView) => titleOf(requests.data?.find((each) => each.requestId === requestId)?.words ?? null);
   const found = all.filter((one) =>
-    matches(query, one.fileName, one.owner, ownerName(one.owner), one.datasetId, ...one.columns.map(({ name }) => name)),
+    matches(
+      query,
+      one.fileName,
+      one.owner,
+      nameOf(one.owner, 'owner'),
+      requestOf(one),
+      one.datasetId,
+      ...one.columns.map(({ name }) => name),
+    ),
   );
   return (
     <ListPane header={<ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: setQuery }} />}>
@@ -56,7 +68,11 @@ function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]
           icon={<PackageOpen />}
           title={t('emptyTitle')}
           text={t('emptyText')}
-          action={<LinkButton to="/requirements">{t('toRequirements')}</LinkButton>}
+          action={
+            <LinkButton to="/requirements" kind="primary">
+              {t('toRequirements')}
+            </LinkButton>
+          }
         />
       ) : (
         <DataTable
@@ -67,13 +83,13 @@ function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]
           onOpen={({ offerId }) => navigate(`/received/${offerId}`)}
           empty={<EmptyState icon={<PackageOpen />} title={t('noMatchTitle')} text={t('noMatchText')} />}
           columns={[
-            { id: 'file', header: t('file'), width: '2fr', cell: ({ fileName }: ReceivedView) => fileName },
+            { id: 'file', header: t('file'), width: '2fr', cell: (one) => <TitleCell title={one.fileName}>{requestOf(one)}</TitleCell> },
             {
               id: 'owner',
               header: t('owner'),
-              width: '2fr',
+              width: '10rem',
               secondary: true,
-              cell: ({ owner }: ReceivedView) => <PersonName address={owner} plain />,
+              cell: ({ owner }: ReceivedView) => <PersonName address={owner} side="owner" plain />,
             },
             {
               id: 'rows',
@@ -84,14 +100,12 @@ function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]
               cell: ({ rows }: ReceivedView) => <Count value={rows} />,
             },
             {
-              id: 'bytes',
-              header: t('size'),
-              width: '7rem',
-              align: 'end',
+              id: 'state',
+              header: t('payment'),
+              width: '9rem',
               secondary: true,
-              cell: ({ fileBytes }: ReceivedView) => <Bytes value={fileBytes} />,
+              cell: ({ state }: ReceivedView) => <PaymentBadge state={state} />,
             },
-            { id: 'state', header: t('payment'), width: '9rem', cell: ({ state }: ReceivedView) => <PaymentBadge state={state} /> },
           ]}
         />
       )}

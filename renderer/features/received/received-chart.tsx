@@ -1,21 +1,26 @@
 /** A column of received data over time or rows. What is drawn over is asked for again in finer buckets, so that every zoom is exact. */
 import { LineChart } from 'lucide-react';
 import { useState } from 'react';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import type { ColumnView, TablePlace } from '../../../electron/views.ts';
+import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Chart, EmptyState, formatTime, Query, Select, Stack, Text } from '../../ui/index.ts';
+import { columnName } from '../catalogue/listing-facts.tsx';
+import { askedRange } from './asked-range.ts';
 import { seriesFacts } from './series-facts.ts';
 
 /** Enough for one bucket a pixel on common screens. */
 const BUCKETS = 1200;
 
 /** The chart with the choice of its column. */
-export function ReceivedChart({ columns, place }: { readonly columns: readonly ColumnView[]; readonly place: TablePlace }) {
+export function ReceivedChart({ received: { columns, offerId }, place }: { readonly received: ReceivedView; readonly place: TablePlace }) {
+  const { data: offer } = useCall('offer.get', { offerId });
   const t = useTexts('received');
   const numbers = columns.filter(({ type }) => type === 'number');
-  const [source, setSource] = useState(numbers[0]?.source ?? -1);
+  const [picked, setSource] = useState<number>();
+  const source = picked ?? (numbers.find((each) => offer && askedRange(offer, each)) ?? numbers[0])?.source ?? -1;
   const [range, setRange] = useState<readonly [number, number] | null>(null);
   const [from, to] = range ?? [null, null];
   const series = useCall('table.series', { place, source, from, to, buckets: BUCKETS }, { enabled: source >= 0, keepPrevious: true });
@@ -23,20 +28,22 @@ export function ReceivedChart({ columns, place }: { readonly columns: readonly C
   if (column === undefined) return <EmptyState icon={<LineChart />} title={t('noNumbersTitle')} text={t('noNumbersText')} />;
   return (
     <Stack gap={4}>
-      <Select
-        label={t('column')}
-        value={String(source)}
-        onChange={(chosen) => {
-          setSource(Number(chosen));
-          setRange(null);
-        }}
-        options={numbers.map(({ source: id, name, unit }) => ({ id: String(id), label: unit === '' ? name : `${name} (${unit})` }))}
-      />
+      {numbers.length > 1 && (
+        <Select
+          label={t('column')}
+          value={String(source)}
+          onChange={(chosen) => {
+            setSource(Number(chosen));
+            setRange(null);
+          }}
+          options={numbers.map(({ source: id, name, unit }) => ({ id: String(id), label: columnName({ title: name, unit }) }))}
+        />
+      )}
       <Query result={series}>
         {(shown) => (
           <Drawn
             series={shown}
-            zoomed={range !== null}
+            asked={offer && askedRange(offer, shown.column)}
             onRange={(first, last) => setRange(first === null || last === null ? null : [first, last])}
           />
         )}
@@ -47,20 +54,20 @@ export function ReceivedChart({ columns, place }: { readonly columns: readonly C
 
 function Drawn({
   series,
-  zoomed,
+  asked,
   onRange,
 }: {
   readonly series: ResponseOf<'table.series'>;
-  readonly zoomed: boolean;
+  readonly asked: ReturnType<typeof askedRange>;
   readonly onRange: (from: number | null, to: number | null) => void;
 }) {
   const t = useTexts('received');
   const language = useLanguage();
   const facts = seriesFacts(series);
-  const number = new Intl.NumberFormat(language, { maximumFractionDigits: series.column.scale });
+  const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 6 });
   const along = (place: number) => (series.axis === 'time' ? formatTime(place, language) : number.format(place));
   const { least, greatest, from, to } = facts;
-  const unit = series.column.unit === '' ? '' : ` ${series.column.unit}`;
+  const unit = series.column.unit === '' ? '' : ` ${unitForPeople(series.column.unit)}`;
   const description =
     least === null || greatest === null || from === null || to === null
       ? t('nothingHere')
@@ -81,7 +88,7 @@ function Drawn({
         minimum={series.minimum}
         maximum={series.maximum}
         unit={series.column.unit}
-        zoomed={zoomed}
+        asked={asked}
         onRange={onRange}
       />
       <div aria-live="polite">

@@ -4,6 +4,7 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useTask } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import { Button, Copyable, EmptyState, Notice, Stack, TaskProgress } from '../../ui/index.ts';
+import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './received.module.css';
 
 /** The checks, made when asked. */
@@ -11,11 +12,7 @@ export function ReceivedChecks({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const checking = useTask('received.check');
   const start = (
-    <Button
-      kind={checking.value === undefined ? 'primary' : 'secondary'}
-      icon={<ShieldCheck />}
-      onPress={() => checking.start({ offerId })}
-    >
+    <Button icon={<ShieldCheck />} onPress={() => checking.start({ offerId })}>
       {t(checking.value === undefined ? 'checkNow' : 'checkAgain')}
     </Button>
   );
@@ -48,30 +45,32 @@ function Checks({ checks }: ResponseOf<'received.check'>) {
           </Notice>
         )}
       </div>
-      <table className={styles.checks}>
-        <caption className={styles.caption}>{t('checks')}</caption>
-        <thead>
-          <tr>
-            <th scope="col">{t('checkWhat')}</th>
-            <th scope="col">{t('checkHere')}</th>
-            <th scope="col">{t('checkChain')}</th>
-            <th scope="col">{t('checkResult')}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {checks.map(({ what, local, chain, holds }) => (
-            <tr key={what}>
-              <th scope="row">{hasText('received', `check.${what}`) ? t(`check.${what}`) : what}</th>
-              <td>{value(local)}</td>
-              <td>{value(chain)}</td>
-              <td className={holds ? styles.holds : styles.fails}>
-                {holds ? <CircleCheck aria-hidden /> : <CircleX aria-hidden />}
-                {t(holds ? 'holds' : 'fails')}
-              </td>
+      <Disclosure title={t('details')}>
+        <table className={styles.checks}>
+          <caption className={styles.caption}>{t('checks')}</caption>
+          <thead>
+            <tr>
+              <th scope="col">{t('checkWhat')}</th>
+              <th scope="col">{t('checkHere')}</th>
+              <th scope="col">{t('checkChain')}</th>
+              <th scope="col">{t('checkResult')}</th>
             </tr>
-          ))}
-        </tbody>
-      </table>
+          </thead>
+          <tbody>
+            {checks.map(({ what, local, chain, holds }) => (
+              <tr key={what}>
+                <th scope="row">{hasText('received', `check.${what}`) ? t(`check.${what}`) : what}</th>
+                <td>{value(local)}</td>
+                <td>{value(chain)}</td>
+                <td className={holds ? styles.holds : styles.fails}>
+                  {holds ? <CircleCheck aria-hidden /> : <CircleX aria-hidden />}
+                  {t(holds ? 'holds' : 'fails')}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </Disclosure>
     </Stack>
   );
 }

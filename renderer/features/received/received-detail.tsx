@@ -1,26 +1,18 @@
-/** One received file: its rows, its course, whether it is what the chain says, a copy as a file, and the release of the price. */
-import { FileDown } from 'lucide-react';
 import { useCallback, useMemo, useState } from 'react';
-import { exportFormats } from '../../../core/dataset/table/exported.ts';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';
 import {
   Button,
-  Bytes,
   ConfirmDialog,
-  Copyable,
-  Count,
   DetailPane,
-  Due,
   ErrorPanel,
   formatCoins,
-  KeyValueList,
-  Menu,
+  formatTime,
   Notice,
   PagedTable,
-  PersonName,
   Tabs,
   TaskProgress,
   toast,
@@ -31,6 +23,8 @@ import { PaymentBadge } from './payment-badge.tsx';
 import styles from './received.module.css';
 import { ReceivedChart } from './received-chart.tsx';
 import { ReceivedChecks } from './received-checks.tsx';
+import { OriginWarnings, ReceivedOrigin } from './received-origin.tsx';
+import { useSaving } from './saving.tsx';
 
 /** The detail beside the list. */
 export function ReceivedDetail({ received, onClose }: { readonly received: ReceivedView; readonly onClose: () => void }) {
@@ -39,15 +33,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
   const { offerId, fileName, rows, state } = received;
   const [tab, setTab] = useState('table');
   const place = useMemo<TablePlace>(() => ({ kind: 'received', offerId }), [offerId]);
-  const saving = useTask('received.save');
-  const exporting = useTask('received.export');
-  /** The task holds the error, and TaskProgress shows it. */
-  const tell = (saved: Promise<{ readonly path: string | null }>) => {
-    saved.then(
-      ({ path }) => path !== null && toast({ kind: 'success', text: t('saved', { path }) }),
-      () => undefined,
-    );
-  };
+  const saving = useSaving(received);
   return (
     <DetailPane
       title={fileName}
@@ -55,29 +41,11 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
       lead={t('rowsCount', { count: rows, rows: localInteger(rows, language) })}
       onClose={onClose}
       fills
-      actions={
-        <Menu
-          label={t('save')}
-          trigger={
-            <Button kind="secondary" icon={<FileDown />} busy={saving.running || exporting.running}>
-              {t('save')}
-            </Button>
-          }
-          items={[
-            { id: 'original', label: t('saveOriginal'), detail: fileName, onAction: () => tell(saving.run({ offerId })) },
-            ...exportFormats.map((format) => ({
-              id: format,
-              label: t(`format.${format}`),
-              detail: t(`formatDetail.${format}`),
-              onAction: () => tell(exporting.run({ offerId, format })),
-            })),
-          ]}
-        />
-      }
+      actions={saving.menu}
     >
       <div className={styles.detail}>
-        <TaskProgress task={saving} />
-        <TaskProgress task={exporting} />
+        {saving.status}
+        <OriginWarnings offerId={offerId} />
         <Payment offerId={offerId} />
         <Tabs
           label={fileName}
@@ -85,9 +53,9 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
           onSelect={setTab}
           tabs={[
             { id: 'table', label: t('table'), fills: true, content: <Rows received={received} place={place} /> },
-            { id: 'chart', label: t('chart'), content: <ReceivedChart columns={received.columns} place={place} /> },
+            { id: 'chart', label: t('chart'), content: <ReceivedChart received={received} place={place} /> },
             { id: 'checks', label: t('checks'), content: <ReceivedChecks offerId={offerId} /> },
-            { id: 'about', label: t('about'), content: <About received={received} /> },
+            { id: 'about', label: t('about'), content: <ReceivedOrigin received={received} /> },
           ]}
         />
       </div>
@@ -118,7 +86,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
   return (
     <>
       <Notice
-        kind="info"
+        kind="warning"
         title={t('confirmTitle')}
         action={
           <Button kind="primary" isDisabled={confirming.running} onPress={() => setAsking(true)}>
@@ -126,7 +94,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
           </Button>
         }
       >
-        {t('confirmText')} {dueAt !== null && <Due seconds={dueAt} />}
+        {t('confirmText')} {dueAt !== null && t('confirmUntil', { time: formatTime(dueAt * 1000, language) })}
       </Notice>
       {progress}
       <ConfirmDialog
@@ -152,26 +120,12 @@ function Rows({ received, place }: { readonly received: ReceivedView; readonly p
       tableKey={received.offerId}
       totalRows={received.rows}
       rowNumbers
-      headers={received.columns.map(({ name, unit, type }) => ({ label: name, detail: unit, align: type === 'number' ? 'end' : 'start' }))}
+      headers={received.columns.map(({ name, unit, type }) => ({
+        label: name,
+        detail: unitForPeople(unit),
+        align: type === 'number' ? 'end' : 'start',
+      }))}
       loadPage={loadPage}
-    />
-  );
-}
-
-function About({ received }: { readonly received: ReceivedView }) {
-  const t = useTexts('received');
-  return (
-    <KeyValueList
-      items={[
-        { label: t('file'), value: received.fileName },
-        { label: t('size'), value: <Bytes value={received.fileBytes} /> },
-        { label: t('rows'), value: <Count value={received.rows} /> },
-        { label: t('owner'), value: <PersonName address={received.owner} /> },
-        { label: t('sha256'), value: <Copyable text={received.fileSha256} label={t('sha256')} />, help: t('sha256Help') },
-        { label: t('datasetId'), value: <Copyable text={received.datasetId} label={t('datasetId')} /> },
-        { label: t('requestId'), value: <Copyable text={received.requestId} label={t('requestId')} /> },
-        { label: t('offerId'), value: <Copyable text={received.offerId} label={t('offerId')} /> },
-      ]}
     />
   );
 }

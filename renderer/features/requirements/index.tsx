@@ -1,22 +1,22 @@
-/** What a consumer asks for: the list of its requirements, one of them beside it, and the builder. */
+/** What a buyer asks for: the list of its requirements, one of them beside it, and the builder. */
 import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';
-import { RequirementBuilder } from './requirement-builder.tsx';
+import { NewRequest } from './new-request.tsx';
 import { RequirementDetail } from './requirement-detail.tsx';
 import { RequirementList } from './requirement-list.tsx';
 
-/** Routes: `/requirements`, `/requirements/new`, `/requirements/:requestId`, and `/requirements/offers/:offerId` for who knows an offer alone. */
+/** Routes: `/requirements`, `/requirements/new/:source?/:id?`, `/requirements/:requestId`, and `/requirements/offers/:offerId` for who knows an offer alone. */
 export default function Requirements() {
   const t = useTexts('requirements');
   const [, navigate] = useLocation();
-  const [isBuilder] = useRoute('/requirements/new');
+  const [isNew, from] = useRoute('/requirements/new/:source?/:id?');
   const [, params] = useRoute('/requirements/:requestId');
   const [, offered] = useRoute('/requirements/offers/:offerId');
   const offerId = offered?.offerId ?? null;
   const offer = useCall('offer.get', { offerId: offerId ?? '0' }, { enabled: offerId !== null });
-  if (isBuilder) return <RequirementBuilder />;
+  if (isNew) return <NewRequest key={from.id} source={from.source ?? ''} id={from.id ?? ''} />;
   const requestId = params?.requestId ?? offer.data?.requestId ?? null;
   const close = () => navigate('/requirements');
   return (

@@ -1,21 +1,15 @@
-/** An offer as its buyer sees it: whether it meets the requirement, whose turn it is, and the next step with what it means. */
-import { BadgeCheck, CircleDashed, Hourglass } from 'lucide-react';
-import { useState } from 'react';
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { useEffect, useState } from 'react';
+import { useLocation } from 'wouter';
 import type { OfferView } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { localDecimal } from '../../model/figures.ts';
 import {
-  Amount,
   Button,
-  Card,
   ConfirmDialog,
   Copyable,
-  Due,
   ErrorPanel,
   formatCoins,
-  KeyValueList,
+  formatTime,
   LinkButton,
   Menu,
   PersonName,
@@ -26,71 +20,66 @@ import {
   Text,
   toast,
 } from '../../ui/index.ts';
-import { type BuyerAction, buyerTurn, isAskedFirst, isDone, isProved } from './buyer-turn.ts';
+import { BuyDialog } from './buy-dialog.tsx';
+import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
+import { OfferFacts } from './offer-facts.tsx';
 
-/** The card of one offer. */
-export function OfferCard({ offer }: { readonly offer: OfferView }) {
+interface OfferProps {
+  readonly offer: OfferView;
+  /** Whether its next step is the next step of the whole screen. */
+  readonly isPrimary: boolean;
+  readonly isSought: boolean;
+}
+
+export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
   const t = useTexts('requirements');
   const { turn, mine, next, others } = buyerTurn(offer, useNowSeconds());
   const language = useLanguage();
   const actions = useBuyerActions(offer);
   const [asked, setAsked] = useState<BuyerAction | null>(null);
   const begin = (action: BuyerAction) => (isAskedFirst(action) ? setAsked(action) : actions.take(action));
+  const more = others.map((id) => ({ id, label: t(`action.${id}`), isDisabled: actions.running, onAction: () => begin(id) }));
+  const price = formatCoins(offer.price, language);
+  const kind = isPrimary ? 'primary' : 'secondary';
   return (
-    <Card>
-      <Stack gap={3}>
-        <Row gap={3} justify="between" wrap>
-          <PersonName address={offer.owner} />
-          <Row gap={2}>
-            <StateBadge state={offer.chainState} />
-            {others.length > 0 && (
-              <Menu
-                label={t('moreActions')}
-                items={others.map((action) => ({
-                  id: action,
-                  label: t(`action.${action}`),
-                  isDisabled: actions.running,
-                  onAction: () => begin(action),
-                }))}
-              />
-            )}
-          </Row>
-        </Row>
-        <Verdict offer={offer} />
+    <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? bringIntoSight : null}>
+      <Row justify="between" wrap>
+        <PersonName address={offer.owner} side="owner" />
+        {next !== 'buy' && <StateBadge state={offer.chainState} />}
+      </Row>
+      <OfferFacts offer={offer} />
+      <Stack gap={2}>
         <div className={mine ? styles.turnMine : styles.turn}>
-          <Hourglass aria-hidden />
           <div className={styles.turnText}>
-            <p>{t(`turn.${turn}`)}</p>
-            {offer.dueAt !== null && (
-              <Text size="small" tone="quiet">
-                {t('due')} <Due seconds={offer.dueAt} />
-              </Text>
+            <p>{t(`turn.${turn}`, { price })}</p>
+            {offer.dueAt !== null && next !== 'buy' && (
+              <Text size="small">{t('due', { time: formatTime(offer.dueAt * 1000, language) })}</Text>
             )}
           </div>
-          <Row gap={2} wrap>
-            {next !== null && (
-              // A press that began on one step must not end on the next one, which may pay.
-              <Button key={next} kind="primary" isDisabled={actions.running} onPress={() => begin(next)}>
-                {t(`action.${next}`)}
-              </Button>
-            )}
-            {offer.received && (
-              <LinkButton to={`/received/${offer.offerId}`} kind={next === null ? 'primary' : 'secondary'}>
-                {t('seeData')}
-              </LinkButton>
-            )}
-          </Row>
+          {next !== null && (
+            // A press that began on one step must not end on the next one, which may pay.
+            <Button key={next} kind={kind} isDisabled={actions.running} onPress={() => begin(next)}>
+              {t(`action.${next}`)}
+            </Button>
+          )}
+          {offer.received && (
+            <LinkButton to={`/received/${offer.offerId}`} kind={next === null ? kind : 'secondary'}>
+              {t('seeData')}
+            </LinkButton>
+          )}
+          {more.length > 0 && <Menu label={t('moreActions')} items={more} />}
         </div>
         {actions.tasks.map(({ action, task }) => (
           <TaskProgress key={action} task={task} title={t(`doing.${action}`)} />
         ))}
-        {!actions.running && <ErrorPanel error={offer.obstacle} compact />}
-        <Facts offer={offer} />
+        {!actions.running && actions.tasks.every(({ task }) => task.error === null) && <ErrorPanel error={offer.obstacle} compact />}
+        <Details offer={offer} />
       </Stack>
-      {asked !== null && (
+      {asked === 'buy' && <BuyDialog offer={offer} onBuy={(terms) => actions.take('buy', terms)} onClose={() => setAsked(null)} />}
+      {asked !== null && asked !== 'buy' && (
         <ConfirmDialog
           isOpen
           onClose={() => setAsked(null)}
@@ -99,11 +88,11 @@ export function OfferCard({ offer }: { readonly offer: OfferView }) {
           danger={asked === 'notDelivered'}
           onConfirm={() => actions.take(asked)}
         >
-          <p>{t(`ask.${asked}.text`, { price: formatCoins(offer.price, language) })}</p>
+          <p>{t(`ask.${asked}.text`, { price })}</p>
           <p>{t(`ask.${asked}.consequence`)}</p>
         </ConfirmDialog>
       )}
-    </Card>
+    </article>
   );
 }
 
@@ -117,12 +106,19 @@ function useBuyerActions({ offerId }: OfferView) {
     receive: useTask('purchase.receive'),
     confirm: useTask('purchase.confirm'),
   };
+  const [, navigate] = useLocation();
+  // An effect, so that a buyer who has gone to another screen stays there.
+  const hasArrived = purchases.buy.value?.received === true;
+  useEffect(() => {
+    if (hasArrived) navigate(`/received/${offerId}`);
+  }, [hasArrived, navigate, offerId]);
   const step = useTask('offer.step');
   const [stepTaken, setStepTaken] = useState<BuyerAction>('refund');
-  const perform = async (action: BuyerAction): Promise<void> => {
+  const perform = async (action: BuyerAction, terms?: string): Promise<void> => {
     if (action === 'buy' || action === 'fetch' || action === 'accept' || action === 'receive' || action === 'confirm') {
       // One that waits is not done: the card shows for what.
-      if (isDone(action, await purchases[action].run({ offerId }))) toast({ kind: 'success', text: t(`done.${action}`) });
+      if (isDone(action, await purchases[action].run({ offerId, ...(terms === undefined ? {} : { terms }) })))
+        toast({ kind: 'success', text: t(`done.${action}`) });
     } else {
       setStepTaken(action);
       await step.run({ offerId, step: action });
@@ -132,58 +128,26 @@ function useBuyerActions({ offerId }: OfferView) {
   return {
     running: step.running || Object.values(purchases).some(({ running }) => running),
     tasks: [...Object.entries(purchases).map(([action, task]) => ({ action, task })), { action: stepTaken, task: step }],
-    take: (action: BuyerAction): void => {
-      perform(action).catch(() => undefined); // the task holds the error, and TaskProgress shows it
+    take: (action: BuyerAction, terms?: string): void => {
+      perform(action, terms).catch(() => undefined); // the task holds the error, and TaskProgress shows it
     },
   };
 }
 
-/** What was proved, and on which columns. A coarse step may hide a small violation, so each is named. */
-function Verdict({ offer }: { readonly offer: OfferView }) {
-  const t = useTexts('requirements');
-  const language = useLanguage();
-  const proved = isProved(offer);
-  return (
-    <div className={proved ? styles.meets : styles.unproved}>
-      {proved ? <BadgeCheck aria-hidden /> : <CircleDashed aria-hidden />}
-      <span>
-        {t(proved ? 'verdict.meets' : 'verdict.unproved')}
-        {offer.answer === null
-          ? null
-          : ` ${t('verdict.columns', {
-              columns: new Intl.ListFormat(language, { type: 'conjunction' }).format(
-                offer.answer.map(({ title, unit, decimals, rounded }) =>
-                  unit === '' && decimals === 0
-                    ? title
-                    : t(rounded ? 'verdict.rounded' : 'verdict.step', {
-                        column: title,
-                        step: localDecimal(stepOf(decimals), language),
-                        unit: unitForPeople(unit),
-                      }).trim(),
-                ),
-              ),
-            })}`}
-      </span>
-    </div>
-  );
-}
-
-function stepOf(decimals: number): string {
-  return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
-}
-
-function Facts({ offer }: { readonly offer: OfferView }) {
+function Details({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('requirements');
   return (
-    <Disclosure title={t('offerDetails')}>
-      <KeyValueList
-        items={[
-          { label: t('price'), value: <Amount wei={offer.price} /> },
-          { label: t('ownerDeposit'), value: <Amount wei={offer.deposit} />, help: t('ownerDepositHelp') },
-          { label: t('offerId'), value: <Copyable text={offer.offerId} short /> },
-          { label: t('datasetId'), value: <Copyable text={offer.datasetId} short /> },
-        ]}
-      />
+    <Disclosure title={t('details')}>
+      {(['offerId', 'datasetId'] as const).map((name) => (
+        <Row key={name} wrap>
+          <Text tone="quiet">{t(name)}</Text>
+          <Copyable text={offer[name]} label={t(name)} />
+        </Row>
+      ))}
     </Disclosure>
   );
+}
+
+function bringIntoSight(card: HTMLElement | null): void {
+  card?.scrollIntoView({ block: 'nearest' });
 }

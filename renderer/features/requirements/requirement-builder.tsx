@@ -1,30 +1,22 @@
-/** The builder of a requirement: a sentence that follows what is typed, the fields, what it costs, and the publication. */
-import { Plus, Trash2 } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
-import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { SAMPLES_MAX } from '../../../electron/buyer-views.ts';
 import type { Said } from '../../../electron/language.ts';
-import type { RequirementWordsView } from '../../../electron/views.ts';
+import type { FileView, RequirementWordsView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import {
-  Amount,
   Button,
   Card,
   ConfirmDialog,
   ErrorPanel,
   formatCoins,
-  IconButton,
-  KeyValueList,
   LinkButton,
   Notice,
   Page,
   PageHeader,
-  Section,
-  Select,
   Stack,
-  Switch,
-  shortHex,
   TaskProgress,
   Text,
   TextField,
@@ -32,30 +24,36 @@ import {
 } from '../../ui/index.ts';
 import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
+import type { Start } from './draft-sources.ts';
+import { Columns, Keywords, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
 import styles from './requirement-builder.module.css';
 import {
-  type ColumnDraft,
   type DraftProblem,
   type DraftReading,
   emptyDraft,
-  emptyNumberColumn,
-  type NumberColumnDraft,
   type PublishRequest,
   type RequirementDraft,
   readDraft,
-  withColumn,
-  withType,
 } from './requirement-draft.ts';
-
-/** What is said beside a field, by the field's path. */
-type ProblemAt = (path: string) => string | null;
+import { SampleFiles } from './sample-files.tsx';
+import { SimilarPrices } from './similar-prices.tsx';
+import { StartFrom } from './start-from.tsx';
 
 /** The page under /requirements/new. */
-export function RequirementBuilder() {
+export function RequirementBuilder({ first }: { readonly first: Start | null }) {
   const t = useTexts('requirements');
   const mark = decimalMarkOf(useLanguage());
   const inWords = useSaid();
-  const [draft, setDraft] = useState<RequirementDraft>(emptyDraft);
+  const [draft, setDraft] = useState<RequirementDraft>(first?.draft ?? emptyDraft);
+  const [start, setStart] = useState(first);
+  const [samples, setSamples] = useState<readonly FileView[]>([]);
+  const addSamples = (files: readonly FileView[]) =>
+    setSamples([...new Map([...samples, ...files].map((file) => [file.path, file])).values()].slice(-SAMPLES_MAX));
+  const begin = (chosen: Start, example?: FileView) => {
+    setStart(chosen);
+    setDraft({ ...chosen.draft, price: chosen.draft.price || draft.price });
+    if (example !== undefined) addSamples([example]);
+  };
   const [wasTried, setTried] = useState(false);
   const [isAsking, setAsking] = useState(false);
   const reading = readDraft(draft, mark);
@@ -75,7 +73,8 @@ export function RequirementBuilder() {
     <Page width="wide">
       <PageHeader title={t('builderTitle')} lead={t('builderLead')} back={{ to: '/requirements', label: t('title') }} />
       <div className={styles.columns}>
-        <Stack gap={8}>
+        <Stack gap={6}>
+          <StartFrom start={start} onStart={begin} />
           <div className={styles.sentence}>
             <Card>
               <RequirementWords words={reading.sketch} />
@@ -85,21 +84,25 @@ export function RequirementBuilder() {
               </div>
             </Card>
           </div>
+          <TextField
+            label={t('requestTitle')}
+            value={draft.title}
+            onChange={(title) => change({ title })}
+            maxLength={TITLE_LENGTH_MAX}
+            placeholder={t('requestTitleExample')}
+          />
           <Columns draft={draft} problemAt={problemAt} onChange={setDraft} />
           <RowsAndTime draft={draft} problemAt={problemAt} onChange={change} />
-          <Section title={t('keywordsTitle')} lead={t('keywordsLead')}>
-            <TextField
-              label={t('keywords')}
-              value={draft.keywords}
-              onChange={(keywords) => change({ keywords })}
-              placeholder={t('keywordsExample')}
-              help={t('keywordsHelp', { count: KEYWORDS_MAX })}
-              problem={problemAt('keywords')}
-            />
-          </Section>
+          <Keywords draft={draft} problemAt={problemAt} onChange={change} />
           <Price draft={draft} problemAt={problemAt} onChange={change} />
         </Stack>
-        <aside className={styles.summary} aria-label={t('cost')}>
+        <aside className={styles.summary} aria-label={t('summary')}>
+          <SampleFiles
+            files={samples}
+            words={verdict.checked}
+            onAdd={addSamples}
+            onRemove={(file) => setSamples(samples.filter((other) => other !== file))}
+          />
           <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish} />
         </aside>
       </div>
@@ -116,7 +119,11 @@ function isMissing(problem: DraftProblem, path: string, draft: RequirementDraft)
 }
 
 /** What the vault says about the words: whether any data at all can meet them. Asked when the typing pauses. */
-function useVerdict(words: RequirementWordsView | null): { problem: Said | null; error: Error | null } {
+function useVerdict(words: RequirementWordsView | null): {
+  problem: Said | null;
+  error: Error | null;
+  checked: RequirementWordsView | null;
+} {
   const text = words === null ? null : JSON.stringify(words);
   const [settled, setSettled] = useState(text);
   useEffect(() => {
@@ -125,8 +132,8 @@ function useVerdict(words: RequirementWordsView | null): { problem: Said | null;
   }, [text]);
   const isSettled = text !== null && settled === text;
   const check = useCall('requirement.check', { words: words ?? emptyWords }, { enabled: isSettled });
-  if (!isSettled) return { problem: null, error: null };
-  return { problem: check.data?.problem ?? null, error: check.error };
+  if (!isSettled) return { problem: null, error: null, checked: null };
+  return { problem: check.data?.problem ?? null, error: check.error, checked: check.data?.problem === null ? words : null };
 }
 
 const emptyWords: RequirementWordsView = { version: 2, slots: [{ asks: '', kind: 'text', claims: [] }], keywords: [] };
@@ -138,7 +145,7 @@ function usePublication() {
   const publish = async (request: PublishRequest): Promise<void> => {
     const { requestId, publishedInBlock } = await task.run(request);
     // Without the network it waits in the outbox; only what is final is said to be done.
-    if (publishedInBlock !== null) toast({ kind: 'success', text: t('published', { block: publishedInBlock }) });
+    if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
     navigate(`/requirements/${requestId}`);
   };
   return {
@@ -149,236 +156,9 @@ function usePublication() {
   };
 }
 
-interface PartProps {
-  readonly draft: RequirementDraft;
-  readonly problemAt: ProblemAt;
-  readonly onChange: (change: Partial<RequirementDraft>) => void;
-}
-
-function Columns({ draft, problemAt, onChange }: Omit<PartProps, 'onChange'> & { readonly onChange: (draft: RequirementDraft) => void }) {
-  const t = useTexts('requirements');
-  const add = () => onChange(withColumn(draft, emptyNumberColumn(Math.max(...draft.columns.map(({ key }) => key)) + 1)));
-  return (
-    <Section title={t('columnsTitle')} lead={t('columnsLead')}>
-      <Stack gap={4}>
-        {draft.columns.map((column, index) => (
-          <Column
-            key={column.key}
-            column={column}
-            index={index}
-            problemAt={(field) => problemAt(`columns.${index}.${field}`)}
-            onChange={(changed) => onChange(withColumn(draft, changed))}
-            onRemove={
-              draft.columns.length === 1
-                ? null
-                : () => onChange({ ...draft, columns: draft.columns.filter(({ key }) => key !== column.key) })
-            }
-          />
-        ))}
-        <div className={styles.start}>
-          <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= SLOTS_MAX - 1} onPress={add}>
-            {t('addColumn')}
-          </Button>
-        </div>
-      </Stack>
-    </Section>
-  );
-}
-
-interface ColumnProps<Draft extends ColumnDraft = ColumnDraft> {
-  readonly column: Draft;
-  readonly problemAt: ProblemAt;
-  readonly onChange: (column: ColumnDraft) => void;
-}
-
-function Column({
-  column,
-  index,
-  problemAt,
-  onChange,
-  onRemove,
-}: ColumnProps & { readonly index: number; readonly onRemove: (() => void) | null }) {
-  const t = useTexts('requirements');
-  const title = column.name.trim() === '' ? t('columnNumber', { number: index + 1 }) : column.name;
-  return (
-    <Card
-      title={title}
-      actions={onRemove === null ? null : <IconButton label={t('removeColumn', { name: title })} icon={<Trash2 />} onPress={onRemove} />}
-    >
-      <div className={styles.grid}>
-        <TextField
-          label={t('columnName')}
-          value={column.name}
-          onChange={(name) => onChange({ ...column, name })}
-          placeholder={t('columnExample')}
-          problem={problemAt('name')}
-        />
-        <Select
-          label={t('columnType')}
-          value={column.type}
-          onChange={(type) => onChange(withType(column, type as ColumnDraft['type']))}
-          options={(['number', 'text'] as const).map((id) => ({ id, label: t(`type.${id}`), detail: t(`type.${id}.detail`) }))}
-        />
-        {column.type === 'number' ? (
-          <NumberFields column={column} problemAt={problemAt} onChange={onChange} />
-        ) : (
-          <>
-            <TextField
-              label={t('equals')}
-              value={column.equals}
-              onChange={(equals) => onChange({ ...column, equals })}
-              help={t('equalsHelp')}
-              problem={problemAt('equals')}
-            />
-            <TextField
-              label={t('share')}
-              value={column.share}
-              onChange={(share) => onChange({ ...column, share })}
-              suffix="%"
-              problem={problemAt('share')}
-            />
-          </>
-        )}
-      </div>
-    </Card>
-  );
-}
-
-function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
-  const t = useTexts('requirements');
-  const field = (name: 'unit' | 'low' | 'high' | 'meanLow' | 'meanHigh', help?: string) => (
-    <TextField
-      label={t(name)}
-      value={column[name]}
-      onChange={(value) => onChange({ ...column, [name]: value })}
-      problem={problemAt(name)}
-      {...(help === undefined ? {} : { help })}
-      {...(column.unit !== '' && name !== 'unit' ? { suffix: column.unit } : {})}
-    />
-  );
-  return (
-    <>
-      {field('low')}
-      {field('high')}
-      {field('unit', t('unitHelp'))}
-      <div className={styles.whole}>
-        <Switch isSelected={column.gapsAllowed} onChange={(gapsAllowed) => onChange({ ...column, gapsAllowed })}>
-          {t('gapsAllowed')}
-        </Switch>
-      </div>
-      <div className={styles.whole}>
-        <Switch isSelected={column.meanUsed} onChange={(meanUsed) => onChange({ ...column, meanUsed })}>
-          {t('meanUsed')}
-        </Switch>
-      </div>
-      {column.meanUsed && (
-        <>
-          {field('meanLow')}
-          {field('meanHigh')}
-        </>
-      )}
-    </>
-  );
-}
-
-function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
-  const t = useTexts('requirements');
-  return (
-    <Section title={t('rowsTitle')} lead={t('rowsLead')}>
-      <div className={styles.grid}>
-        <TextField
-          label={t('minRows')}
-          value={draft.minRows}
-          onChange={(minRows) => onChange({ minRows })}
-          problem={problemAt('minRows')}
-        />
-        <div className={styles.whole}>
-          <Switch isSelected={draft.timeUsed} onChange={(timeUsed) => onChange({ timeUsed })} help={t('timeUsedHelp')}>
-            {t('timeUsed')}
-          </Switch>
-        </div>
-        {draft.timeUsed && (
-          <>
-            <TextField
-              label={t('from')}
-              value={draft.from}
-              onChange={(from) => onChange({ from })}
-              placeholder="2026-01-01"
-              help={t('dayHelp')}
-              problem={problemAt('from')}
-            />
-            <TextField
-              label={t('to')}
-              value={draft.to}
-              onChange={(to) => onChange({ to })}
-              placeholder="2026-12-31"
-              help={t('dayHelp')}
-              problem={problemAt('to')}
-            />
-            <TextField
-              label={t('minSpanDays')}
-              value={draft.minSpanDays}
-              onChange={(minSpanDays) => onChange({ minSpanDays })}
-              suffix={t('daysUnit')}
-              help={t('minSpanHelp')}
-              problem={problemAt('minSpanDays')}
-            />
-            <TextField
-              label={t('longestGap')}
-              value={draft.longestGapMinutes}
-              onChange={(longestGapMinutes) => onChange({ longestGapMinutes })}
-              suffix={t('minutesUnit')}
-              problem={problemAt('longestGapMinutes')}
-            />
-          </>
-        )}
-      </div>
-    </Section>
-  );
-}
-
-function Price({ draft, problemAt, onChange }: PartProps) {
-  const t = useTexts('requirements');
-  const identity = useCall('identity.get', {});
-  const pseudonyms = identity.data?.pseudonyms ?? [];
-  const field = (name: 'price' | 'days' | 'exclusiveDays', suffix: string, help: string) => (
-    <TextField
-      label={t(name)}
-      value={draft[name]}
-      onChange={(value) => onChange({ [name]: value })}
-      help={help}
-      problem={problemAt(name)}
-      suffix={suffix}
-    />
-  );
-  return (
-    <Section title={t('priceTitle')} lead={t('priceLead')}>
-      <div className={styles.grid}>
-        {field('price', t('coins'), t('priceHelp'))}
-        {field('days', t('daysUnit'), t('daysHelp'))}
-        <div className={styles.whole}>
-          <Switch isSelected={draft.exclusive} onChange={(exclusive) => onChange({ exclusive })} help={t('exclusiveHelp')}>
-            {t('exclusive')}
-          </Switch>
-        </div>
-        {draft.exclusive && field('exclusiveDays', t('daysUnit'), t('exclusiveDaysHelp'))}
-        {pseudonyms.length > 1 && (
-          <Select
-            label={t('pseudonym')}
-            value={String(draft.pseudonymIndex)}
-            onChange={(index) => onChange({ pseudonymIndex: Number(index) })}
-            options={pseudonyms.map(({ index, address }) => ({ id: String(index), label: shortHex(address) }))}
-            help={t('pseudonymHelp')}
-          />
-        )}
-      </div>
-    </Section>
-  );
-}
-
 function Cost({
   draft,
-  reading: { price, problems },
+  reading: { price, problems, words },
   publication: { task },
   wasTried,
   onPublish,
@@ -391,18 +171,16 @@ function Cost({
 }) {
   const t = useTexts('requirements');
   const identity = useCall('identity.get', {});
+  const language = useLanguage();
   const isEnrolled = identity.data === undefined || identity.data.state === 'enrolled';
-  const balance = identity.data?.pseudonyms.find(({ index }) => index === draft.pseudonymIndex)?.balance ?? null;
+  const own = identity.data?.pseudonyms.find(({ index }) => index === draft.pseudonymIndex);
+  const balance = own?.balance == null ? null : String(BigInt(own.balance) + BigInt(own.credit ?? 0));
   const isShort = balance !== null && price !== null && BigInt(balance) < price;
   return (
     <Card title={t('cost')}>
       <Stack gap={4}>
-        <KeyValueList
-          items={[
-            { label: t('price'), value: price === null ? '…' : <Amount wei={price.toString()} /> },
-            ...(balance === null ? [] : [{ label: t('balance'), value: <Amount wei={balance} /> }]),
-          ]}
-        />
+        {balance !== null && <Text strong>{t('balance', { amount: formatCoins(balance, language) })}</Text>}
+        {words !== null && <SimilarPrices words={words} />}
         <Text size="small" tone="quiet">
           {t('costHelp')}
         </Text>

@@ -1,5 +1,5 @@
 /** One request of the buyer: its sentence, its terms, and the offers that owners made for it. */
-import { Coins, Trash2, Undo2 } from 'lucide-react';
+import { Copy, Trash2, Undo2 } from 'lucide-react';
 import { useState } from 'react';
 import { isPast } from '../../../core/sharing/terms.ts';
 import type { RequirementView } from '../../../electron/views.ts';
@@ -13,10 +13,11 @@ import {
   Count,
   DetailPane,
   Due,
-  EmptyState,
   ErrorPanel,
   formatCoins,
   KeyValueList,
+  LinkButton,
+  Menu,
   Notice,
   PersonName,
   Query,
@@ -30,7 +31,9 @@ import {
 import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
-import { OfferCard } from './offer-card.tsx';
+import { OfferComparison } from './offer-comparison.tsx';
+import { useRequestTitle } from './request-words.ts';
+import { SimilarPrices } from './similar-prices.tsx';
 
 /** The detail beside the list, with an offer in sight where one is named. */
 export function RequirementDetail({
@@ -63,23 +66,38 @@ function Loaded({
   readonly onClose: () => void;
 }) {
   const t = useTexts('requirements');
+  const titleOf = useRequestTitle();
   const now = useNowSeconds();
   const { words, state, obstacle, escrow } = requirement;
   const isDraft = state === 'drafted' || state === 'proved';
   const isOver = isPast(requirement.terms.deadline, now);
   return (
     <DetailPane
-      title={t('requirement')}
+      title={titleOf(words)}
       badge={<StateBadge state={state} />}
       onClose={onClose}
-      actions={isOver && state === 'open' && BigInt(escrow) > 0n ? <Reclaim requirement={requirement} /> : null}
+      actions={
+        <>
+          {isOver && state === 'open' && BigInt(escrow) > 0n && <Reclaim requirement={requirement} />}
+          {words !== null && (
+            <LinkButton to={`/requirements/new/request/${requirement.requestId}`} icon={<Copy />}>
+              {t('duplicate')}
+            </LinkButton>
+          )}
+        </>
+      }
     >
       <Stack gap={6}>
-        {words === null ? <Notice kind="warning">{t('wordsMisleading')}</Notice> : <RequirementWords words={words} />}
+        {words === null ? (
+          <Notice kind="warning">{t('wordsMisleading')}</Notice>
+        ) : (
+          requirement.offers === 0 && <RequirementWords words={words} />
+        )}
         <ErrorPanel error={obstacle} compact />
         {isDraft && <Draft requirement={requirement} onDiscarded={onClose} />}
-        {!isDraft && <Offers requestId={requirement.requestId} offerId={offerId} isOpen={state === 'open' && !isOver} />}
+        {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver} />}
         <Terms requirement={requirement} />
+        {words !== null && <SimilarPrices words={words} />}
         <OnChain requirement={requirement} />
       </Stack>
     </DetailPane>
@@ -101,7 +119,7 @@ function Draft({
   const goOn = async () => {
     try {
       const { publishedInBlock } = await publication.run({ requestId });
-      if (publishedInBlock !== null) toast({ kind: 'success', text: t('published', { block: publishedInBlock }) });
+      if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
     } catch {
       // TaskProgress shows the error that the task holds.
     }
@@ -117,9 +135,10 @@ function Draft({
               <Button kind="primary" onPress={() => void goOn()}>
                 {t('continue')}
               </Button>
-              <Button kind="quiet" icon={<Trash2 />} onPress={() => setAsking(true)}>
-                {t('discard')}
-              </Button>
+              <Menu
+                label={t('moreActions')}
+                items={[{ id: 'discard', label: t('discard'), icon: <Trash2 />, danger: true, onAction: () => setAsking(true) }]}
+              />
             </>
           )
         }
@@ -171,38 +190,23 @@ function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement:
   );
 }
 
-function bringIntoSight(card: HTMLElement | null): void {
-  card?.scrollIntoView({ block: 'nearest' });
-}
-
-function Offers({ requestId, offerId, isOpen }: { readonly requestId: string; readonly offerId: string | null; readonly isOpen: boolean }) {
-  const t = useTexts('requirements');
+function Offers({
+  requirement: { requestId, words },
+  offerId,
+  isOpen,
+}: {
+  readonly requirement: RequirementView;
+  readonly offerId: string | null;
+  readonly isOpen: boolean;
+}) {
   const offers = useCall('requirement.offers', { requestId });
-  return (
-    <Section title={t('offers')}>
-      <Query result={offers}>
-        {(all) =>
-          all.length === 0 ? (
-            <EmptyState title={t('noOffersTitle')} text={t(isOpen ? 'noOffersText' : 'noOffersOver')} icon={<Coins />} />
-          ) : (
-            <Stack gap={4}>
-              {all.map((offer) => (
-                <div key={offer.offerId} ref={offer.offerId === offerId ? bringIntoSight : null}>
-                  <OfferCard offer={offer} />
-                </div>
-              ))}
-            </Stack>
-          )
-        }
-      </Query>
-    </Section>
-  );
+  return <Query result={offers}>{(all) => <OfferComparison offers={all} words={words} offerId={offerId} isOpen={isOpen} />}</Query>;
 }
 
 function Terms({ requirement: { terms, escrow } }: { readonly requirement: RequirementView }) {
   const t = useTexts('requirements');
   return (
-    <Section title={t('terms')}>
+    <Section title={t('priceTitle')}>
       <KeyValueList
         columns={2}
         items={[

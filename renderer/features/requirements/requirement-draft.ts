@@ -43,6 +43,7 @@ export type ColumnDraft = NumberColumnDraft | TextColumnDraft;
 
 /** Everything that the builder holds. */
 export interface RequirementDraft {
+  readonly title: string;
   readonly columns: readonly ColumnDraft[];
   readonly minRows: string;
   readonly timeUsed: boolean;
@@ -100,6 +101,7 @@ export function emptyNumberColumn(key: number): NumberColumnDraft {
 /** A draft to begin with. */
 export function emptyDraft(): RequirementDraft {
   return {
+    title: '',
     columns: [emptyNumberColumn(0)],
     minRows: '1',
     timeUsed: false,
@@ -179,14 +181,20 @@ function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): Requ
   const keywords = keywordsOf(draft.keywords);
   const isLong = keywords.some((keyword) => keyword.length > KEYWORD_LENGTH_MAX);
   note('keywords', keywords.length > KEYWORDS_MAX ? 'tooManyKeywords' : isLong ? 'tooLong' : undefined);
-  return { version: 2, slots: times.length === 0 ? slots : [...slots, { asks: 'time', kind: 'time', claims: times }], keywords };
+  const title = draft.title.trim();
+  return {
+    version: 2,
+    ...(title === '' ? {} : { title }),
+    slots: times.length === 0 ? slots : [...slots, { asks: 'time', kind: 'time', claims: times }],
+    keywords,
+  };
 }
 
-/** What is asked of numbers: a bound may be left open, but not both. */
+/** What is asked of numbers: bounds may be left open, but a condition on the mean needs one. */
 function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
   const claims: Claim[] = [];
   const range = (low: 'low' | 'meanLow', high: 'high' | 'meanHigh', lower: string, upper: string): void => {
-    const isOpen = column[low].trim() === '' && column[high].trim() === '';
+    const isOpen = low === 'meanLow' && column[low].trim() === '' && column[high].trim() === '';
     const bound = (field: typeof low | typeof high): string | null => {
       if (!isOpen && column[field].trim() === '') return null;
       const reading = readNumber(column[field], mark);

@@ -18,9 +18,10 @@ import {
   Query,
   StateBadge,
   Time,
+  TitleCell,
 } from '../../ui/index.ts';
 import { useRequirementText } from '../open-requirements/requirement-words.tsx';
-import styles from './requirements.module.css';
+import { useRequestTitle } from './request-words.ts';
 
 const order: Record<RequirementView['state'], number> = { drafted: 0, proved: 0, open: 1, closed: 2 };
 
@@ -31,13 +32,22 @@ export function RequirementList({ selected }: { readonly selected: string | null
   const [query, setQuery] = useState('');
   const words = useRequirementText();
   const requirements = useCall('requirement.mine', {});
+  const titleOf = useRequestTitle();
   const create = (
-    <LinkButton to="/requirements/new" kind="primary" icon={<Plus />}>
+    <LinkButton to="/requirements/new" kind={selected === null ? 'primary' : 'secondary'} icon={<Plus />}>
       {t('new')}
     </LinkButton>
   );
   return (
-    <ListPane header={<ListHeader title={t('title')} action={create} search={{ label: t('search'), value: query, onChange: setQuery }} />}>
+    <ListPane
+      header={
+        <ListHeader
+          title={t('title')}
+          action={requirements.data?.length === 0 ? null : create}
+          search={{ label: t('search'), value: query, onChange: setQuery }}
+        />
+      }
+    >
       <Query result={requirements}>
         {(all) =>
           all.length === 0 ? (
@@ -46,7 +56,7 @@ export function RequirementList({ selected }: { readonly selected: string | null
             <DataTable
               label={t('title')}
               rows={all
-                .filter(({ words: asked, requestId }) => matches(query, words(asked), requestId))
+                .filter(({ words: asked, requestId }) => matches(query, asked?.title, words(asked), requestId))
                 .toSorted((left, right) => order[left.state] - order[right.state] || right.terms.deadline - left.terms.deadline)}
               rowKey={({ requestId }) => requestId}
               selected={selected}
@@ -55,11 +65,17 @@ export function RequirementList({ selected }: { readonly selected: string | null
               columns={[
                 {
                   id: 'words',
-                  header: t('columnWords'),
+                  header: t('requirement'),
                   width: '3fr',
-                  cell: ({ words: asked }) => <span className={styles.ellipsis}>{words(asked)}</span>,
+                  cell: ({ words: asked }) => <TitleCell title={titleOf(asked)}>{words(asked)}</TitleCell>,
                 },
-                { id: 'state', header: t('columnState'), width: '8rem', cell: ({ state }) => <StateBadge state={state} /> },
+                {
+                  id: 'state',
+                  header: t('columnState'),
+                  width: '7rem',
+                  secondary: true,
+                  cell: ({ state }) => <StateBadge state={state} />,
+                },
                 {
                   id: 'offers',
                   header: t('columnOffers'),
@@ -71,7 +87,7 @@ export function RequirementList({ selected }: { readonly selected: string | null
                 {
                   id: 'price',
                   header: t('price'),
-                  width: '8rem',
+                  width: '6rem',
                   align: 'end',
                   secondary: true,
                   cell: ({ terms }: RequirementView) => <Amount wei={terms.price} />,

@@ -80,7 +80,7 @@ describe('a draft', () => {
 
   test('names every field that is missing, and sketches the rest', () => {
     const { problems, request, words, sketch } = readDraft(emptyDraft(), '.');
-    expect([...problems.keys()].sort()).toEqual(['columns.0.high', 'columns.0.low', 'columns.0.name', 'price']);
+    expect([...problems.keys()].sort()).toEqual(['columns.0.name', 'price']);
     expect([request, words]).toEqual([null, null]);
     expect(sketch.slots).toMatchObject([{ asks: '…', kind: 'number' }]);
   });

@@ -1,0 +1,70 @@
+/** An owner lists a dataset in the catalogue, changes the entry, or takes it back. */
+import { useState } from 'react';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import type { ListingView } from '../../../electron/buyer-views.ts';
+import type { DatasetView } from '../../../electron/views.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { keywordsOf } from '../../model/keywords.ts';
+import { Button, ConfirmDialog, Menu, Query, Text, TextField } from '../../ui/index.ts';
+import styles from './catalogue.module.css';
+import { DecisionDialog } from './decision-dialog.tsx';
+import { ListingFacts } from './listing-facts.tsx';
+
+export function DatasetListing({ dataset: { datasetId, state } }: { readonly dataset: DatasetView }) {
+  const t = useTexts('catalogue');
+  const [open, setOpen] = useState<'form' | 'removal' | null>(null);
+  const own = useCall('catalogue.own', { datasetId }, { enabled: state === 'ready' });
+  const { data: terms } = useCall('terms.attached', { datasetId });
+  const listed = own.data ?? null;
+  const close = () => setOpen(null);
+  const status = state !== 'ready' ? 'unrecorded' : own.status === 'success' && listed === null ? 'unlisted' : own.status;
+  return (
+    <div className={styles.setting}>
+      <div>
+        <Text strong>{t('title')}</Text>
+        <Text tone="quiet">{t(`own.${status}`, { title: listed?.title ?? '' })}</Text>
+        {listed !== null && terms !== undefined && listed.terms?.hash !== terms?.hash && <Text tone="warning">{t('own.otherTerms')}</Text>}
+      </div>
+      {own.isError && <Button onPress={() => void own.refetch()}>{t('retry')}</Button>}
+      {own.isSuccess && <Button onPress={() => setOpen('form')}>{t(listed === null ? 'add' : 'update')}</Button>}
+      {listed !== null && <Menu label={t('more')} items={[{ id: 'remove', label: t('remove'), onAction: () => setOpen('removal') }]} />}
+      {open === 'form' && <ListingForm datasetId={datasetId} listed={listed} onClose={close} />}
+      <ConfirmDialog
+        isOpen={open === 'removal'}
+        onClose={close}
+        title={t('removeTitle')}
+        confirmLabel={t('remove')}
+        onConfirm={() => call('catalogue.remove', { datasetId })}
+      >
+        {t('removeText')}
+      </ConfirmDialog>
+    </div>
+  );
+}
+
+function ListingForm({
+  datasetId,
+  listed,
+  onClose,
+}: {
+  readonly datasetId: string;
+  readonly listed: ListingView | null;
+  readonly onClose: () => void;
+}) {
+  const t = useTexts('catalogue');
+  const proposal = useCall('catalogue.proposal', { datasetId });
+  const [typed, setTyped] = useState(listed?.title);
+  const [keywords, setKeywords] = useState(listed?.keywords.join(', ') ?? '');
+  const title = (typed ?? proposal.data?.title ?? '').trimStart();
+  const add = () => call('catalogue.add', { datasetId, title, keywords: keywordsOf(keywords) });
+  const label = t(listed === null ? 'add' : 'update');
+  return (
+    <DecisionDialog title={label} confirmLabel={label} onConfirm={proposal.isSuccess && title !== '' ? add : null} onClose={onClose}>
+      <Text>{t('addLead')}</Text>
+      <TextField label={t('entryTitle')} value={title} onChange={setTyped} maxLength={TITLE_LENGTH_MAX} />
+      <TextField label={t('keywords')} value={keywords} onChange={setKeywords} help={t('keywordsHelp')} />
+      <Query result={proposal}>{(listing) => <ListingFacts listing={listing} />}</Query>
+    </DecisionDialog>
+  );
+}

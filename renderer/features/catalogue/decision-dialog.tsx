@@ -1,0 +1,36 @@
+/** A dialog with room for a form or a long text, and one button that decides. */
+
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, ErrorPanel, Stack } from '../../ui/index.ts';
+
+interface DecisionProps {
+  readonly title: string;
+  readonly confirmLabel: string;
+  /** Null while something is missing. The dialog closes if this succeeds, and shows the error otherwise. */
+  readonly onConfirm: (() => unknown) | null;
+  readonly onClose: () => void;
+  readonly children: ReactNode;
+}
+
+export function DecisionDialog({ title, confirmLabel, onConfirm, onClose, children }: DecisionProps) {
+  const t = useTexts('ui');
+  const deciding = useMutation({ mutationFn: async () => onConfirm?.(), onSuccess: onClose });
+  const footer = (
+    <>
+      <Button onPress={onClose}>{t('dialog.cancel')}</Button>
+      <Button kind="primary" busy={deciding.isPending} isDisabled={onConfirm === null} onPress={() => deciding.mutate()}>
+        {confirmLabel}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
+      <Stack gap={4}>
+        <ErrorPanel error={deciding.error} compact />
+        {children}
+      </Stack>
+    </Dialog>
+  );
+}

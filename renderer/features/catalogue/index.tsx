@@ -1,0 +1,138 @@
+/** The catalogue: datasets that owners have listed, and the way from one of them to a request. */
+import { BookOpen } from 'lucide-react';
+import { useState } from 'react';
+import { useLocation, useRoute } from 'wouter';
+import type { ListedView } from '../../../electron/buyer-views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import {
+  Count,
+  type DataColumn,
+  DataTable,
+  DetailPane,
+  EmptyState,
+  ErrorPanel,
+  KeyValueList,
+  LinkButton,
+  ListHeader,
+  ListPane,
+  matches,
+  PersonName,
+  Query,
+  SplitView,
+  Stack,
+  Text,
+  TitleCell,
+  usePersonName,
+} from '../../ui/index.ts';
+import { listedKey } from '../requirements/draft-sources.ts';
+import { columnName, ListingFacts, Period } from './listing-facts.tsx';
+import { PastTrades } from './past-trades.tsx';
+
+/** Storage nodes announce no changes. */
+const REFRESH_MS = 60_000;
+const COLUMNS_SHOWN = 6;
+
+/** Routes: `/catalogue` and `/catalogue/:key`. */
+export default function Catalogue() {
+  const t = useTexts('catalogue');
+  const [, navigate] = useLocation();
+  const [, params] = useRoute('/catalogue/:key');
+  const [query, setQuery] = useState('');
+  const catalogue = useCall('catalogue.list', {}, { everyMs: REFRESH_MS });
+  const selected = catalogue.data?.find((entry) => listedKey(entry) === params?.key);
+  const close = () => navigate('/catalogue');
+  return (
+    <SplitView
+      list={
+        <ListPane
+          header={<ListHeader title={t('title')} lead={t('lead')} search={{ label: t('search'), value: query, onChange: setQuery }} />}
+        >
+          {catalogue.isRefetchError && <ErrorPanel error={catalogue.error} compact />}
+          <Query result={catalogue}>{(all) => <Entries all={all} query={query} selected={params?.key ?? null} />}</Query>
+        </ListPane>
+      }
+      detail={selected && <Entry entry={selected} onClose={close} />}
+      detailLabel={t('entry')}
+      onClose={close}
+    />
+  );
+}
+
+function Entries({
+  all,
+  query,
+  selected,
+}: {
+  readonly all: readonly ListedView[];
+  readonly query: string;
+  readonly selected: string | null;
+}) {
+  const t = useTexts('catalogue');
+  const [, navigate] = useLocation();
+  const nameOf = usePersonName();
+  const firstColumns = ({ columns }: ListedView) =>
+    [...columns.slice(0, COLUMNS_SHOWN).map(columnName), ...(columns.length > COLUMNS_SHOWN ? ['…'] : [])].join(', ');
+  const columns: DataColumn<ListedView>[] = [
+    { id: 'title', header: t('dataset'), width: '2fr', cell: (entry) => <TitleCell title={entry.title}>{firstColumns(entry)}</TitleCell> },
+    {
+      id: 'owner',
+      header: t('owner'),
+      width: '9rem',
+      secondary: true,
+      cell: ({ owner }) => <PersonName address={owner} side="owner" plain />,
+    },
+    { id: 'period', header: t('period'), width: '12rem', secondary: true, cell: ({ period }) => <Period period={period} /> },
+    { id: 'rows', header: t('rows'), width: '6rem', align: 'end', secondary: true, cell: ({ rows }) => <Count value={rows} /> },
+  ];
+  return (
+    <DataTable
+      label={t('title')}
+      columns={columns}
+      rows={all.filter((entry) =>
+        matches(query, entry.title, nameOf(entry.owner, 'owner'), ...entry.keywords, ...entry.columns.map(columnName)),
+      )}
+      rowKey={listedKey}
+      selected={selected}
+      onOpen={(entry) => navigate(`/catalogue/${listedKey(entry)}`)}
+      empty={
+        <EmptyState
+          icon={<BookOpen />}
+          title={t(all.length === 0 ? 'emptyTitle' : 'noMatchTitle')}
+          text={t('emptyText')}
+          action={
+            <LinkButton to="/requirements/new" kind={selected === null ? 'primary' : 'secondary'}>
+              {t('newRequest')}
+            </LinkButton>
+          }
+        />
+      }
+    />
+  );
+}
+
+function Entry({ entry, onClose }: { readonly entry: ListedView; readonly onClose: () => void }) {
+  const t = useTexts('catalogue');
+  return (
+    <DetailPane
+      title={entry.title}
+      onClose={onClose}
+      actions={
+        <LinkButton to={`/requirements/new/catalogue/${listedKey(entry)}`} kind="primary">
+          {t('ask')}
+        </LinkButton>
+      }
+    >
+      <Stack gap={5}>
+        <ListingFacts listing={entry} />
+        <KeyValueList
+          items={[
+            { label: t('owner'), value: <PersonName address={entry.owner} side="owner" /> },
+            { label: t('past.title'), value: <PastTrades owner={entry.owner} />, help: t('past.help') },
+          ]}
+        />
+        <Text tone="quiet">{t('unproved')}</Text>
+      </Stack>
+    </DetailPane>
+  );
+}

@@ -1,0 +1,49 @@
+/** Terms of use as a buyer reads them: their name, and their text. */
+import { useState } from 'react';
+import type { TermsOfUseView } from '../../../electron/buyer-views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, Query, Row, Stack, Text } from '../../ui/index.ts';
+import styles from './catalogue.module.css';
+
+export function useTermsName(): (terms: TermsOfUseView) => string {
+  const t = useTexts('catalogue');
+  return (terms) => (terms === null ? t('terms.none') : (terms.licence ?? t('terms.owners')));
+}
+
+/** The whole text. A standard licence also gets a summary. */
+export function TermsText({ terms: { hash, licence } }: { readonly terms: NonNullable<TermsOfUseView> }) {
+  const t = useTexts('catalogue');
+  return (
+    <Stack gap={2}>
+      {licence !== null && <Text>{t('terms.inShort', { summary: t(`licence.${licence}`) })}</Text>}
+      <Query result={useCall('terms.text', { hash })}>
+        {({ text }) => (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls a long text once it has the focus.
+          <article className={styles.terms} tabIndex={0} aria-label={t('terms.title')}>
+            {text}
+          </article>
+        )}
+      </Query>
+    </Stack>
+  );
+}
+
+/** The name, with a button that opens the text. */
+export function TermsName({ terms }: { readonly terms: TermsOfUseView }) {
+  const t = useTexts('catalogue');
+  const name = useTermsName()(terms);
+  const [isOpen, setOpen] = useState(false);
+  if (terms === null) return name;
+  return (
+    <Row wrap>
+      {name}
+      <Button size="small" onPress={() => setOpen(true)}>
+        {t('terms.read')}
+      </Button>
+      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('terms.title')}>
+        <TermsText terms={terms} />
+      </Dialog>
+    </Row>
+  );
+}

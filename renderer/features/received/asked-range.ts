@@ -1,0 +1,19 @@
+/** The range that a request asked of a column, in the unit of that column. */
+import { unitInSi } from '../../../core/dataset/table/units.ts';
+import type { ColumnView, OfferView } from '../../../electron/views.ts';
+import { bound } from '../requirements/draft-sources.ts';
+
+/** An open end is null. Undefined if the request gave this column no bounds. */
+export function askedRange(
+  { words, answer }: Pick<OfferView, 'words' | 'answer'>,
+  { name, unit }: Pick<ColumnView, 'name' | 'unit'>,
+): readonly [number | null, number | null] | undefined {
+  const slot = words?.slots.find(({ asks }, index) => (answer?.[index]?.title ?? asks) === name);
+  if (slot?.kind !== 'number') return undefined;
+  const [asked, shown] = [unitInSi(slot.unit), unitInSi(unit)];
+  const value = ([numerator, denominator]: readonly [bigint, bigint]) => Number(numerator) / Number(denominator);
+  const converted = (text: string) =>
+    text === '' ? null : (Number(text) * value(asked.factor) + (value(asked.offset) - value(shown.offset))) / value(shown.factor);
+  const [low, high] = [converted(bound(slot, 'least', 'atLeast')), converted(bound(slot, 'greatest', 'atMost'))];
+  return asked.si !== shown.si || (low === null && high === null) ? undefined : [low, high];
+}

@@ -1,0 +1,56 @@
+/** Where received data comes from, what was proved, and what the buyer may do with it. */
+import type { ReceivedView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Amount, Bytes, Copyable, ErrorPanel, KeyValueList, Notice, PersonName, Section, Stack, Text } from '../../ui/index.ts';
+import { Period } from '../catalogue/listing-facts.tsx';
+import { TermsText } from '../catalogue/terms-of-use.tsx';
+import { Disclosure } from '../requirements/disclosure.tsx';
+import { useConditionsText, useRequestTitle } from '../requirements/request-words.ts';
+
+/** Says where the delivery differs from the offer that the buyer saw. */
+export function OriginWarnings({ offerId }: { readonly offerId: string }) {
+  const t = useTexts('received');
+  const { data: origin } = useCall('market.origin', { offerId });
+  return (
+    <>
+      {origin?.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
+      {origin?.termsChanged === true && <Notice kind="warning">{t('termsChanged')}</Notice>}
+    </>
+  );
+}
+
+export function ReceivedOrigin({ received }: { readonly received: ReceivedView }) {
+  const t = useTexts('received');
+  const conditions = useConditionsText();
+  const titleOf = useRequestTitle();
+  const { data: origin, error } = useCall('market.origin', { offerId: received.offerId });
+  const ofTrade = origin && [
+    { label: t('requestId'), value: titleOf(origin.words) },
+    { label: t('price'), value: <Amount wei={origin.price} /> },
+    { label: t('period'), value: <Period period={origin.extent.period} />, ...(origin.isAsStated ? { help: t('asStated') } : {}) },
+    { label: t('proved'), value: conditions(origin.words), help: t('notGenuine') },
+  ];
+  return (
+    <Stack gap={5}>
+      <ErrorPanel error={error} compact />
+      <KeyValueList items={[{ label: t('owner'), value: <PersonName address={received.owner} side="owner" /> }, ...(ofTrade ?? [])]} />
+      {origin !== undefined && (
+        <Section title={t('terms')}>
+          {origin?.terms ? <TermsText terms={origin.terms} /> : <Text tone="quiet">{t('noTerms')}</Text>}
+        </Section>
+      )}
+      <Disclosure title={t('details')}>
+        <KeyValueList
+          items={[
+            { label: t('size'), value: <Bytes value={received.fileBytes} /> },
+            { label: t('sha256'), value: <Copyable text={received.fileSha256} label={t('sha256')} />, help: t('sha256Help') },
+            { label: t('datasetId'), value: <Copyable text={received.datasetId} label={t('datasetId')} /> },
+            { label: t('requestId'), value: <Copyable text={received.requestId} label={t('requestId')} /> },
+            { label: t('offerId'), value: <Copyable text={received.offerId} label={t('offerId')} /> },
+          ]}
+        />
+      </Disclosure>
+    </Stack>
+  );
+}

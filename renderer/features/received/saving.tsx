@@ -1,0 +1,74 @@
+/** Saves received data for other programs, with a note on its origin, and leads to the saved file. */
+import { FileDown, FolderOpen } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import { exportFormats } from '../../../core/dataset/table/exported.ts';
+import type { ReceivedView } from '../../../electron/views.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
+import { useConditionsText } from '../requirements/request-words.ts';
+
+/** The menu for the header, and what stands below it. */
+export function useSaving({ offerId, fileName, state }: ReceivedView): { readonly menu: ReactNode; readonly status: ReactNode } {
+  const t = useTexts('received');
+  const conditions = useConditionsText();
+  const origin = useCall('market.origin', { offerId });
+  const note = { language: useLanguage(), conditions: origin.data ? conditions(origin.data.words) : '' };
+  const saving = useTask('received.save');
+  const exporting = useTask('received.export');
+  const showing = useAction('file.show');
+  const [path, setPath] = useState<string | null>(null);
+  const save = (run: () => Promise<{ readonly path: string | null }>) => () => {
+    for (const earlier of [saving, exporting, showing]) earlier.reset();
+    setPath(null);
+    run().then(
+      (saved) => setPath(saved.path),
+      () => undefined, // the task holds the error, and TaskProgress shows it
+    );
+  };
+  const menu = (
+    <Menu
+      label={t('save')}
+      trigger={
+        <Button
+          kind={state === 'received' ? 'secondary' : 'primary'}
+          icon={<FileDown />}
+          isDisabled={origin.isPending}
+          busy={saving.running || exporting.running}
+        >
+          {t('save')}
+        </Button>
+      }
+      items={[
+        ...exportFormats.map((format) => ({
+          id: format,
+          label: t(`format.${format}`),
+          detail: t(`formatDetail.${format}`),
+          onAction: save(() => exporting.run({ offerId, format, note })),
+        })),
+        { id: 'original', label: t('saveOriginal'), detail: fileName, onAction: save(() => saving.run({ offerId, note })) },
+      ]}
+    />
+  );
+  const status = (
+    <>
+      <TaskProgress task={saving} />
+      <TaskProgress task={exporting} />
+      {path !== null && (
+        <Notice
+          kind="success"
+          title={t('saved', { name: path.split(/[/\\]/).at(-1) })}
+          action={
+            <Button icon={<FolderOpen />} onPress={() => showing.start({ path })}>
+              {t('showInFolder')}
+            </Button>
+          }
+        >
+          {t('savedNote')}
+        </Notice>
+      )}
+      <ErrorPanel error={showing.error} compact />
+    </>
+  );
+  return { menu, status };
+}

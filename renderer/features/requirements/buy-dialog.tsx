@@ -1,0 +1,56 @@
+/** The question before buying, with the whole text of the terms of use. */
+import { useState } from 'react';
+import type { OfferView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Checkbox, formatCoins, Query, Text, usePersonName } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { TermsText } from '../catalogue/terms-of-use.tsx';
+
+interface BuyProps {
+  readonly offer: OfferView;
+  /** Gets the hash of the terms that the buyer agreed to, if there are any. */
+  readonly onBuy: (terms: string | undefined) => void;
+  readonly onClose: () => void;
+}
+
+export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: BuyProps) {
+  const t = useTexts('requirements');
+  const language = useLanguage();
+  const nameOf = usePersonName();
+  const stated = useCall('market.stated', { offerId });
+  const hash = stated.data?.terms?.hash;
+  const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
+  // The tick belongs to one text. It goes if the owner replaces the terms while this dialog is open.
+  const [agreed, setAgreed] = useState<string>();
+  const canBuy = stated.data !== undefined && (hash === undefined || agreed === hash);
+  return (
+    <DecisionDialog
+      title={t('ask.buy.title')}
+      confirmLabel={t('action.buy')}
+      onConfirm={canBuy ? () => onBuy(hash) : null}
+      onClose={onClose}
+    >
+      <Text strong>{t('ask.buy.text', { price: formatCoins(price, language), owner: nameOf(owner, 'owner') })}</Text>
+      <Text>{t('ask.buy.consequence')}</Text>
+      <Query result={stated}>
+        {({ terms }) =>
+          terms === null ? (
+            <Text tone="quiet">{t('ask.buy.noTerms')}</Text>
+          ) : (
+            <>
+              <TermsText terms={terms} />
+              <Checkbox
+                isSelected={agreed === hash}
+                isDisabled={text.data === undefined}
+                onChange={(isTicked) => setAgreed(isTicked ? hash : undefined)}
+              >
+                {t('ask.buy.agree')}
+              </Checkbox>
+            </>
+          )
+        }
+      </Query>
+    </DecisionDialog>
+  );
+}

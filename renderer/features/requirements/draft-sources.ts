@@ -1,0 +1,144 @@
+/** A draft that starts from something: a published request, an entry of the catalogue, or an example file. */
+import { formatCoins } from '../../../core/base/coins.ts';
+import type { DecimalMark } from '../../../core/dataset/decimal.ts';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import type { ListedView, ListingView } from '../../../electron/buyer-views.ts';
+import type { InspectionView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
+import { boundOf, type Claim, type Slot } from '../../model/requirement-sentence.ts';
+import {
+  type ColumnDraft,
+  emptyDraft,
+  emptyNumberColumn,
+  type NumberColumnDraft,
+  type RequirementDraft,
+  readDraft,
+} from './requirement-draft.ts';
+
+const DAY_SECONDS = 86_400;
+/** One slot stays free for the times. */
+const COLUMNS_MAX = SLOTS_MAX - 1;
+
+export interface Start {
+  readonly draft: RequirementDraft;
+  readonly source: 'request' | 'catalogue' | 'file';
+  /** False if the form cannot hold everything that the source has. */
+  readonly isWhole: boolean;
+}
+
+/** Names an entry of the catalogue in a route. */
+export function listedKey({ owner, datasetId }: ListedView): string {
+  return `${owner}-${datasetId}`;
+}
+
+export function startFromRequest(
+  words: RequirementWordsView,
+  { price, deadline = 0, exclusiveUntil = 0 }: Pick<TermsView, 'price'> & Partial<TermsView>,
+  mark: DecimalMark,
+): Start {
+  const time = words.slots.find(({ kind }) => kind === 'time');
+  const others = words.slots.filter(({ kind }) => kind !== 'time');
+  const draft: RequirementDraft = {
+    ...emptyDraft(),
+    ...(others.length === 0 ? {} : { columns: others.slice(0, COLUMNS_MAX).map((slot, key) => columnOf(slot, key, mark)) }),
+    ...(exclusiveUntil === 0 ? {} : { exclusive: true, exclusiveDays: String(Math.ceil((exclusiveUntil - deadline) / DAY_SECONDS)) }),
+    title: words.title ?? '',
+    minRows: bound(others[0], 'values', 'atLeast') || '1',
+    timeUsed: time !== undefined,
+    from: bound(time, 'earliest', 'atLeast').slice(0, 10),
+    to: bound(time, 'latest', 'atMost').slice(0, 10),
+    minSpanDays: divided(bound(time, 'span', 'atLeast'), DAY_SECONDS, mark),
+    longestGapMinutes: divided(bound(time, 'longestGap', 'atMost'), 60, mark),
+    keywords: words.keywords.join(', '),
+    price: formatCoins(BigInt(price)).replace('.', mark),
+  };
+  return { draft, source: 'request', isWhole: conditionsOf(readDraft(draft, mark).sketch) === conditionsOf(words) };
+}
+
+/** The catalogue does not say how many values are missing, so the draft asks for a value in half of the rows. */
+export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
+  const numbers = columns.filter(({ kind }) => kind === 'number');
+  const draft: RequirementDraft = {
+    ...withNumbers(numbers.map(({ title: name, unit }) => ({ name, unit: unitForPeople(unit), gapsAllowed: true }))),
+    ...(period === null ? {} : { timeUsed: true, from: period[0], to: period[1] }),
+    title,
+    minRows: String(Math.ceil(rows / 2)),
+    keywords: keywords.join(', '),
+  };
+  return { draft, source: 'catalogue', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX && moreColumns === 0 };
+}
+
+/** Bounds are rounded outwards, so the example passes. The period stays open, because the buyer has that data already. */
+export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
+  const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);
+  const values = Math.min(rows, ...numbers.slice(0, COLUMNS_MAX).map(({ missing }) => rows - missing));
+  const draft: RequirementDraft = {
+    ...withNumbers(
+      numbers.map(({ name, unit, least, greatest, missing }) => ({
+        name,
+        unit: unitForPeople(unit),
+        low: rounded(least, 'floor', mark),
+        high: rounded(greatest, 'ceil', mark),
+        gapsAllowed: missing > 0,
+      })),
+    ),
+    title: file.name.replace(/\.\w+$/, '').slice(0, TITLE_LENGTH_MAX),
+    minRows: rounded(String(Math.max(1, values)), 'floor', mark),
+  };
+  return { draft, source: 'file', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX };
+}
+
+function withNumbers(columns: readonly Partial<NumberColumnDraft>[]): RequirementDraft {
+  if (columns.length === 0) return emptyDraft();
+  return { ...emptyDraft(), columns: columns.slice(0, COLUMNS_MAX).map((column, key) => ({ ...emptyNumberColumn(key), ...column })) };
+}
+
+function rounded(figure: string | null, roundingMode: 'floor' | 'ceil', mark: DecimalMark): string {
+  const format = new Intl.NumberFormat('en', { maximumSignificantDigits: 2, roundingMode, useGrouping: false });
+  return figure === null ? '' : format.format(figure as `${number}`).replace('.', mark);
+}
+
+function columnOf(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
+  const name = slot.asks;
+  if (slot.kind !== 'number')
+    return {
+      key,
+      type: 'text',
+      name,
+      equals: bound(slot, 'mostFrequent', 'atLeast'),
+      share: divided(bound(slot, 'share', 'atLeast'), 10_000, mark),
+    };
+  const typed = (fact: string, side: 'atLeast' | 'atMost') => bound(slot, fact, side).replace('.', mark);
+  const [meanLow, meanHigh] = [typed('meanDown', 'atLeast'), typed('meanUp', 'atMost')];
+  return {
+    key,
+    type: 'number',
+    name,
+    unit: unitForPeople(slot.unit),
+    low: typed('least', 'atLeast'),
+    high: typed('greatest', 'atMost'),
+    meanUsed: meanLow !== '' || meanHigh !== '',
+    meanLow,
+    meanHigh,
+    gapsAllowed: bound(slot, 'empty', 'atMost') !== '0',
+  };
+}
+
+/** The empty text if the slot has no such claim. */
+export function bound(slot: Slot | undefined, fact: string, side: 'atLeast' | 'atMost'): string {
+  const claim = slot?.claims.find((each) => each.fact === fact && side in each);
+  return claim === undefined ? '' : boundOf(claim);
+}
+
+function divided(figure: string, divisor: number, mark: DecimalMark): string {
+  return figure === '' ? '' : String(Number((Number(figure) / divisor).toFixed(6))).replace('.', mark);
+}
+
+/** All conditions in a form that can be compared. Every column has one value at least. */
+function conditionsOf({ slots }: RequirementWordsView): string {
+  const counts = (claim: Claim) => !(claim.fact === 'values' && 'atLeast' in claim && claim.atLeast === '1');
+  return slots
+    .flatMap(({ kind, asks, claims }) => claims.filter(counts).map((claim) => JSON.stringify([kind === 'time' || asks, claim])))
+    .sort()
+    .join();
+}

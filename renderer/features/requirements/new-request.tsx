@@ -1,0 +1,20 @@
+/** The page of a new request: empty, or filled from the request or the catalogue entry that its route names. */
+import { useCall } from '../../api/client.ts';
+import { useLanguage } from '../../app/texts.ts';
+import { Query } from '../../ui/index.ts';
+import { decimalMarkOf } from './decimal-input.ts';
+import { listedKey, startFromListing, startFromRequest } from './draft-sources.ts';
+import { RequirementBuilder } from './requirement-builder.tsx';
+
+export function NewRequest({ source, id }: { readonly source: string; readonly id: string }) {
+  const mark = decimalMarkOf(useLanguage());
+  const request = useCall('requirement.get', { requestId: id }, { enabled: source === 'request' });
+  const catalogue = useCall('catalogue.list', {}, { enabled: source === 'catalogue' });
+  if (source === 'request')
+    return (
+      <Query result={request}>{({ words, terms }) => <RequirementBuilder first={words && startFromRequest(words, terms, mark)} />}</Query>
+    );
+  if (source !== 'catalogue') return <RequirementBuilder first={null} />;
+  const entry = catalogue.data?.find((each) => listedKey(each) === id);
+  return <Query result={catalogue}>{() => <RequirementBuilder first={entry === undefined ? null : startFromListing(entry)} />}</Query>;
+}

@@ -1,0 +1,48 @@
+/** The offers for a request, side by side. All of them prove the same conditions, so these are said once. */
+import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
+import type { OfferView, RequirementWordsView } from '../../../electron/views.ts';
+import { useTexts } from '../../app/texts.ts';
+import { EmptyState, Stack } from '../../ui/index.ts';
+import { buyerTurn, isProved } from './buyer-turn.ts';
+import { useNowSeconds } from './now.ts';
+import styles from './offer-card.module.css';
+import { OfferCard } from './offer-card.tsx';
+import { useConditionsText } from './request-words.ts';
+
+interface ComparisonProps {
+  readonly offers: readonly OfferView[];
+  readonly words: RequirementWordsView | null;
+  /** The offer that a link has led to. */
+  readonly offerId: string | null;
+  readonly isOpen: boolean;
+}
+
+export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonProps) {
+  const t = useTexts('requirements');
+  const conditions = useConditionsText();
+  const now = useNowSeconds();
+  if (offers.length === 0)
+    return <EmptyState title={t('noOffersTitle')} text={t(isOpen ? 'noOffersText' : 'noOffersOver')} icon={<Coins />} />;
+  // Among several open offers the program recommends none.
+  const waiting = offers.filter((offer) => buyerTurn(offer, now).mine);
+  const leading = offers.find(({ received }) => received) ?? (waiting.length === 1 ? waiting[0] : undefined);
+  return (
+    <Stack gap={3}>
+      {words !== null && offers.some(isProved) && (
+        <p className={styles.meets}>
+          <BadgeCheck aria-hidden />
+          {t('proved', { conditions: conditions(words) })}
+        </p>
+      )}
+      <p className={styles.unproved}>
+        <PackageSearch aria-hidden />
+        {t('notProved')}
+      </p>
+      <div className={styles.offers}>
+        {offers.map((offer) => (
+          <OfferCard key={offer.offerId} offer={offer} isPrimary={offer === leading} isSought={offer.offerId === offerId} />
+        ))}
+      </div>
+    </Stack>
+  );
+}

@@ -1,0 +1,54 @@
+/** What tells one offer from another. Each fact is a row that lines up across the cards. */
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import type { OfferView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDecimal } from '../../model/figures.ts';
+import { Count, Text } from '../../ui/index.ts';
+import { Period } from '../catalogue/listing-facts.tsx';
+import { PastTrades } from '../catalogue/past-trades.tsx';
+import { TermsName } from '../catalogue/terms-of-use.tsx';
+import { isProved } from './buyer-turn.ts';
+import styles from './offer-card.module.css';
+
+export function OfferFacts({ offer }: { readonly offer: OfferView }) {
+  const t = useTexts('catalogue');
+  const { data, isError } = useCall('market.stated', { offerId: offer.offerId });
+  const absent = data !== undefined ? t('notStated') : isError ? t('unknown') : '…';
+  const facts = [
+    { label: t('period'), value: data?.extent ? <Period period={data.extent.period} /> : absent },
+    { label: t('rows'), value: data?.extent ? <Count value={data.extent.rows} /> : absent },
+    { label: t('terms.title'), value: data ? <TermsName terms={data.terms} /> : absent },
+    { label: t('past.title'), value: <PastTrades owner={offer.owner} /> },
+    { label: t('provedOn'), value: <ProvedColumns offer={offer} /> },
+  ];
+  return (
+    <dl className={styles.facts}>
+      {facts.map(({ label, value }) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** A coarse step may hide a small violation, so each column is named with its step. */
+function ProvedColumns({ offer }: { readonly offer: OfferView }) {
+  const t = useTexts('requirements');
+  const language = useLanguage();
+  if (!isProved(offer)) return t('verdict.unproved');
+  if (offer.answer === null) return t('verdict.unnamed');
+  return offer.answer.map(({ title, unit, decimals, rounded }, slot) => {
+    const values = { column: title, step: localDecimal(stepOf(decimals), language), unit: unitForPeople(unit) };
+    const key = `${slot} ${title}`;
+    return (
+      <Text key={key}>{offer.words?.slots[slot]?.kind === 'number' ? t(rounded ? 'verdict.rounded' : 'verdict.step', values) : title}</Text>
+    );
+  });
+}
+
+function stepOf(decimals: number): string {
+  return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
+}

@@ -1,0 +1,268 @@
+/** The fields of a request: columns, rows and time, keywords, price. */
+import { Plus, Trash2 } from 'lucide-react';
+import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
+import styles from './requirement-builder.module.css';
+import {
+  type ColumnDraft,
+  emptyNumberColumn,
+  type NumberColumnDraft,
+  type RequirementDraft,
+  withColumn,
+  withType,
+} from './requirement-draft.ts';
+
+/** What is said beside a field, by the field's path. */
+export type ProblemAt = (path: string) => string | null;
+
+interface PartProps {
+  readonly draft: RequirementDraft;
+  readonly problemAt: ProblemAt;
+  readonly onChange: (change: Partial<RequirementDraft>) => void;
+}
+
+export function Columns({
+  draft,
+  problemAt,
+  onChange,
+}: Omit<PartProps, 'onChange'> & { readonly onChange: (draft: RequirementDraft) => void }) {
+  const t = useTexts('requirements');
+  const add = () => onChange(withColumn(draft, emptyNumberColumn(Math.max(...draft.columns.map(({ key }) => key)) + 1)));
+  return (
+    <Section title={t('columnsTitle')} lead={t('columnsLead')}>
+      <Stack gap={4}>
+        {draft.columns.map((column, index) => (
+          <Column
+            key={column.key}
+            column={column}
+            index={index}
+            problemAt={(field) => problemAt(`columns.${index}.${field}`)}
+            onChange={(changed) => onChange(withColumn(draft, changed))}
+            onRemove={
+              draft.columns.length === 1
+                ? null
+                : () => onChange({ ...draft, columns: draft.columns.filter(({ key }) => key !== column.key) })
+            }
+          />
+        ))}
+        <div className={styles.start}>
+          <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= SLOTS_MAX - 1} onPress={add}>
+            {t('addColumn')}
+          </Button>
+        </div>
+      </Stack>
+    </Section>
+  );
+}
+
+interface ColumnProps<Draft extends ColumnDraft = ColumnDraft> {
+  readonly column: Draft;
+  readonly problemAt: ProblemAt;
+  readonly onChange: (column: ColumnDraft) => void;
+}
+
+function Column({
+  column,
+  index,
+  problemAt,
+  onChange,
+  onRemove,
+}: ColumnProps & { readonly index: number; readonly onRemove: (() => void) | null }) {
+  const t = useTexts('requirements');
+  const title = column.name.trim() === '' ? t('columnNumber', { number: index + 1 }) : column.name;
+  return (
+    <Card
+      title={title}
+      actions={onRemove === null ? null : <IconButton label={t('removeColumn', { name: title })} icon={<Trash2 />} onPress={onRemove} />}
+    >
+      <div className={styles.grid}>
+        <TextField
+          label={t('columnName')}
+          value={column.name}
+          onChange={(name) => onChange({ ...column, name })}
+          placeholder={t('columnExample')}
+          problem={problemAt('name')}
+        />
+        <Select
+          label={t('columnType')}
+          value={column.type}
+          onChange={(type) => onChange(withType(column, type as ColumnDraft['type']))}
+          options={(['number', 'text'] as const).map((id) => ({ id, label: t(`type.${id}`), detail: t(`type.${id}.detail`) }))}
+        />
+        {column.type === 'number' ? (
+          <NumberFields column={column} problemAt={problemAt} onChange={onChange} />
+        ) : (
+          <>
+            <TextField
+              label={t('equals')}
+              value={column.equals}
+              onChange={(equals) => onChange({ ...column, equals })}
+              help={t('equalsHelp')}
+              problem={problemAt('equals')}
+            />
+            <TextField
+              label={t('share')}
+              value={column.share}
+              onChange={(share) => onChange({ ...column, share })}
+              suffix="%"
+              problem={problemAt('share')}
+            />
+          </>
+        )}
+      </div>
+    </Card>
+  );
+}
+
+function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
+  const t = useTexts('requirements');
+  const field = (name: 'unit' | 'low' | 'high' | 'meanLow' | 'meanHigh', help?: string) => (
+    <TextField
+      label={t(name)}
+      value={column[name]}
+      onChange={(value) => onChange({ ...column, [name]: value })}
+      problem={problemAt(name)}
+      {...(help === undefined ? {} : { help })}
+      {...(column.unit !== '' && name !== 'unit' ? { suffix: column.unit } : {})}
+    />
+  );
+  return (
+    <>
+      {field('low')}
+      {field('high')}
+      {field('unit', t('unitHelp'))}
+      <div className={styles.whole}>
+        <Switch isSelected={column.gapsAllowed} onChange={(gapsAllowed) => onChange({ ...column, gapsAllowed })}>
+          {t('gapsAllowed')}
+        </Switch>
+      </div>
+      <div className={styles.whole}>
+        <Switch isSelected={column.meanUsed} onChange={(meanUsed) => onChange({ ...column, meanUsed })}>
+          {t('meanUsed')}
+        </Switch>
+      </div>
+      {column.meanUsed && (
+        <>
+          {field('meanLow')}
+          {field('meanHigh')}
+        </>
+      )}
+    </>
+  );
+}
+
+export function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
+  const t = useTexts('requirements');
+  return (
+    <Section title={t('rowsTitle')} lead={t('rowsLead')}>
+      <div className={styles.grid}>
+        <TextField
+          label={t('minRows')}
+          value={draft.minRows}
+          onChange={(minRows) => onChange({ minRows })}
+          problem={problemAt('minRows')}
+        />
+        <div className={styles.whole}>
+          <Switch isSelected={draft.timeUsed} onChange={(timeUsed) => onChange({ timeUsed })} help={t('timeUsedHelp')}>
+            {t('timeUsed')}
+          </Switch>
+        </div>
+        {draft.timeUsed && (
+          <>
+            <TextField
+              label={t('from')}
+              value={draft.from}
+              onChange={(from) => onChange({ from })}
+              placeholder="2026-01-01"
+              help={t('dayHelp')}
+              problem={problemAt('from')}
+            />
+            <TextField
+              label={t('to')}
+              value={draft.to}
+              onChange={(to) => onChange({ to })}
+              placeholder="2026-12-31"
+              help={t('dayHelp')}
+              problem={problemAt('to')}
+            />
+            <TextField
+              label={t('minSpanDays')}
+              value={draft.minSpanDays}
+              onChange={(minSpanDays) => onChange({ minSpanDays })}
+              suffix={t('daysUnit')}
+              help={t('minSpanHelp')}
+              problem={problemAt('minSpanDays')}
+            />
+            <TextField
+              label={t('longestGap')}
+              value={draft.longestGapMinutes}
+              onChange={(longestGapMinutes) => onChange({ longestGapMinutes })}
+              suffix={t('minutesUnit')}
+              problem={problemAt('longestGapMinutes')}
+            />
+          </>
+        )}
+      </div>
+    </Section>
+  );
+}
+
+export function Price({ draft, problemAt, onChange }: PartProps) {
+  const t = useTexts('requirements');
+  const identity = useCall('identity.get', {});
+  const pseudonyms = identity.data?.pseudonyms ?? [];
+  const field = (name: 'price' | 'days' | 'exclusiveDays', suffix: string, help: string) => (
+    <TextField
+      label={t(name)}
+      value={draft[name]}
+      onChange={(value) => onChange({ [name]: value })}
+      help={help}
+      problem={problemAt(name)}
+      suffix={suffix}
+    />
+  );
+  return (
+    <Section title={t('priceTitle')} lead={t('priceLead')}>
+      <div className={styles.grid}>
+        {field('price', t('coins'), t('priceHelp'))}
+        {field('days', t('daysUnit'), t('daysHelp'))}
+        <div className={styles.whole}>
+          <Switch isSelected={draft.exclusive} onChange={(exclusive) => onChange({ exclusive })} help={t('exclusiveHelp')}>
+            {t('exclusive')}
+          </Switch>
+        </div>
+        {draft.exclusive && field('exclusiveDays', t('daysUnit'), t('exclusiveDaysHelp'))}
+        {pseudonyms.length > 1 && (
+          <Select
+            label={t('pseudonym')}
+            value={String(draft.pseudonymIndex)}
+            onChange={(index) => onChange({ pseudonymIndex: Number(index) })}
+            options={pseudonyms.map(({ index, address }) => ({
+              id: String(index),
+              label: t('pseudonymName', { code: address.slice(2, 6).toUpperCase() }),
+            }))}
+            help={t('pseudonymHelp')}
+          />
+        )}
+      </div>
+    </Section>
+  );
+}
+
+export function Keywords({ draft, problemAt, onChange }: PartProps) {
+  const t = useTexts('requirements');
+  return (
+    <Section title={t('keywordsTitle')} lead={t('keywordsLead')}>
+      <TextField
+        label={t('keywords')}
+        value={draft.keywords}
+        onChange={(keywords) => onChange({ keywords })}
+        placeholder={t('keywordsExample')}
+        help={t('keywordsHelp', { count: KEYWORDS_MAX })}
+        problem={problemAt('keywords')}
+      />
+    </Section>
+  );
+}

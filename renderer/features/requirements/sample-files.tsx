@@ -1,0 +1,87 @@
+/** The buyer's own sample files, and whether each would pass the request that is being written. */
+import { Plus, X } from 'lucide-react';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { figureText } from '../../model/requirement-sentence.ts';
+import { Button, Card, ErrorPanel, IconButton, Row, Stack, Text } from '../../ui/index.ts';
+import { useConditionsText } from './request-words.ts';
+import styles from './requirement-builder.module.css';
+
+interface SampleProps {
+  readonly files: readonly FileView[];
+  /** Null while the conditions are incomplete. */
+  readonly words: RequirementWordsView | null;
+  readonly onAdd: (files: readonly FileView[]) => void;
+  readonly onRemove: (file: FileView) => void;
+}
+
+export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
+  const t = useTexts('requirements');
+  const choosing = useAction('file.choose');
+  const choose = () => {
+    choosing.run({ kind: 'data' }).then(onAdd, () => undefined); // the action holds the error, which is shown below
+  };
+  return (
+    <Card title={t('samples.title')}>
+      <Stack gap={3}>
+        {files.map((file) => (
+          <Row key={file.token} justify="between" align="start">
+            <div className={styles.sample} aria-live="polite">
+              <Text strong>{file.name}</Text>
+              {words === null ? <Text tone="quiet">{t('samples.waiting')}</Text> : <Trial file={file.token} words={words} />}
+            </div>
+            <IconButton size="small" label={t('removeColumn', { name: file.name })} icon={<X />} onPress={() => onRemove(file)} />
+          </Row>
+        ))}
+        <Text size="small" tone="quiet">
+          {t('samples.lead')}
+        </Text>
+        <ErrorPanel error={choosing.error} compact />
+        <Button icon={<Plus />} onPress={choose}>
+          {t('samples.add')}
+        </Button>
+      </Stack>
+    </Card>
+  );
+}
+
+function Trial({ file, words }: { readonly file: string; readonly words: RequirementWordsView }) {
+  const t = useTexts('requirements');
+  const { data, error } = useCall('file.try', { file, words });
+  if (error !== null) return <ErrorPanel error={error} compact />;
+  if (data === undefined) return <Text tone="quiet">{t('samples.trying')}</Text>;
+  if (data.holds) return <Text tone="success">{t('samples.passes')}</Text>;
+  return (
+    <>
+      <Text tone="danger">{t('samples.fails')}</Text>
+      <Reasons words={words} trial={data} />
+    </>
+  );
+}
+
+function Reasons({ words, trial }: { readonly words: RequirementWordsView; readonly trial: DryRunView }) {
+  const t = useTexts('requirements');
+  const language = useLanguage();
+  const conditions = useConditionsText();
+  const reasons = words.slots.flatMap((slot, index) => {
+    const tried = trial.slots[index];
+    if (tried === undefined || tried.column === null) return t('samples.noColumn', { column: slot.asks });
+    if (!tried.fits) return t('samples.otherUnit', { column: slot.asks });
+    return slot.claims.flatMap((claim, place) => {
+      const { holds, found = null } = tried.claims[place] ?? {};
+      if (holds) return [];
+      if (found === null) return t('samples.otherText', { column: slot.asks });
+      return t('samples.found', {
+        condition: conditions({ ...words, slots: [{ ...slot, claims: [claim] }] }),
+        found: figureText(claim, slot.kind === 'number' ? unitForPeople(slot.unit) : '', language, found),
+      });
+    });
+  });
+  return [...new Set(reasons)].map((reason) => (
+    <Text key={reason} size="small">
+      {reason}
+    </Text>
+  ));
+}

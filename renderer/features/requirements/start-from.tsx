@@ -1,0 +1,114 @@
+/** The three ways to fill the form of a request without guessing. */
+import { BookOpen, Copy, FileUp } from 'lucide-react';
+import { useState } from 'react';
+import type { FileView } from '../../../electron/views.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Amount,
+  Button,
+  DataTable,
+  Dialog,
+  ErrorPanel,
+  LinkButton,
+  matches,
+  Notice,
+  Query,
+  Row,
+  SearchField,
+  Stack,
+  TaskProgress,
+  Text,
+  TitleCell,
+} from '../../ui/index.ts';
+import { useRequirementText } from '../open-requirements/requirement-words.tsx';
+import { decimalMarkOf } from './decimal-input.ts';
+import { type Start, startFromFile, startFromRequest } from './draft-sources.ts';
+import { useRequestTitle } from './request-words.ts';
+import styles from './requirement-builder.module.css';
+
+export function StartFrom({
+  start,
+  onStart,
+}: {
+  readonly start: Start | null;
+  readonly onStart: (start: Start, example?: FileView) => void;
+}) {
+  const t = useTexts('requirements');
+  const mark = decimalMarkOf(useLanguage());
+  const [isChoosing, setChoosing] = useState(false);
+  const choosing = useAction('file.choose');
+  const inspecting = useTask('file.inspect');
+  const readExample = async () => {
+    const [file] = await choosing.run({ kind: 'data' });
+    if (file !== undefined) onStart(startFromFile(await inspecting.run({ file: file.token }), mark), file);
+  };
+  const fromFile = () => {
+    readExample().catch(() => undefined); // both steps hold their errors, which are shown below
+  };
+  return (
+    <Stack gap={3}>
+      <Row wrap>
+        <Text tone="quiet">{t('start.title')}</Text>
+        <Button icon={<FileUp />} busy={inspecting.running} onPress={fromFile}>
+          {t('start.file')}
+        </Button>
+        <Button icon={<Copy />} onPress={() => setChoosing(true)}>
+          {t('start.request')}
+        </Button>
+        <LinkButton to="/catalogue" icon={<BookOpen />}>
+          {t('start.catalogue')}
+        </LinkButton>
+      </Row>
+      <ErrorPanel error={choosing.error} compact />
+      <TaskProgress task={inspecting} />
+      {start !== null && (
+        <Notice kind={start.isWhole ? 'info' : 'warning'}>
+          {t(`started.${start.source}`)} {!start.isWhole && t('started.partly')}
+        </Notice>
+      )}
+      <Dialog isOpen={isChoosing} onClose={() => setChoosing(false)} title={t('start.choose')} size="large">
+        <PublishedRequests
+          onStart={(chosen) => {
+            onStart(chosen);
+            setChoosing(false);
+          }}
+        />
+      </Dialog>
+    </Stack>
+  );
+}
+
+function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => void }) {
+  const t = useTexts('requirements');
+  const mark = decimalMarkOf(useLanguage());
+  const sentence = useRequirementText();
+  const titleOf = useRequestTitle();
+  const [query, setQuery] = useState('');
+  return (
+    <Stack gap={3}>
+      <SearchField label={t('start.search')} placeholder={t('start.search')} value={query} onChange={setQuery} autoFocus />
+      <div className={styles.choices}>
+        <Query result={useCall('market.requests', {})}>
+          {(all) => (
+            <DataTable
+              label={t('start.choose')}
+              rows={all.filter(({ words }) => matches(query, words.title, sentence(words)))}
+              rowKey={({ requestId }) => requestId}
+              onOpen={({ words, price }) => onStart(startFromRequest(words, { price }, mark))}
+              empty={<Text tone="quiet">{t(all.length === 0 ? 'start.none' : 'noMatchTitle')}</Text>}
+              columns={[
+                {
+                  id: 'words',
+                  header: t('requirement'),
+                  cell: ({ words }) => <TitleCell title={titleOf(words)}>{sentence(words)}</TitleCell>,
+                },
+                { id: 'price', header: t('price'), width: '7rem', align: 'end', cell: ({ price }) => <Amount wei={price} /> },
+              ]}
+            />
+          )}
+        </Query>
+      </div>
+    </Stack>
+  );
+}

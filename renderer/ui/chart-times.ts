@@ -1,0 +1,17 @@
+/** The labels of a time axis in the user's date format. */
+const DAY_SECONDS = 86_400;
+
+/** `ticks` and `step` are seconds. A second line gives the day or the year where it changes. */
+export function timeLabels(ticks: readonly number[], step: number, locale: string): string[] {
+  const [first, second] = formatsFor(step).map((options) => new Intl.DateTimeFormat(locale, options));
+  const below = ticks.map((tick) => second?.format(tick * 1000));
+  return ticks.map((tick, index) => `${first?.format(tick * 1000)}${below[index] === below[index - 1] ? '' : `\n${below[index]}`}`);
+}
+
+function formatsFor(step: number): Intl.DateTimeFormatOptions[] {
+  if (step >= 365 * DAY_SECONDS) return [{ year: 'numeric' }];
+  if (step >= 28 * DAY_SECONDS) return [{ month: 'short' }, { year: 'numeric' }];
+  if (step >= DAY_SECONDS) return [{ day: 'numeric', month: 'short' }, { year: 'numeric' }];
+  if (step >= 1) return [{ timeStyle: step >= 60 ? 'short' : 'medium' }, { dateStyle: 'medium' }];
+  return [{ minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3 }, { dateStyle: 'medium' }];
+}
