@@ -5,9 +5,9 @@ import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { tableOf } from '../../core/dataset/import/filled-table.ts';
 import { type SampleColumn, sampleColumns, trySample } from '../../core/proofs/conditions/sample-trial.ts';
-import { SAMPLES_MAX } from '../buyer-views.ts';
 import { contract } from '../ipc-contract.ts';
 import type { DryRunView } from '../views.ts';
+import { SAMPLES_MAX } from '../views.ts';
 import { trialView } from './trial-view.ts';
 import { path } from './work-shapes.ts';
 

@@ -1,4 +1,4 @@
-/** Everything that the chain recorded about this profile: searchable, with the receipt of each step, to be taken along as a file. */
+/** A profile's coins, and everything that was recorded about its trades. The history can be searched, and saved as a file. */
 import { Banknote, Database, FileDown, FileSearch, Handshake, History, IdCard, ListChecks } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import type { ActivityView } from '../../../electron/views.ts';
@@ -39,6 +39,8 @@ import {
   timeFields,
   weiFields,
 } from './activity-entries.ts';
+import { stepName } from './coin-movements.ts';
+import { Coins, useEventWords } from './coins.tsx';
 
 const icons: Record<ActivityKind, ReactNode> = {
   requirement: <FileSearch />,
@@ -80,6 +82,7 @@ export default function Activity() {
         }
       />
       <Stack gap={5}>
+        <Coins />
         <TaskProgress task={exporting} />
         <Query result={activity}>
           {(events) =>
@@ -98,14 +101,15 @@ export default function Activity() {
 function Entries({ entries }: { readonly entries: readonly ActivityEntry[] }) {
   const t = useTexts('activity');
   const title = useEventTitle();
-  const people = useCall('person.list', {});
+  const wordsOf = useEventWords();
   const [query, setQuery] = useState('');
   const [kind, setKind] = useState<ActivityKind | 'all'>('all');
   const [shown, setShown] = useState(PAGE);
-  const names = new Map(people.data?.map((person) => [person.address, person.name ?? '']));
-  const textOf = (entry: ActivityEntry) =>
-    activityText(entry, [title(entry), ...Object.values(entry.newest.fields).map((field) => names.get(field.toLowerCase()) ?? '')]);
-  const found = entries.filter((entry) => (kind === 'all' || entry.kind === kind) && matches(query, textOf(entry)));
+  const found = entries.filter((entry) => {
+    const [subject, effect] = wordsOf(entry.newest);
+    const isOfKind = kind === 'all' || entry.kind === kind || (kind === 'money' && effect !== '');
+    return isOfKind && matches(query, activityText(entry, [title(entry), subject, effect]));
+  });
   return (
     <>
       <div className={styles.filters}>
@@ -133,8 +137,7 @@ function Entries({ entries }: { readonly entries: readonly ActivityEntry[] }) {
             title: title(entry),
             at: entry.newest.atSeconds,
             icon: icons[entry.kind],
-            tone: entry.kind === 'money' || entry.newest.event === 'OfferConfirmed' ? 'success' : 'neutral',
-            detail: <Receipts events={entry.events} />,
+            detail: <Receipts events={entry.events} words={wordsOf(entry.newest)} />,
           }))}
         />
       )}
@@ -153,20 +156,25 @@ function Entries({ entries }: { readonly entries: readonly ActivityEntry[] }) {
 function useEventTitle(): (entry: ActivityEntry) => string {
   const t = useTexts('activity');
   const language = useLanguage();
-  return ({ newest: { event }, events }) =>
-    hasText('activity', `event.${event}`)
-      ? t(`event.${event}`, { count: events.length, segments: localInteger(events.length, language) })
-      : event;
+  return ({ newest, events }) => {
+    const key = `event.${stepName(newest)}`;
+    return hasText('activity', key) ? t(key, { count: events.length, segments: localInteger(events.length, language) }) : newest.event;
+  };
 }
 
-function Receipts({ events }: { readonly events: readonly ActivityView[] }) {
+function Receipts({
+  events,
+  words: [subject, effect],
+}: {
+  readonly events: readonly ActivityView[];
+  readonly words: readonly [string, string];
+}) {
   const t = useTexts('activity');
-  const [newest] = events;
-  if (newest === undefined) return null;
   return (
-    <Stack gap={2}>
-      <Summary event={newest} />
-      <Disclosure title={t('receipt', { count: events.length })}>
+    <Stack gap={0}>
+      {subject !== '' && <Text tone="quiet">{subject}</Text>}
+      {effect !== '' && <Text strong>{effect}</Text>}
+      <Disclosure title={t('details')}>
         <Stack gap={4}>
           {events.map((event) => (
             <Receipt key={`${event.transactionHash}-${JSON.stringify(event.fields)}`} event={event} />
@@ -174,22 +182,6 @@ function Receipts({ events }: { readonly events: readonly ActivityView[] }) {
         </Stack>
       </Disclosure>
     </Stack>
-  );
-}
-
-/** Who and how much, where an event has them. */
-function Summary({ event: { fields, blockNumber } }: { readonly event: ActivityView }) {
-  const t = useTexts('activity');
-  const [account] = Object.entries(fields).flatMap(([name, value]) => accountIn(name, value) ?? []);
-  const wei = Object.keys(fields).find((name) => weiFields.has(name) && /^\d+$/.test(fields[name] ?? ''));
-  return (
-    <Row gap={3} wrap>
-      {account !== undefined && <PersonName address={account} plain />}
-      {wei !== undefined && <Amount wei={fields[wei] ?? '0'} />}
-      <Text as="span" size="small" tone="quiet">
-        {t('finalIn')} <Count value={blockNumber} />
-      </Text>
-    </Row>
   );
 }
 

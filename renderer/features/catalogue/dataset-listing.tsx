@@ -1,8 +1,7 @@
 /** An owner lists a dataset in the catalogue, changes the entry, or takes it back. */
 import { useState } from 'react';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
-import type { ListingView } from '../../../electron/buyer-views.ts';
-import type { DatasetView } from '../../../electron/views.ts';
+import type { DatasetView, ListingView } from '../../../electron/views.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';

@@ -1,7 +1,7 @@
 /** An owner chooses the terms of use of a dataset: none, a standard licence, or an own text. */
 import { useState } from 'react';
 import { type Licence, licenceNames, licences } from '../../../core/base/licences.ts';
-import type { TermsOfUseView } from '../../../electron/buyer-views.ts';
+import type { TermsOfUseView } from '../../../electron/views.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Query, Select, Text, TextField } from '../../ui/index.ts';

@@ -1,8 +1,8 @@
 /** Everything that an entry of the catalogue says of its dataset. */
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { Extent } from '../../../core/dataset/table/extent.ts';
-import type { ListingView } from '../../../electron/buyer-views.ts';
 import { localeOf } from '../../../electron/language.ts';
+import type { ListingView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Count, KeyValueList } from '../../ui/index.ts';
 import { TermsName } from './terms-of-use.tsx';

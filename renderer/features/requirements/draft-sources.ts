@@ -3,8 +3,7 @@ import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
-import type { ListedView, ListingView } from '../../../electron/buyer-views.ts';
-import type { InspectionView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
+import type { InspectionView, ListedView, ListingView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
 import { boundOf, type Claim, type Slot } from '../../model/requirement-sentence.ts';
 import {
   type ColumnDraft,

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
-import { SAMPLES_MAX } from '../../../electron/buyer-views.ts';
 import type { Said } from '../../../electron/language.ts';
 import type { FileView, RequirementWordsView } from '../../../electron/views.ts';
+import { SAMPLES_MAX } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import {

@@ -1,0 +1,46 @@
+/** Which coins of a profile a trade has moved, by the market's rules (docs/trade.md, "States"). */
+import { saleStates } from '../../../core/sharing/trade/market.ts';
+import type { ActivityView, OfferView } from '../../../electron/views.ts';
+
+type Trade = Pick<OfferView, 'side' | 'price' | 'deposit' | 'chainState'>;
+type Step = Pick<ActivityView, 'event' | 'fields'>;
+interface Movement {
+  /** Key of a text: `moved.<how>`. */
+  readonly how: 'locked' | 'paid' | 'returned' | 'compensated' | 'deposited' | 'earned' | 'forfeited';
+  readonly wei: bigint;
+}
+
+/** The name of an event, with the outcome if it ends an offer: `Ended.paid`. */
+export function stepName({ event, fields }: Step): string {
+  return event === 'Ended' ? `Ended.${saleStates[Number(fields.state)]}` : event;
+}
+
+export function coinMovement(step: Step, trade: Omit<Trade, 'chainState'>): Movement | undefined {
+  const [price, deposit] = [BigInt(trade.price), BigInt(trade.deposit)];
+  const paid = { consumer: { how: 'paid', wei: price }, owner: { how: 'earned', wei: price } } as const;
+  const locked = { consumer: { how: 'locked', wei: price } } as const;
+  const returned = { consumer: { how: 'returned', wei: price } } as const;
+  const movements: Record<string, Partial<Record<Trade['side'], Movement>>> = {
+    Offered: { owner: { how: 'deposited', wei: deposit } },
+    Bought: locked,
+    'Ended.paid': paid,
+    'Ended.at-fault': { consumer: { how: 'compensated', wei: price + deposit }, owner: { how: 'forfeited', wei: deposit } },
+    'Ended.no-verdict': { ...returned, owner: { how: 'returned', wei: deposit } },
+    'Ended.unsold': { owner: { how: 'returned', wei: deposit } },
+    // Events of version 1.
+    OfferAccepted: locked,
+    OfferConfirmed: paid,
+    OfferClaimed: paid,
+    OfferRefunded: returned,
+  };
+  return movements[stepName(step)]?.[trade.side];
+}
+
+/** What a buyer has locked in running sales, and what it has paid. */
+export function spending(trades: readonly Trade[]): { readonly locked: bigint; readonly spent: bigint } {
+  const sum = (...states: Trade['chainState'][]) =>
+    trades
+      .filter(({ side, chainState }) => side === 'consumer' && states.includes(chainState))
+      .reduce((all, { price }) => all + BigInt(price), 0n);
+  return { locked: sum('sold', 'accepted', 'granted', 'delivered', 'disputed'), spent: sum('paid') };
+}

@@ -1,0 +1,58 @@
+/** A profile's coins at a glance, and what one step of a trade did to them. */
+import type { ActivityView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Amount, Card, formatCoins, Text, usePersonName } from '../../ui/index.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
+import styles from './activity.module.css';
+import { coinMovement, spending } from './coin-movements.ts';
+
+export function Coins() {
+  const t = useTexts('activity');
+  const { data: identity } = useCall('identity.get', {});
+  const { data: offers } = useCall('offer.list', {});
+  const parts = identity?.pseudonyms.flatMap(({ balance, credit }) => [balance, credit]);
+  const balance = parts?.every((part) => part !== null) ? parts.reduce((sum, part) => sum + BigInt(part), 0n) : undefined;
+  // Without the network the states of offers are not known either.
+  const bought = balance === undefined || offers === undefined ? undefined : spending(offers);
+  const figures = identity?.roles.includes('consumer') ? { balance, locked: bought?.locked, spent: bought?.spent } : { balance };
+  return (
+    <div className={styles.figures}>
+      {Object.entries(figures).map(([name, wei]) => (
+        <Card key={name}>
+          <Text tone="quiet">{t(`coins.${name}`)}</Text>
+          <Text size="title">{wei === undefined ? '–' : <Amount wei={String(wei)} />}</Text>
+          <Text size="small" tone="quiet">
+            {t(`coins.${name}Help`)}
+          </Text>
+        </Card>
+      ))}
+    </div>
+  );
+}
+
+/** What an event is about, and its effect on the profile's coins in a sentence. Either may be empty. */
+export function useEventWords(): (event: ActivityView) => readonly [subject: string, effect: string] {
+  const t = useTexts('activity');
+  const language = useLanguage();
+  const titleOf = useRequestTitle();
+  const nameOf = usePersonName();
+  const offers = useCall('offer.list', {}).data ?? [];
+  const requests = useCall('requirement.mine', {}).data ?? [];
+  const datasets = useCall('dataset.list', {}).data ?? [];
+  return (event) => {
+    const offer = offers.find(({ offerId }) => offerId === event.offerId);
+    if (offer === undefined) {
+      const request = [...requests, ...offers].find(({ requestId }) => requestId === event.requestId);
+      const dataset = datasets.find(({ datasetId }) => datasetId === event.datasetId);
+      const owner = event.fields.owner?.toLowerCase();
+      return [request ? titleOf(request.words) : (dataset?.name ?? (owner ? nameOf(owner, 'owner') : '')), ''];
+    }
+    const other = offer.side === 'owner' ? nameOf(offer.consumer, 'consumer') : nameOf(offer.owner, 'owner');
+    const moved = coinMovement(event, offer);
+    return [
+      `${titleOf(offer.words)} · ${other}`,
+      moved ? t(`moved.${moved.how}`, { amount: formatCoins(String(moved.wei), language) }) : '',
+    ];
+  };
+}
