@@ -2,9 +2,8 @@
 import type { ActivityView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, Card, formatCoins, Text, usePersonName } from '../../ui/index.ts';
+import { Amount, Figures, formatCoins, usePersonName } from '../../ui/index.ts';
 import { useRequestTitle } from '../requirements/request-words.ts';
-import styles from './activity.module.css';
 import { coinMovement, spending } from './coin-movements.ts';
 
 export function Coins() {
@@ -16,19 +15,11 @@ export function Coins() {
   // Without the network the states of offers are not known either.
   const bought = balance === undefined || offers === undefined ? undefined : spending(offers);
   const figures = identity?.roles.includes('consumer') ? { balance, locked: bought?.locked, spent: bought?.spent } : { balance };
-  return (
-    <div className={styles.figures}>
-      {Object.entries(figures).map(([name, wei]) => (
-        <Card key={name}>
-          <Text tone="quiet">{t(`coins.${name}`)}</Text>
-          <Text size="title">{wei === undefined ? '–' : <Amount wei={String(wei)} />}</Text>
-          <Text size="small" tone="quiet">
-            {t(`coins.${name}Help`)}
-          </Text>
-        </Card>
-      ))}
-    </div>
-  );
+  const items = Object.entries(figures).map(([name, wei]) => ({
+    label: t(`coins.${name}`),
+    value: wei === undefined ? null : <Amount wei={String(wei)} />,
+  }));
+  return <Figures label={t('kind.money')} items={items} />;
 }
 
 /** What an event is about, and its effect on the profile's coins in a sentence. Either may be empty. */

@@ -21,6 +21,7 @@ import {
   Text,
   toast,
 } from '../../ui/index.ts';
+import { DatasetSale } from '../catalogue/dataset-sale.tsx';
 import { DatasetData } from './dataset-data.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
 import { datasetSteps, goesOnByItself, nextAction } from './dataset-progress.ts';
@@ -101,6 +102,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
             { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
             { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: dataset.offers, content: <DatasetSharing dataset={dataset} /> },
+            { id: 'terms', label: t('tab.terms'), content: <DatasetSale dataset={dataset} /> },
             { id: 'timeline', label: t('tab.timeline'), content: <DatasetTimeline dataset={dataset} /> },
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}

@@ -55,7 +55,6 @@ function Readings({ datasetId, column: { source, name, unit } }: { readonly data
             minimum={minimum}
             maximum={maximum}
             unit={unit}
-            zoomed={from !== null}
             onRange={(start, end) => setRange([start, end])}
           />
           <Query result={statistics}>{(found) => <Summary statistics={found} />}</Query>

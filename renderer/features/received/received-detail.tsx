@@ -1,3 +1,4 @@
+/** One received file: its rows, its course, whether it is what the chain says, a copy as a file, and the release of the price. */
 import { useCallback, useMemo, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ReceivedView, TablePlace } from '../../../electron/views.ts';

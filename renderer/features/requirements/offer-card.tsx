@@ -1,3 +1,4 @@
+/** An offer as its buyer sees it: whether it meets the requirement, whose turn it is, and the next step with what it means. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../electron/views.ts';

@@ -1,3 +1,4 @@
+/** The builder of a requirement: a sentence that follows what is typed, the fields, what it costs, and the publication. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';

@@ -1,0 +1,185 @@
+/** A buyer's story by mouse and keyboard: from the catalogue to a file in a folder of his own. Each step builds on the one before it. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { launch, newFolder, picture, type RunningApp } from './app.ts';
+import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { trySample } from './sample-trade.ts';
+import { importFewRows, offered, record } from './small-trade.ts';
+import { willChoose, willSaveTo } from './system-dialogs.ts';
+
+const PATIENCE_MS = 600_000;
+const TERMS = 'For use inside your company only.\n<b>Do not</b> pass the data on.';
+
+let running: RunningApp;
+let hands: ReturnType<typeof handsAt>;
+const datasets: string[] = [];
+const faults: string[] = [];
+const look = async (name: string) => faults.push(...(await lookAt(running, `buyer-${name}`)));
+const sees = (text: string | RegExp, timeout = 60_000) => running.window.getByText(text).first().waitFor({ timeout });
+const field = (name: string) => running.window.getByRole('textbox', { name, exact: true }).inputValue();
+const tab = (name: string) => running.window.getByRole('tab', { name }).click();
+
+async function openTermsOfPress(): Promise<void> {
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.choose(/Press 4/);
+  await tab('Terms & catalogue');
+}
+
+beforeAll(async () => {
+  running = await launch();
+  running.window.setDefaultTimeout(60_000);
+  hands = handsAt(running.window);
+  await trySample(running.window);
+  datasets.push(await importFewRows(running, 'Press 4', 600), await importFewRows(running, 'Press 5', 320));
+  for (const datasetId of datasets) await record(running.window, datasetId);
+}, PATIENCE_MS);
+afterEach(async ({ task }) => {
+  if (task.result?.state === 'fail') await picture(running.app, `buyer-stopped-${task.id}`);
+});
+afterAll(() => running.close());
+
+test('an owner attaches terms and lists a dataset', async () => {
+  await openTermsOfPress();
+  await hands.press('Set terms');
+  await hands.type({ Text: TERMS });
+  await look('terms');
+  await hands.agree('Save');
+  await hands.press('List in the catalogue');
+  await hands.type({ Title: 'Oil temperature of a hydraulic press', Keywords: 'press, oil' });
+  await look('listing');
+  await hands.agree('List in the catalogue');
+  await sees('Listed as');
+  await look('listed');
+  expect(await ask(running.window, 'catalogue.list', {})).toMatchObject([{ rows: 600, period: ['2013-12-02', '2013-12-04'] }]);
+});
+
+test('an example file fills the form, and the form says whether it would pass', async () => {
+  const example = join(newFolder(), 'Our press.csv');
+  writeFileSync(example, 'time,Oil (°C)\n2026-01-01 10:00,61.5\n2026-01-01 10:05,88.25\n2026-01-01 10:10,70\n');
+  await hands.become('Carl');
+  await hands.open('My requests');
+  await hands.press('New request');
+  await willChoose(running.app, example);
+  await hands.press('Example file');
+  await sees('Would pass');
+  expect(await Promise.all(['Title', 'At least', 'At most', 'Unit'].map(field))).toEqual(['Our press', '61', '89', '°C']);
+  await hands.type({ 'At most': '80' });
+  await sees('Found: 88.25 °C');
+  await look('example');
+});
+
+test('the buyer finds the dataset in the catalogue and asks for it', async () => {
+  await hands.open('Catalogue');
+  await running.window.getByRole('searchbox', { name: 'Search the catalogue' }).fill('oil');
+  await look('catalogue');
+  await hands.choose(/hydraulic press/);
+  await sees('No paid sale yet');
+  await look('entry');
+  await hands.press('Ask for this data');
+  expect(await Promise.all(['What it measures', 'Not before (UTC)'].map(field))).toEqual(['value', '2013-12-02']);
+  await hands.type({ 'At least': '50', 'At most': '110', Price: '5' });
+  await sees('No similar request has led to a sale yet.');
+  await hands.press('Publish');
+  await hands.agree('Publish');
+  await sees('No offer yet', PATIENCE_MS);
+  await hands.open('Coins & history');
+  await sees('Request published');
+});
+
+test('he compares two offers, and buys one only after agreeing to its terms', async () => {
+  const { window } = running;
+  const requestId = (await ask(window, 'requirement.mine', {}))[0]?.requestId ?? '';
+  await hands.become('Ada');
+  for (const datasetId of datasets)
+    await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: null })).offerId);
+  await hands.become('Carl');
+  await hands.open('My requests');
+  await look('requests');
+  await hands.choose(/hydraulic press/);
+  await sees('Proved: Every value between 50 and 110');
+  const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
+  const [first, second] = await Promise.all(cards.map((card) => card.boundingBox()));
+  await look('offers');
+  expect(first?.y).toBe(second?.y);
+  await cards[0]?.getByRole('button', { name: 'Buy' }).click();
+  await sees('<b>Do not</b> pass the data on.');
+  expect(await window.getByRole('dialog').getByRole('button', { name: 'Buy' }).isDisabled()).toBe(true);
+  await window.getByText('I agree to these terms of use').click();
+  await look('buy');
+  await hands.agree('Buy');
+  await window.getByRole('heading', { name: 'few-rows.csv' }).waitFor({ timeout: PATIENCE_MS });
+});
+
+test('the chart shades what he asked for, and zooms in and out', async () => {
+  const described = () => running.window.getByRole('img', { name: /lies between/ }).getAttribute('aria-label');
+  await tab('Chart');
+  await sees('Asked for: 50 to 110');
+  const whole = await described();
+  await hands.press('Zoom in');
+  await until('a part of the chart', described, (text) => text !== whole, 60_000);
+  await look('chart');
+  await hands.press('Zoom out');
+  await expect.poll(described, { timeout: 60_000 }).toBe(whole);
+});
+
+test('he saves the data with a note, and finds it in its folder', async () => {
+  const { app, window } = running;
+  const path = join(newFolder(), 'press.csv');
+  await tab('Origin & terms');
+  await willSaveTo(app, path);
+  await hands.press('Save…');
+  await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await sees('Saved as press.csv');
+  await look('saved');
+  expect(readFileSync(path, 'utf8').trim().split('\n')).toHaveLength(601);
+  const note = readFileSync(`${path}.about.txt`, 'utf8');
+  for (const part of [TERMS, 'Price in coins: 5', 'Every value between 50 and 110', 'as the offer stated']) expect(note).toContain(part);
+  // The file manager belongs to the desktop, like the dialogs.
+  const shown = await app.evaluateHandle(({ shell }) => {
+    const paths: string[] = [];
+    shell.showItemInFolder = (item) => void paths.push(item);
+    return paths;
+  });
+  await hands.press('Show in folder');
+  await expect.poll(() => shown.jsonValue(), { timeout: 60_000 }).toEqual([path]);
+  await expect(ask(window, 'file.show', { path: running.userData })).rejects.toThrow('FILE_MISSING');
+  rmSync(path);
+  await hands.press('Show in folder');
+  await sees('The saved file was moved or deleted.');
+});
+
+test('the history shows the payment, and a copy of the request shows what was paid', async () => {
+  await hands.open('Coins & history');
+  await sees('The locked 5 coins went to the owner.');
+  await look('history');
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await hands.press('Duplicate');
+  await sees('This is a copy.');
+  await sees('Similar data was sold once, for 5 coins.');
+  await hands.type({ 'At most': '99' });
+  await hands.press('Published request');
+  await look('published');
+  await hands.choose(/hydraulic press/);
+  expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
+});
+
+test('an entry that the owner takes back is gone', async () => {
+  await openTermsOfPress();
+  await hands.press('More for this entry');
+  await running.window.getByRole('menuitem', { name: 'Take the entry back' }).click();
+  await hands.agree('Take the entry back');
+  await sees('Not listed.');
+  await hands.become('Carl');
+  await hands.open('Catalogue');
+  await sees('No dataset is listed yet');
+  expect(await ask(running.window, 'catalogue.list', {})).toEqual([]);
+});
+
+test('axe found nothing on the way, and nothing overflowed', () => {
+  expect(faults).toEqual([]);
+});
