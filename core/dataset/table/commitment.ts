@@ -4,13 +4,14 @@
  */
 import { assert } from '../../base/assert.ts';
 import { Encoder } from '../../base/codec.ts';
+import { FIELD_ORDER } from '../constants.ts';
 import { type FieldHash, fieldHash, prf, toField } from '../field.ts';
 import { fillChildren, treeLevels, treeRoot } from '../poseidon-tree.ts';
 import { type Cells, numberCells, timeCells } from './cells.ts';
 import { COLUMN_LEVELS, KINDS, PACK_CELLS, SEGMENT_CELLS, TAG_LEAF, TAG_ROOT, TAG_STATE, TAG_SUMMARY } from './constants.ts';
 import { conversionOf } from './conversion.ts';
 import { numberFacts, textFacts, timeFacts } from './facts.ts';
-import { type Column, checkColumns, type Table } from './table.ts';
+import { type Column, checkColumns, requireTable, type Table } from './table.ts';
 
 /** The public part of a column that an offer names. */
 export interface Description {
@@ -152,15 +153,17 @@ async function commitColumn(
   return { ...sealed(facts, summaryHash(summary, hash)), summary, segments };
 }
 
-/** What is public of a column that answers a request. */
+/** What is public of a column that answers a request. Errors: MalformedTable. */
 export function describe(column: Column): Description {
+  const conversion = conversionOf(column);
+  requireTable(conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER, 'the conversion of a unit fits the field');
   const heading = new Encoder()
     .text(column.title)
     .text(column.unit)
     .uint(column.decimals & 0xff, 1)
     .uint(column.rounded ? 1 : 0, 1)
     .finish();
-  return { kind: BigInt(KINDS.indexOf(column.kind) + 1), ...conversionOf(column), heading: fieldHash('vouchsafe:heading:2', heading) };
+  return { kind: BigInt(KINDS.indexOf(column.kind) + 1), ...conversion, heading: fieldHash('vouchsafe:heading:2', heading) };
 }
 
 export function descriptionHash({ kind, quantity, numerator, denominator, shift, heading }: Description, hash: FieldHash): bigint {

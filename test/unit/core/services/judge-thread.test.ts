@@ -29,6 +29,8 @@ function frame(content: Uint8Array): Uint8Array {
   const compressed = zstdCompressSync(content);
   return concatBytes(new Encoder().uint(compressed.length, 4).finish(), compressed);
 }
+/** The frame of one cell with the number 0. */
+const zero = frame(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0));
 
 /** What the judge's thread says of a payload. */
 async function judged(bytes: Uint8Array): Promise<{ ok: boolean; step?: number; reason?: string }> {
@@ -67,6 +69,11 @@ describe('the judge comes to a verdict about', () => {
     ['a manifest of half a million columns', 3, () => payload(`{"columns":[${'0,'.repeat(500_000)}0]}`)],
     ['a manifest in which lists are nested half a million times', 3, () => payload('['.repeat(500_000))],
     ['a table without its last part', 3, () => payload(manifestOf([number, number], 1), frame(new Uint8Array(8)))],
+    ['an empty payload', 3, () => new Uint8Array()],
+    ['a frame without bytes', 3, () => payload(manifestOf([number], 1), new Uint8Array(4))],
+    ['a frame that is cut off', 3, () => payload(manifestOf([number], 1), new Encoder().bytes(zero.subarray(4, -1)).finish())],
+    ['a unit too large for the field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
+    ['a unit too small for the field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
     // Capital letters: to compare texts, the judge has to fold each of them.
     [
       'a text as long as a frame takes',

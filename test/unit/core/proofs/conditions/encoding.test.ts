@@ -106,3 +106,9 @@ describe('the answer of an offer', () => {
     expect(readPublishedAnswer('[]', words, proved, hash)).toBeNull();
   });
 });
+
+test('refuses an answer whose unit does not fit the field', () => {
+  const asked: Requirement = { version: 2, slots: [{ asks: 'a', kind: 'number', unit: '', claims: [] }], keywords: [] };
+  const answer = answerOf([{ kind: 'number', title: 'a', unit: 'km9.km9.km9', decimals: 0, rounded: false }], [0]);
+  expect(readPublishedAnswer(JSON.stringify(answer), asked, 1n, hash)).toBeNull();
+});
