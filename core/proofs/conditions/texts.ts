@@ -3,8 +3,10 @@ import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { Requirement } from './words.ts';
 
+/** A text as its number sees it. UTF-8 writes half a surrogate pair as U+FFFD, so these two are the same text. */
 const folded = (text: string): string =>
   text
+    .toWellFormed()
     .normalize('NFC')
     .trim()
     .replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
