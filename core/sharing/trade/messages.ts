@@ -1,5 +1,5 @@
 /** Bodies of version 2 between services and their clients, and the receipts that proxies sign for contracts (docs/trade.md). */
-import { SigningKey } from 'ethers/crypto';
+import { Signature, SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { computeAddress } from 'ethers/transaction';
 import { z } from 'zod';
@@ -119,7 +119,7 @@ export function signReceipt({ privateKey }: ChainAccount, place: MarketPlace, of
   return new SigningKey(toHex(privateKey)).sign(receiptDigest(place, offer, grantHash)).serialized as Hex;
 }
 
-/** Whether `account` signed this receipt. */
+/** Whether `account` signed this receipt, in the one spelling that the market takes. */
 export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
   return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
 }
@@ -127,7 +127,7 @@ export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offe
 export function isDigestSignedBy(account: Hex, signature: Hex, digest: string): boolean {
   try {
     const publicKey = SigningKey.recoverPublicKey(digest, signature);
-    return computeAddress(publicKey).toLowerCase() === account;
+    return computeAddress(publicKey).toLowerCase() === account && Signature.from(signature).serialized === signature;
   } catch {
     return false; // ethers throws for a signature that no key can have made
   }

@@ -1,0 +1,32 @@
+/** An owner takes only receipts that the market takes: a single other one would make the market refuse the offer. */
+import { secp256k1 } from '@noble/curves/secp256k1.js';
+import { Signature } from 'ethers';
+import { expect, test } from 'vitest';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { addressOfPrivateKey } from '../../../../../core/crypto/key-derivation.ts';
+import { isReceiptOf, signReceipt } from '../../../../../core/sharing/trade/messages.ts';
+import { repeated } from '../../../../kit/network-file.ts';
+
+const privateKey = new Uint8Array(32).fill(1);
+const address = addressOfPrivateKey(privateKey);
+const place = { chainId: 1n, market: repeated('44', 20) };
+const grantHash = repeated('07', 32);
+const receipt = signReceipt({ privateKey, address }, place, 5n, grantHash);
+const { r, s, v } = Signature.from(receipt);
+
+test('a receipt counts for one chain, market, offer and grant', () => {
+  expect(isReceiptOf(address, receipt, place, 5n, grantHash)).toBe(true);
+  expect(isReceiptOf(address, receipt, { ...place, chainId: 2n }, 5n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, receipt, { ...place, market: address }, 5n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, receipt, place, 6n, grantHash)).toBe(false);
+  expect(isReceiptOf(address, receipt, place, 5n, repeated('08', 32))).toBe(false);
+});
+
+test.each([
+  ['v as 0 or 1', BigInt(s), v - 27],
+  ['v as in a transaction', BigInt(s), v + 10],
+  ['the higher s', secp256k1.Point.Fn.ORDER - BigInt(s), 55 - v],
+])('refuses the same signature with %s', (_, otherS, otherV) => {
+  const other = `${r}${otherS.toString(16).padStart(64, '0')}${otherV.toString(16).padStart(2, '0')}` as Hex;
+  expect(isReceiptOf(address, other, place, 5n, grantHash)).toBe(false);
+});
