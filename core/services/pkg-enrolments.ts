@@ -202,12 +202,13 @@ export class PkgEnrolments {
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {
       const application = this.#approvedApplication(applicationId, applicantKey);
-      const expiry = Math.floor(clock.nowMs() / 1000) + limits.enrolmentSeconds;
       const answer: SignedEnrolment[] = [];
       const kept = new Map(application.enrolments.map((entry) => [entry.enrolment.pseudonym, entry]));
       for (const { possession: _, ...pseudonym } of pseudonyms) {
         this.#requireEnrollable(pseudonym, application);
-        const enrolled = reusable(kept.get(pseudonym.pseudonym), pseudonym, clock.nowMs(), limits.enrolmentSeconds);
+        const earlier = kept.get(pseudonym.pseudonym);
+        const expiry = nextExpiry(earlier, clock.nowMs(), limits.enrolmentSeconds);
+        const enrolled = reusable(earlier, pseudonym, clock.nowMs(), limits.enrolmentSeconds);
         const entry = enrolled ?? (await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' }));
         kept.set(pseudonym.pseudonym, entry);
         answer.push(entry);
@@ -307,4 +308,14 @@ function reusable(
   const { requestKey, messageKey, roles, expiry } = earlier.enrolment;
   const same = requestKey === wanted.requestKey && messageKey === wanted.messageKey && roles === wanted.roles;
   return same && expiry - nowMs / 1000 > enrolmentSeconds / 2 ? earlier : null;
+}
+
+/**
+ * Enrolments of one quarter (UTC) expire in the same second, so the expiry does not link a person's pseudonyms.
+ * The registry takes a renewal only with a later expiry.
+ */
+function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
+  const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));
+  const nextQuarterMs = Date.UTC(from.getUTCFullYear(), 3 * Math.floor(from.getUTCMonth() / 3) + 3);
+  return nextQuarterMs / 1000 - 1 + enrolmentSeconds;
 }

@@ -173,6 +173,20 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(second, secondId, [{ keys, roles: 1 }]))).toBe('PKG_PSEUDONYM_TAKEN');
   });
 
+  it('gives all enrolments of a quarter one expiry, and a changed enrolment that of the next quarter', async () => {
+    const { client, applicant, applicationId } = await approved();
+    const expiryAt = async (time: string, keys = freshPseudonym(), roles = 1) => {
+      world.clock.offsetMs = Date.parse(time) - Date.now();
+      const [signed] = await client.enrol(applicant, applicationId, [{ keys, roles }]);
+      return new Date((signed?.enrolment.expiry ?? 0) * 1000).toISOString();
+    };
+    const keys = freshPseudonym();
+    expect(await expiryAt('2101-01-01T00:00Z')).toBe('2102-03-31T23:59:59.000Z');
+    expect(await expiryAt('2101-03-30T12:00Z', keys)).toBe('2102-03-31T23:59:59.000Z');
+    expect(await expiryAt('2101-03-31T12:00Z', keys, 3)).toBe('2102-06-30T23:59:59.000Z');
+    expect(await expiryAt('2101-04-01T00:00Z')).toBe('2102-06-30T23:59:59.000Z');
+  });
+
   it('refuses a pseudonym whose chain key the applicant does not hold', async () => {
     const { client, applicant, applicationId } = await approved();
     const [victim, own] = [freshPseudonym(), freshPseudonym()];
