@@ -50,6 +50,8 @@ export interface JudgeOptions {
   readonly market: TradeMarket;
   readonly sender: TransactionSender;
   readonly certificateAuthority?: NetworkAuthority | undefined;
+  /** In wei. */
+  readonly coinsOf: (account: Hex) => Promise<bigint>;
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly dataRecords: Hex };
   readonly documents: Documents;
   /** Where files are judged. */
@@ -75,6 +77,8 @@ const PERSONS_AT_ONCE = 4;
 /** Of the thread in which data of strangers is read. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 const ENROLMENT_SECONDS = 10 * 365 * 24 * 3600;
+/** Below half a coin the judge warns: on an external chain each verdict costs fees. */
+const LOW_WEI = 5n * 10n ** 17n;
 
 type Asked = JudgedFile['expected']['asked'];
 
@@ -136,6 +140,8 @@ export class Judge {
   /** Judges a sold offer and decides. */
   async decide(offerId: bigint): Promise<Judgement> {
     const judgement = await this.judge(offerId);
+    const { address } = this.#account;
+    if ((await this.#options.coinsOf(address)) < LOW_WEI) this.#options.log({ event: 'judge-needs-coins', data: { account: address } });
     const call = { contract: 'tradeMarket', method: 'decide', arguments: [offerId, !judgement.ok] } as const;
     await this.#outbox.perform(`decide-${offerId}`, this.#account, call, this.#stopped.signal);
     const data = judgement.ok ? {} : { step: judgement.step, reason: judgement.reason };

@@ -22,15 +22,12 @@ import type { Hex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
-import type { TransactionSender } from '../sharing/chain.ts';
 import type { ChainReader } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { contractDomain } from '../sharing/enrolment.ts';
-import type { NetworkAuthority, TradeMarket } from '../sharing/network-file.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
-import type { TradeReader } from '../sharing/trade/market.ts';
 import { tradeMessagesVersion } from '../sharing/trade/messages.ts';
-import { Judge } from './judge.ts';
+import { Judge, type JudgeOptions } from './judge.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './pkg-enrolments.ts';
 import { PkgIdentityKeys } from './pkg-identity-keys.ts';
 import { addJudgements } from './pkg-judgements.ts';
@@ -68,12 +65,7 @@ export interface PkgConfig {
     readonly tradeMarket?: Hex;
   };
   /** Where the network trades by version 2. */
-  readonly sales?: {
-    readonly market: TradeMarket;
-    readonly trade: TradeReader;
-    readonly sender: TransactionSender;
-    readonly certificateAuthority?: NetworkAuthority | undefined;
-  };
+  readonly sales?: Pick<JudgeOptions, 'market' | 'trade' | 'sender' | 'coinsOf' | 'certificateAuthority'>;
   /** Ed25519 public key of the operator, who decides applications. */
   readonly operatorKey: Hex;
   readonly clock: Clock;

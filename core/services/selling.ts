@@ -32,6 +32,7 @@ import { hexOfLength } from '../sharing/enrolment.ts';
 import type { TradeRequest } from '../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../sharing/trade/offer-workflow.ts';
 import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
+import { endOf } from '../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
 import { datasetNamed, datasets } from './datasets.ts';
@@ -329,7 +330,12 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
   const { trade } = participant;
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
   // The market knows each dataset alone; the same file may have been recorded twice.
-  const uses = await Promise.all((await copiesOf(participant, datasetId)).map((copy) => trade.usageOf(copy)));
+  const copies = await copiesOf(participant, datasetId);
+  // An offer whose time is over counts until somebody settles it.
+  for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant))
+    if (state === 'offered' && copies.includes(offered))
+      await endOf(tradeTools(participant), BigInt(offerId), participant.keysOf(pseudonymIndex).account);
+  const uses = await Promise.all(copies.map((copy) => trade.usageOf(copy)));
   const [exclusiveUntil = 0n] = uses.map((each) => each.exclusiveUntil).sort((left, right) => (left < right ? 1 : -1));
   const use = { exclusiveUntil, sold: uses.some(({ sold }) => sold), running: uses.reduce((sum, { running }) => sum + running, 0) };
   const refuse = (what: Sentence, remedy: Sentence) => {

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { asking } from '../adapters/chain/contract-events.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../adapters/chain/ethers-trade.ts';
@@ -225,9 +226,10 @@ async function startKeyed(
   if (description.service === 'pkg') {
     const { startPkg } = await import('./pkg.ts');
     const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+    const coinsOf = asking((account: string) => provider.getBalance(account));
     const pkg = await startPkg({
       ...common,
-      ...(market === undefined ? {} : { sales: { market, trade, sender, certificateAuthority: network.authority } }),
+      ...(market === undefined ? {} : { sales: { market, trade, sender, coinsOf, certificateAuthority: network.authority } }),
       operatorKey: description.operatorKey,
     });
     return { name: 'pkg', url: pkg.url, stop: () => putAway(pkg) };

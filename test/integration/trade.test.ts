@@ -3,18 +3,25 @@
  * judge finds each way to cheat, and nobody gets data that was not sold.
  */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
+import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { createEthersTrade } from '../../core/adapters/chain/ethers-trade.ts';
 import { payloadOf } from '../../core/adapters/datasets/table-folder.ts';
+import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
+import { Encoder } from '../../core/base/codec.ts';
 import { decodeSourceContext } from '../../core/crypto/context.ts';
 import { formatIdentity } from '../../core/crypto/identity.ts';
 import { encapsulateElement, randomElement } from '../../core/crypto/identity-encryption.ts';
 import type { Header } from '../../core/crypto/scheme-algebra.ts';
 import { decodeHeader, encodeHeader } from '../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../core/crypto/scheme-hashes.ts';
+import { leafHash, rootOver } from '../../core/dataset/table/commitment.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
 import { datasetNamed } from '../../core/services/datasets.ts';
@@ -58,17 +65,22 @@ let net: TradeNetwork;
 let owner: Participant;
 let buyer: Participant;
 let datasetId: Hex;
+let provider: ChainProvider;
 const events: string[] = [];
 
 beforeAll(async () => {
   net = await startTradeNetwork((event) => events.push(event));
   ({ owner, buyer } = net);
+  provider = new ChainProvider(net.network.chain.rpcUrls, net.network.chain.chainId);
   const file = writeReadings(join(net.folder, 'readings.csv'), 300);
   datasetId = (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
   await advanceTable(owner, datasetId);
   await proveReadings(owner, datasetId);
 }, 600_000);
-afterAll(() => net.end());
+afterAll(async () => {
+  provider.destroy();
+  await net.end();
+});
 
 /** A published request. */
 async function asked({ everyReading = true, days = 7, exclusiveDays = 0, requirement = warm } = {}): Promise<Hex> {
@@ -114,14 +126,43 @@ async function headerOfAnother(): Promise<Header> {
   return decodeHeader(owner.engine, fromHex(dataset.header));
 }
 
+async function imported(rows = 50): Promise<Hex> {
+  const file = writeReadings(join(net.folder, 'other.csv'), rows);
+  return (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
+}
+
+/** An imported dataset whose commitment names the most frequent text for every row. No proof finds that. */
+async function withFalseFact(): Promise<Hex> {
+  const [id, tables, hash] = [await imported(), await owner.tables, await loadPoseidon()];
+  const honest = await tables.commitment(await datasetNamed(owner, id));
+  const columns = honest.columns.map((column) => {
+    const changed = column.summary === null ? { ...column, facts: column.facts.with(5, 1_000_000n) } : column;
+    return { ...changed, leaf: leafHash(changed, hash) };
+  });
+  const commitment = { ...honest, columns, ...rootOver(columns, honest.original, honest.datasetId, hash) };
+  const text = JSON.stringify(commitment, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
+  writeFileSync(join(tables.ownFolder(id), 'commitment.json'), text);
+  return id;
+}
+
+/** The payload with the last of 50 cells in its first column one step higher. */
+function withOtherCell(own: Uint8Array): Uint8Array {
+  const bytes = Buffer.from(own);
+  const begin = 22 + bytes.readUInt32BE(18);
+  const end = begin + 4 + bytes.readUInt32BE(begin);
+  const planes = zstdDecompressSync(bytes.subarray(begin + 4, end));
+  planes.writeUInt8(planes.readUInt8(49) + 2, 49);
+  return Buffer.concat([own.subarray(0, begin), new Encoder().bytes(zstdCompressSync(planes)).finish(), own.subarray(end)]);
+}
+
 /** A dataset whose encrypted payload is another one than was committed to. */
 async function recorded(
   payload: (own: Uint8Array) => Uint8Array,
   keyOf = (key: Uint8Array) => key,
   headerFor?: (context: Hex) => Header | Promise<Header>,
+  dataset = imported(),
 ) {
-  const file = writeReadings(join(net.folder, 'bad.csv'), 50);
-  const { datasetId: id } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map() });
+  const id = await dataset;
   const tables = await owner.tables;
   const changed = async (seed: Hex): Promise<Uint8Array> => {
     const chunks: Uint8Array[] = [];
@@ -270,6 +311,39 @@ describe('a sale', () => {
     expect(await codeOf(draftSale(owner, await asked({ exclusiveDays: 30 }), datasetId))).toBe('OFFER_EXCLUSIVE');
   });
 
+  test('to one buyer alone that has run out is settled before the next offer', async () => {
+    const id = await imported(60);
+    await advanceTable(owner, id);
+    const first = await offered(await asked({ days: 1, exclusiveDays: 30, everyReading: false }), id);
+    const requestId = await asked();
+    expect(await codeOf(draftSale(owner, requestId, id))).toBe('OFFER_EXCLUSIVE');
+    await net.wait(2 * DAY);
+    expect(await codeOf(draftSale(owner, requestId, id))).toBe('done');
+    expect((await owner.trade.offer(first))?.state).toBe('unsold');
+  });
+
+  test('counts in final blocks only; the judge reads its data once, and warns of few coins', async () => {
+    const offerId = await offered(await asked());
+    await advanceBuying(buyer, offerId, { buy: true, confirm: false });
+    const careful = createEthersTrade(provider, net.network.contracts, 1);
+    expect([(await careful.offer(offerId))?.state, await careful.soldOffers()]).toEqual(['open', []]);
+    await net.wait(1);
+    expect(await careful.soldOffers()).toMatchObject([{ offerId, state: 'sold' }]);
+
+    const judge = net.network.pkg.enrolmentAddress;
+    expect(await provider.getBalance(judge)).toBeGreaterThan(PRICE / 2n);
+    await provider.send('anvil_setBalance', [judge, `0x${(PRICE / 4n).toString(16)}`]);
+    await net.withOperator(async (operator) => {
+      expect(await operator.judge(offerId, false)).toEqual({ ok: true });
+      for (const proxy of net.services.proxies) await net.stop(proxy);
+      expect(events).not.toContain('judge-needs-coins');
+      expect(await operator.judge(offerId, true)).toEqual({ ok: true });
+    });
+    for (const proxy of net.services.proxies) await net.start(proxy);
+    expect(events).toContain('judge-needs-coins');
+    expect((await owner.trade.offer(offerId))?.state).toBe('paid');
+  });
+
   test('of the same file under another id is warned about, and the operator sees that it is the same', async () => {
     const file = join(net.folder, 'readings.csv');
     const { datasetId: copy } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map([['temperature', 'K']]) });
@@ -288,6 +362,20 @@ describe('a sale', () => {
       await expect(operator.compare([datasetId, `0x${'00'.repeat(32)}`])).rejects.toMatchObject({ code: 'DATASETS_NOT_COMPARABLE' });
     });
   });
+});
+
+test("an owner's program records no data that the judge would refuse", async () => {
+  const id = await withFalseFact();
+  expect(await codeOf(advanceTable(owner, id))).toBe('DATASET_NOT_SOUND');
+  expect(await owner.chain.dataRecord(id)).toBeNull();
+});
+
+test('a market whose code differs in one byte is unknown', async () => {
+  const market = net.network.contracts.tradeMarket as Hex;
+  const copy: Hex = `0x${'77'.repeat(20)}`;
+  await provider.send('anvil_setCode', [copy, `0x00${(await provider.getCode(market)).slice(4)}`]);
+  expect(await isKnownCode(provider, 'tradeMarket', market)).toBe(true);
+  expect(await isKnownCode(provider, 'tradeMarket', copy)).toBe(false);
 });
 
 describe('an owner who cheats', () => {
@@ -326,6 +414,8 @@ describe('an owner who cheats', () => {
     ],
     ['noise instead of a table', 3, () => recorded((own) => owner.random.bytes(own.length))],
     ['a table that is cut off', 3, () => recorded((own) => own.subarray(0, own.length - 10))],
+    ['another cell', 4, () => recorded(withOtherCell)],
+    ['a false fact', 4, () => recorded((own) => own, undefined, undefined, withFalseFact())],
     ['another title', 4, () => recorded((own) => replaced(own, '"temperature"', '"temperatura"'))],
     ['another unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
     ['another original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],

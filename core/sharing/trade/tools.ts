@@ -13,6 +13,7 @@ import type { Outbox } from '../outbox.ts';
 import type { TransferOptions } from '../service-ports.ts';
 import { type MarketOutcome, marketOutcomes, type TradeReader } from './market.ts';
 import type { SaleProxies, TradePkg } from './ports.ts';
+import { turnOf } from './turn.ts';
 
 /** Where trade takes place. */
 export interface TradePlace {
@@ -53,7 +54,8 @@ export async function endOf(
   const offer = await trade.offer(offerId);
   if (offer === null) return undefined;
   if (offer.state !== 'open' && offer.state !== 'sold') return marketOutcomes.find((outcome) => outcome === offer.state);
-  if ((await trade.timeSeconds()) <= offer.dueAt) return undefined;
+  // Both sides can settle from the same second on.
+  if (!turnOf('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
   // The same offer can be made and run out again.
   const name = `end-${offerId}-${offer.dueAt}`;
   try {

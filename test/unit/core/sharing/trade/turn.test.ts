@@ -1,0 +1,18 @@
+/** The table of states in docs/trade.md, as each side sees it. */
+import { expect, test } from 'vitest';
+import { marketOutcomes } from '../../../../../core/sharing/trade/market.ts';
+import { turnOf } from '../../../../../core/sharing/trade/turn.ts';
+
+test.each([
+  ['owner', 'open', ['take-back'], 'unsold'],
+  ['buyer', 'open', ['buy'], 'unsold'],
+  ['owner', 'sold', [], 'no-verdict'],
+  ['buyer', 'sold', ['receive'], 'no-verdict'],
+] as const)('the %s of an offer that is %s can %j until its last second, and only settle after it', (side, state, actions, silence) => {
+  expect(turnOf(side, { state, dueAt: 100n }, 100n)).toEqual({ waitsFor: 'buyer', actions, until: 100n, silence });
+  expect(turnOf(side, { state, dueAt: 100n }, 101n)).toEqual({ waitsFor: side, actions: ['settle'], until: null, silence });
+});
+
+test.each(marketOutcomes)('an offer that ended as %s waits for nobody', (state) => {
+  expect(turnOf('owner', { state, dueAt: 100n }, 101n)).toEqual({ waitsFor: 'nobody', actions: [], until: null, silence: null });
+});
