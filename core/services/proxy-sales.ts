@@ -114,8 +114,12 @@ export class ProxySales {
 
   /** Refuses to delete a file that a receipt promises. @throws AppError `PROXY_FILE_PROMISED` */
   async requireFree(sha256: Hex): Promise<void> {
-    const rows = this.#options.database.prepare('SELECT * FROM sale_grant WHERE ciphertext_hash = ?').all(sha256) as unknown as SaleRow[];
-    for (const row of rows) {
+    const rows = this.#options.database.prepare('SELECT * FROM sale_grant WHERE ciphertext_hash = ?');
+    const checked = new Set<string>();
+    // The proxy can sign another receipt while it waits for the chain.
+    const next = () => (rows.all(sha256) as unknown as SaleRow[]).find(({ offer_id }) => !checked.has(offer_id));
+    for (let row = next(); row !== undefined; row = next()) {
+      checked.add(row.offer_id);
       const until = await this.#boundUntil(row);
       if (until === null) continue;
       throw new AppError(
@@ -168,6 +172,8 @@ export class ProxySales {
            context = excluded.context, share_box = excluded.share_box`,
       )
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
+    // Only the stored grant protects the file: until now its owner could delete it.
+    await this.#requireFiles(record);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
   }

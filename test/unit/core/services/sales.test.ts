@@ -16,6 +16,7 @@ import { decodePublicParameters } from '../../../../core/crypto/scheme-encodings
 import { headerHash } from '../../../../core/crypto/scheme-hashes.ts';
 import { tradeOfferId } from '../../../../core/proofs/conditions/identifiers.ts';
 import type { ProxyConfig } from '../../../../core/services/proxy.ts';
+import { ProxyShares } from '../../../../core/services/proxy-shares.ts';
 import type { TransactionSender } from '../../../../core/sharing/chain.ts';
 import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../../../core/sharing/network-file.ts';
@@ -245,6 +246,33 @@ describe('a proxy', () => {
     expect(await codeOf(buyer.saleFragment(offerIdOf()))).toBe('no error');
   });
 
+  /** Runs `work` while the proxy waits for the chain's next answer about an offer. */
+  function meanwhile(work: () => Promise<unknown>): void {
+    const { offer } = trade;
+    trade.offer = async (offerId) => {
+      trade.offer = offer;
+      await work();
+      return offer(offerId);
+    };
+  }
+
+  test('does not sign for a file that is deleted while it checks the share', async () => {
+    await leaveFiles();
+    const check = vi.spyOn(ProxyShares.prototype, 'requireShare').mockImplementationOnce(async () => {
+      expect(await remove()).toBe('no error');
+    });
+    expect(await codeOf(sign()).finally(() => check.mockRestore())).toBe('PROXY_FILE_MISSING');
+  });
+
+  test('does not delete a file that it signs for while it looks at older receipts', async () => {
+    await leaveFiles();
+    await sign();
+    trade.now += 8n * DAY;
+    asked = askOnChain(world, trade);
+    meanwhile(sign);
+    expect(await remove()).toBe('PROXY_FILE_PROMISED');
+  });
+
   test('keeps the grant that was offered', async () => {
     await leaveFiles();
     await sign();
@@ -261,7 +289,7 @@ describe('the PKG', () => {
   let asked: AskedRequest;
 
   beforeEach(async () => {
-    const sales = { market, trade: trade.reader, sender: {} as TransactionSender };
+    const sales = { market, trade: trade.reader, sender: {} as TransactionSender, coinsOf: async () => 0n };
     const networkOfSales = { ...network, tradeMarket: market.address };
     // The chain names its parameters once they are known.
     world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is away.', consequence: 'None.', remedy: 'Wait.' });
