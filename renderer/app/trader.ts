@@ -1,5 +1,5 @@
 /** Who uses the window: a trader or the operator. The path decides, so a link to an operator's screen also changes the rail. */
-import { createContext, useContext, useState } from 'react';
+import { createContext, useContext, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ProfileView } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
@@ -21,6 +21,13 @@ export function useTraderAt(path: string): ProfileView | null {
   const group = screenOf(path)?.group ?? 'bottom';
   const isOperating = group === 'bottom' ? wasOperating : group === 'operate';
   if (isOperating !== wasOperating) setOperating(isOperating);
+  // Without a profile the window can only be the operator's. The first profile opens with its Home.
+  const [, navigate] = useLocation();
+  const before = useRef(profile);
+  useEffect(() => {
+    if (before.current === null && profile !== null && group === 'operate') navigate('/');
+    before.current = profile;
+  }, [profile, group, navigate]);
   return isOperating ? null : profile;
 }
 
