@@ -5,9 +5,11 @@
  * Invariant: no shape has a place for a key, a phrase or a passphrase, except in `secretContract`, which only the secret
  * window may use: a window of its own without history, whose process ends with it (docs/decisions/secrets-have-their-own-window.md).
  */
+
 import { z } from 'zod';
 import { TERMS_LENGTH_MAX } from '../core/base/licences.ts';
 import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
+import { readingAnswers } from '../core/dataset/import/answers.ts';
 import { COLUMNS_MAX } from '../core/dataset/table/constants.ts';
 import { exportFormats } from '../core/dataset/table/exported.ts';
 import { SLOTS_MAX } from '../core/proofs/conditions/words.ts';
@@ -55,7 +57,6 @@ import {
   progressView,
   proofEngine,
   proxyStorageView,
-  readingAnswers,
   receivedView,
   requirementView,
   requirementWordsView,

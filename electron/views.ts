@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { licenceNames } from '../core/base/licences.ts';
 import { saidShape } from '../core/base/said-shape.ts';
 import { visibleText } from '../core/base/visible-text.ts';
+import { readingAnswers } from '../core/dataset/import/answers.ts';
 import { extentShape } from '../core/dataset/table/extent.ts';
 import { requirementWords } from '../core/proofs/conditions/words.ts';
 import { offerStates } from '../core/sharing/chain-reader.ts';
@@ -213,15 +214,6 @@ const previewRow = z.strictObject({
   line: z.int(),
   cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
 });
-/** What the user says of a file that is to be imported. */
-export const readingAnswers = z.strictObject({
-  dateOrder: z.enum(['day-first', 'month-first', 'year-first']).exactOptional(),
-  decimalMark: z.enum(['.', ',']).exactOptional(),
-  readings: z.array(line(1000)).max(1000).readonly().exactOptional(),
-  missing: z.array(line(1000)).max(1000).readonly().exactOptional(),
-  zone: line(100).exactOptional(),
-  repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
-});
 /** How files with a header are imported; core/dataset/import/preset.ts. */
 export const presetView = z.strictObject({
   name: line(200).trim().min(1),
@@ -252,12 +244,24 @@ export const inspectionView = z.strictObject({
   /** The names of all columns, by which a preset knows the file. */
   header: z.array(line(titleLengthMax)),
   rows: z.int(),
+  /** What the user can choose from, and the places of the columns that make time and sensor. */
+  layout: z.strictObject({
+    sheets: z.array(line(titleLengthMax)),
+    tables: z.array(z.strictObject({ top: z.int(), bottom: z.int(), rows: z.int() })),
+    /** Whether lines of the file can be chosen: not in JSON and Parquet. */
+    hasLines: z.boolean(),
+    names: z.array(line(titleLengthMax)),
+    time: z.array(z.int()),
+    sensor: z.array(z.int()),
+  }),
   /** The columns of the file, or the sensors of a table that has a row for each sensor and time. */
   columns: z.array(
     z.strictObject({
       name: line(titleLengthMax),
       unit: line(unitLengthMax),
       type: columnView.shape.type,
+      /** What answers call it; never shown. */
+      id: z.string().max(titleLengthMax),
       missing: z.int(),
       least: figure,
       greatest: figure,

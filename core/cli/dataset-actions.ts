@@ -30,7 +30,9 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
   const { home, preset } = options;
   if (home === undefined && preset !== undefined) throw argumentInvalid('--preset needs --home, where the preset is');
   const { chosen, suggested } =
-    home === undefined ? {} : await withDocuments({ ...options, home }, (documents) => findPreset(documents, files, preset));
+    home === undefined
+      ? {}
+      : await withDocuments({ ...options, home }, (documents) => findPreset(documents, files, preset, answersIn(options)));
   const answers = withAnswer(chosen?.answers ?? {}, answersIn(options));
   const { rows, columns, time, series, decisions, questions } = await inspectTable(files, { signal }, answers);
   const asked = questions.map(({ about, choices, suggested }) => ({

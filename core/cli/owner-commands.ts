@@ -18,17 +18,31 @@ export function homeCommand(parent: Command, name: string, description: string):
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
 }
 
+/** Adds the options that say how a file is read. */
+function readAs(command: Command): Command {
+  return command
+    .option('--encoding <name>', 'of a text, such as utf-8, utf-16le or windows-1252')
+    .option('--delimiter <character>', 'what stands between cells; also tab, or space for aligned columns')
+    .option('--sheet <name>', 'name or number of a sheet; the largest unless given')
+    .option('--range <cells>', 'read only these cells or lines, with the header: B3:F200, B3:F or 3:200')
+    .option('--table <number>', 'which of several tables below each other; the largest unless given')
+    .option('--header-line <line>', 'the line with the names of the columns, or none')
+    .option('--units-line <line>', 'the line with the units, or none')
+    .option('--time <columns...>', 'names or numbers of the columns that make the time of a row, or none')
+    .option('--start <time>', 'the time from which a column counts, such as 2026-01-30T08:00:00')
+    .option('--sensor <columns...>', 'the columns that name the sensor of a row, or none to keep the rows as they are')
+    .option('--value <column>', 'the column with the values of these sensors')
+    .option('--kind <column=kind...>', 'what a column or sensor holds: number or text')
+    .option('--dates <order>', 'day-first, month-first or year-first, where the file leaves it open')
+    .option('--decimal-mark <mark>', 'a point or a comma, where the file leaves it open')
+    .option('--reading <texts...>', 'numbers and words that would count as missing, and do not', [])
+    .option('--missing <texts...>', 'numbers and words that count as missing where they stand among numbers', [])
+    .option('--zone <zone>', 'zone of times that name none, such as Europe/Berlin or +01:00; an import takes UTC unless given')
+    .option('--repeated-hour <which>', 'summer or standard: which hour it is, where one exists twice and the file has it once');
+}
+
 function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
-  /** What a file may leave open. */
-  const readAs = (command: Command) =>
-    command
-      .option('--dates <order>', 'day-first, month-first or year-first, where the file leaves it open')
-      .option('--decimal-mark <mark>', 'a point or a comma, where the file leaves it open')
-      .option('--reading <texts...>', 'numbers and words that would count as missing, and do not', [])
-      .option('--missing <texts...>', 'texts that count as missing where they stand among numbers', [])
-      .option('--zone <zone>', 'zone of times that name none, such as Europe/Berlin or +01:00; an import takes UTC unless given')
-      .option('--repeated-hour <which>', 'summer or standard: which hour it is, where one exists twice and the file has it once');
   readAs(dataset.command('inspect').description('what files hold and how they would be imported; writes nothing'))
     .argument('<files...>', 'CSV and other text, Excel, Parquet or JSON; several of one kind are read as one; - is standard input')
     .option('--json', 'print rows, columns, times, decisions and questions as JSON')

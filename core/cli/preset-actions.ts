@@ -1,6 +1,8 @@
 /** What `vouchsafe dataset preset ...` does, and how `dataset import` and `inspect` find presets. */
+
 import type { Inputs } from '../adapters/import/input-file.ts';
 import { readHeader } from '../adapters/import/inspect.ts';
+import type { ReadingAnswers } from '../dataset/import/answers.ts';
 import { type Preset, presetFor } from '../dataset/import/preset.ts';
 import { importPresets, presetNamed, removePreset } from '../services/import-presets.ts';
 import type { Documents } from '../sharing/documents.ts';
@@ -26,10 +28,11 @@ export async function findPreset(
   documents: Documents,
   files: Inputs,
   named: string | undefined,
+  answers: ReadingAnswers,
 ): Promise<{ readonly chosen?: Preset; readonly suggested?: string }> {
   if (named !== undefined) return { chosen: await presetNamed(documents, named) };
   const all = await importPresets(documents);
-  const found = all.length === 0 ? undefined : presetFor(all, await readHeader(files));
+  const found = all.length === 0 ? undefined : presetFor(all, await readHeader(files, answers));
   return found === undefined ? {} : { suggested: found.name };
 }
 

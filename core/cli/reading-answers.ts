@@ -1,33 +1,65 @@
 /** What a command line says of a file that is to be read. */
-import type { ReadingAnswers } from '../dataset/import/answers.ts';
-import { Zone } from '../dataset/import/zones.ts';
+import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
 import { argumentInvalid } from './arguments.ts';
 
-export interface AnswerOptions {
-  readonly dates?: string;
-  readonly decimalMark?: string;
-  readonly reading: readonly string[];
-  readonly missing: readonly string[];
-  readonly zone?: string;
-  readonly repeatedHour?: string;
-}
+type Single =
+  | 'encoding'
+  | 'delimiter'
+  | 'sheet'
+  | 'range'
+  | 'table'
+  | 'headerLine'
+  | 'unitsLine'
+  | 'start'
+  | 'value'
+  | 'dates'
+  | 'decimalMark'
+  | 'zone'
+  | 'repeatedHour';
+export type AnswerOptions = Readonly<
+  Partial<Record<Single, string> & Record<'reading' | 'missing' | 'time' | 'sensor' | 'kind', readonly string[]>>
+>;
 
-const orders = ['day-first', 'month-first', 'year-first'] as const;
+const takes: Readonly<Record<keyof ReadingAnswers, string>> = {
+  encoding: `--encoding takes ${encodings.join(', ')}`,
+  delimiter: '--delimiter takes one character, tab or space',
+  sheet: '--sheet takes the name or number of a sheet',
+  range: '--range takes cells such as B3:F200 or B3:F, or lines such as 3:200',
+  table: '--table takes a number from 1',
+  headerLine: '--header-line takes the number of a line, or none',
+  unitsLine: '--units-line takes the number of a line, or none',
+  time: '--time takes columns, or none',
+  start: '--start takes a time such as 2026-01-30T08:00:00',
+  sensor: '--sensor takes columns, or none',
+  value: '--value takes a column',
+  kinds: '--kind takes COLUMN=number or COLUMN=text',
+  dateOrder: `--dates takes ${dateOrders.join(', ')}`,
+  decimalMark: '--decimal-mark takes . or ,',
+  readings: '--reading takes up to 1000 short texts',
+  missing: '--missing takes up to 1000 short texts',
+  zone: '--zone takes a name such as Europe/Berlin, an offset such as +01:00, or UTC',
+  repeatedHour: '--repeated-hour takes summer or standard',
+};
 
-export function answersIn({ dates, decimalMark, reading, missing, zone, repeatedHour }: AnswerOptions): ReadingAnswers {
-  const dateOrder = orders.find((order) => order === dates);
-  if (dates !== undefined && dateOrder === undefined) throw argumentInvalid(`--dates takes ${orders.join(', ')}`);
-  if (decimalMark !== undefined && decimalMark !== '.' && decimalMark !== ',') throw argumentInvalid('--decimal-mark takes . or ,');
-  if (zone !== undefined && Zone.named(zone) === null)
-    throw argumentInvalid('--zone takes a name such as Europe/Berlin, an offset such as +01:00, or UTC');
-  const hour = (['summer', 'standard'] as const).find((which) => which === repeatedHour);
-  if (repeatedHour !== undefined && hour === undefined) throw argumentInvalid('--repeated-hour takes summer or standard');
-  return {
-    readings: reading,
-    missing,
-    ...(dateOrder ? { dateOrder } : {}),
-    ...(decimalMark ? { decimalMark } : {}),
-    ...(zone ? { zone } : {}),
-    ...(hour ? { repeatedHour: hour } : {}),
+export function answersIn(options: AnswerOptions): ReadingAnswers {
+  const number = (text?: string) => (text === 'none' ? 0 : text && Number(text));
+  const columns = (names?: readonly string[]) => (names?.join() === 'none' ? [] : names);
+  const given = {
+    ...options,
+    encoding: options.encoding?.toLowerCase(),
+    delimiter: options.delimiter?.replace(/^(tab|\\t)$/, '\t').replace(/^space$/, ' '),
+    table: number(options.table),
+    headerLine: number(options.headerLine),
+    unitsLine: number(options.unitsLine),
+    time: columns(options.time),
+    sensor: columns(options.sensor),
+    kinds: options.kind && Object.fromEntries(options.kind.map((pair) => pair.split(/=(?=[^=]*$)/))),
+    dateOrder: options.dates,
+    readings: options.reading,
   };
+  const read = readingAnswers.safeParse(
+    Object.fromEntries(Object.entries(given).filter(([name, value]) => name in takes && value !== undefined)),
+  );
+  if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof ReadingAnswers]);
+  return read.data;
 }

@@ -49,7 +49,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   const { documents } = participant;
   if (options.savePreset !== undefined && !isPresetName(options.savePreset))
     throw argumentInvalid('a preset has a name of 1 to 200 characters');
-  const { chosen, suggested } = await findPreset(documents, files, options.preset);
+  const { chosen, suggested } = await findPreset(documents, files, options.preset, answersIn(options));
   if (suggested !== undefined) print(presetHint(suggested));
   const units = new Map(Object.entries(chosen?.units ?? {}));
   const columns = options.columns ?? chosen?.columns ?? null;
@@ -81,7 +81,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   if (options.savePreset !== undefined)
     await savePreset(documents, {
       name: options.savePreset,
-      header: await readHeader(files),
+      header: await readHeader(files, answers),
       answers,
       units: Object.fromEntries(units),
       columns,

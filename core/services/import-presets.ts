@@ -1,7 +1,9 @@
 /** The presets of a home: how its owner imports files of a kind. */
+
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
+import { readingAnswers } from '../dataset/import/answers.ts';
 import type { Preset } from '../dataset/import/preset.ts';
 import type { Documents } from '../sharing/documents.ts';
 
@@ -11,14 +13,7 @@ const presetName = z.string().min(1).max(200);
 const presetShape = z.strictObject({
   name: presetName,
   header: z.array(z.string()),
-  answers: z.strictObject({
-    dateOrder: z.enum(['day-first', 'month-first', 'year-first']).exactOptional(),
-    decimalMark: z.enum(['.', ',']).exactOptional(),
-    readings: z.array(z.string()).exactOptional(),
-    missing: z.array(z.string()).exactOptional(),
-    zone: z.string().exactOptional(),
-    repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
-  }),
+  answers: readingAnswers,
   units: z.record(z.string(), z.string()),
   columns: z.array(z.string()).nullable(),
 }) satisfies z.ZodType<Preset>;

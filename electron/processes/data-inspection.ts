@@ -1,7 +1,9 @@
 /** What a file holds, as the import screen shows it. */
+
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { Said } from '../../core/base/sentence.ts';
+import { nameOf } from '../../core/dataset/import/decisions.ts';
 import type { NumberSummary } from '../../core/dataset/import/numbers.ts';
 import { plainDecimal } from '../../core/dataset/import/numbers.ts';
 import { type PreviewRow, previewOf } from '../../core/dataset/import/preview.ts';
@@ -23,19 +25,20 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
   const { rows, header, columns, series, time, decisions, questions, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
   const recipes = series.length > 0 ? [...recipe.series.values()] : recipe.columns;
-  const found: readonly Omit<ColumnReading, 'sum'>[] =
-    series.length > 0 ? series.map((sensor) => ({ ...sensor, unit: null, kind: 'number' })) : columns;
+  const found = series.length > 0 ? series : columns;
   return {
     file: { name: basename(path), path, bytes: (await stat(path)).size },
     header: header.map((name) => clipped(name, titleLengthMax)),
     rows,
+    layout: layoutView(recipe),
     columns: found.map(({ name, unit, kind, missing, min, max }, place) => {
-      const { numbers, sketch } = recipes[place] ?? {};
+      const { numbers, sketch, position = 0 } = recipes[place] ?? {};
       const isTime = time !== null && kind === 'time' && time.columns.includes(name);
       return {
         name: clipped(name, titleLengthMax),
         unit: clipped(unit ?? '', unitLengthMax),
         type: typeOf(kind),
+        id: series.length > 0 ? clipped(name, titleLengthMax) : `(column ${position + 1})`,
         missing,
         least: figure(isTime ? time.first : min),
         greatest: figure(isTime ? time.last : max),
@@ -52,12 +55,24 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
-    // The zone has a field of its own.
+    // Zone, sheet and table have fields of their own.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>
       answers.length === 0
         ? []
         : [{ about, suggested, choices: answers.map((answer, place) => ({ words: choices[place] as Said, answer })) }],
     ),
+  };
+}
+
+function layoutView({ source, plan: { layout, time, series } }: Reading['recipe']): InspectionView['layout'] {
+  return {
+    sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
+    tables: [...(source.tables ?? [])],
+    // Files that are read as one have the titles of the first.
+    hasLines: source.header === undefined || source.header.titles !== undefined,
+    names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),
+    time: time?.parts.map(({ column }) => column) ?? [],
+    sensor: [...(series?.keys ?? [])],
   };
 }
 

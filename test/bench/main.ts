@@ -20,6 +20,7 @@ const benches: Readonly<Record<string, Bench>> = {
   proof: { title: 'Proving, beside snarkjs and rapidsnark', arguments: [] },
   're-encryption': { title: 'Re-encryption: noble, mcl, Umbral', arguments: [] },
   'file-encryption': { title: 'A file of 1 GB encrypted, beside age', arguments: [] },
+  import: { title: 'A CSV file inspected and imported, beside DuckDB', arguments: [] },
   ledger: { title: 'The ledger without its consensus, beside anvil', arguments: [] },
   'consensus-protocols': { title: 'RBFT beside flat PBFT and flat Raft', arguments: ['protocols'], file: 'consensus' },
   'consensus-transfers': { title: 'Twelve validators with real transfers, beside anvil', arguments: ['transfers'], file: 'consensus' },

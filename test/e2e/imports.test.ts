@@ -1,8 +1,10 @@
 /** Importing files: what is shown of them before, and files of many rows, which are read piece by piece while the window goes on. */
+
 import { once } from 'node:events';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { workbookOf } from '../kit/zip.ts';
 import { alertOf } from './alert.ts';
 import { launch, newFolder, picture, type RunningApp, remove } from './app.ts';
 import { ask, until } from './bridge.ts';
@@ -71,6 +73,53 @@ test('a file is shown before it is imported: its first rows, those that do not f
   await window.getByRole('button', { name: /"see note 4" stand for a missing number/ }).click();
   await window.getByRole('option', { name: 'missing' }).click();
   await window.getByRole('row', { name: /^temperature .*Number/ }).waitFor();
+});
+
+test('sheet, range, time, sensor and kind can be changed, and the dataset follows', async () => {
+  const { window } = running;
+  const sheet = (...lines: string[]) =>
+    lines
+      .map(
+        (line) =>
+          `<row>${line
+            .split(',')
+            .map((cell) => `<c t="str"><v>${cell}</v></c>`)
+            .join('')}</row>`,
+      )
+      .join('');
+  const path = join(folder, 'plant.xlsx');
+  const pumps = sheet('when,pump,flow (m3/h)', '1767225600,north,1.5', '1767225600,south,7', '1767229200,north,9');
+  writeFileSync(path, workbookOf({ Notes: sheet('a,b', ...new Array<string>(20).fill('1,2')), Pumps: pumps }));
+  const choose = async (field: RegExp, option: string) => {
+    await window.getByRole('button', { name: field }).click();
+    await window.getByRole('option', { name: option, exact: true }).click();
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await choose(/Sheet$/, 'Pumps');
+  await window.getByRole('button', { name: 'Import 3 rows' }).waitFor();
+  await window.getByText('Change how the file is read').click();
+  await window.getByRole('textbox', { name: 'Range' }).fill('A1:C3');
+  await window.keyboard.press('Enter');
+  const start = window.getByRole('button', { name: 'Import 2 rows' });
+  await start.waitFor();
+  await choose(/Time of a row$/, 'pump');
+  expect(await alertOf(window, 'DATASET_ANSWER_UNFIT')).toMatch(/make no time/);
+  expect(await start.isDisabled()).toBe(true);
+  await choose(/Time of a row$/, 'when');
+  await choose(/Sensor of a row$/, 'pump');
+  await window.getByRole('row', { name: /^south Number/ }).waitFor();
+  expect(await lookAt(running, 'import-options')).toEqual([]);
+  await choose(/Kind of south/, 'Text');
+  await window.getByRole('row', { name: /^south Text/ }).waitFor();
+  await picture(running.app, 'import-kinds');
+  await start.click();
+  await window.getByRole('heading', { name: 'plant', exact: true }).waitFor();
+  const [dataset] = await ask(window, 'dataset.list', {});
+  expect(dataset).toMatchObject({ rows: 1, columns: [{ type: 'time' }, { name: 'north', unit: 'm3/h' }, { name: 'south', type: 'text' }] });
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('button', { name: 'Remove the preset' }).click();
 });
 
 test('files of a folder are imported one after another, each read like the last one with its columns', async () => {

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../base/bytes.ts';
-import { exportedNames } from '../../dataset/table/exported.ts';
+import { exportedNames, zoneName } from '../../dataset/table/exported.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 
@@ -79,10 +79,11 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source
   };
 }
 
-/** `unit` is a member of our own: the standard has none. */
-function typeOf({ kind, unit, decimals }: Column, decimalComma: boolean) {
+/** `unit` and `timeZone` are members of our own: the standard has none. */
+function typeOf(column: Column, decimalComma: boolean) {
+  const { kind, unit, decimals } = column;
   if (kind === 'text') return { type: 'string' };
-  if (kind === 'time') return { type: 'datetime', ...(decimalComma ? { format: 'any' } : {}), description: 'In UTC.' };
+  if (kind === 'time') return { type: 'datetime', ...(decimalComma ? { format: 'any' } : {}), timeZone: zoneName([column]) };
   const isWhole = decimals <= 0;
   return {
     type: isWhole ? 'integer' : 'number',

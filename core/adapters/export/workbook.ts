@@ -1,9 +1,11 @@
 /** A table as an Excel workbook (ECMA-376) with one sheet, written row by row. */
+
 import { Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
+import type { Zone } from '../../dataset/import/zones.ts';
 import { cellText } from '../../dataset/table/csv.ts';
-import { blocksOf, exportedNames } from '../../dataset/table/exported.ts';
+import { blocksOf, exportedNames, onClock, zoneOf } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
 import { type Column, EMPTY, type Table } from '../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
@@ -46,6 +48,7 @@ export function workbookOf(table: Table): AsyncIterable<Uint8Array> {
 
 async function* sheetOf(table: Table): AsyncGenerator<Buffer> {
   const { columns } = table;
+  const zone = zoneOf(columns);
   const widths = columns.map(
     ({ kind }, position) => `<col min="${position + 1}" max="${position + 1}" width="${kind === 'time' ? 21 : 14}" customWidth="1"/>`,
   );
@@ -56,7 +59,7 @@ async function* sheetOf(table: Table): AsyncGenerator<Buffer> {
   for await (const block of blocksOf(table)) {
     const cells = block.map((column, position) =>
       column instanceof BigInt64Array
-        ? Array.from(column, (integer) => numberCell(columns[position] as Column, integer))
+        ? Array.from(column, (integer) => numberCell(columns[position] as Column, integer, zone))
         : column.map((text) => textCell(text)),
     );
     const rows = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => `<row>${cells.map((column) => column[row]).join('')}</row>`);
@@ -65,9 +68,9 @@ async function* sheetOf(table: Table): AsyncGenerator<Buffer> {
   yield Buffer.from('</sheetData></worksheet>');
 }
 
-function numberCell(column: Column, integer: bigint): string {
+function numberCell(column: Column, integer: bigint, zone: Zone | null): string {
   if (integer === EMPTY) return '<c/>';
-  const value = decimalText(integer, column.decimals);
+  const value = decimalText(column.kind === 'time' ? onClock(integer, column.decimals, zone).local : integer, column.decimals);
   if (column.kind === 'number') return `<c><v>${value}</v></c>`;
   const days = Number(value) / SECONDS_A_DAY + DAYS_TO_1970;
   return days < FIRST_DAY ? textCell(cellText(column, integer)) : `<c s="${column.decimals > 0 ? 3 : 2}"><v>${days}</v></c>`;

@@ -1,9 +1,13 @@
 /** Says what files hold, whatever their format. */
-import type { ReadingAnswers } from '../../dataset/import/answers.ts';
-import { joinedRows } from '../../dataset/import/joined-rows.ts';
-import { type Reading, readTable } from '../../dataset/import/reading.ts';
-import { unreadable } from '../../dataset/import/refusals.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.ts';
+import type { NamedSource } from '../../dataset/import/joined-rows.ts';
+import { withPoints } from '../../dataset/import/layout.ts';
+import { readFiles } from '../../dataset/import/read-files.ts';
+import type { Reading } from '../../dataset/import/reading.ts';
+import { notForFormat, unreadable } from '../../dataset/import/refusals.ts';
 import { planOf, type RowSource } from '../../dataset/import/rows.ts';
+import { inRange } from '../../dataset/import/tables.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import { type Inputs, inputFiles, type SourceFile } from './input-file.ts';
@@ -13,23 +17,35 @@ import { delimitedRows, openTextFile } from './text-file.ts';
 import { workbookRows } from './workbook-file.ts';
 
 /** Several files are read as one. Errors: AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`. */
-export function inspectTable(inputs: Inputs, options: TransferOptions = {}, answers?: ReadingAnswers): Promise<Reading> {
-  return withSource(inputs, options, (source) => readTable(source, answers));
+export async function inspectTable(inputs: Inputs, options: TransferOptions = {}, answers: ReadingAnswers = {}): Promise<Reading> {
+  const reading = await withSources(inputs, options, answers, (files) => readFiles(files, answers));
+  const isAsFound = reading.recipe.source.tables === undefined && [...placeAnswers, 'unitsLine'].every((name) => !(name in answers));
+  return isAsFound ? reading : { ...reading, header: await readHeader(inputs, answers) };
 }
 
-/** The names of the columns, without reading the files to their end. Errors: those of {@link inspectTable}. */
-export function readHeader(inputs: Inputs): Promise<readonly string[]> {
-  return withSource(inputs, {}, async (source) => planOf(source, {}).layout.names);
+/**
+ * The names by which a preset knows files, without reading them to their end. Nobody has answered anything when a preset is looked for, so the answers count only
+ * if the file cannot be read without them. Errors: those of {@link inspectTable}.
+ */
+export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Promise<readonly string[]> {
+  const read = (said: ReadingAnswers) => withSources(inputs, {}, said, async ([{ source }]) => planOf(source, said).layout.names);
+  try {
+    return await read({});
+  } catch (error) {
+    if (answers === undefined || !isAppError(error)) throw error;
+    return read(answers);
+  }
 }
 
-async function withSource<Result>(
+async function withSources<Result>(
   inputs: Inputs,
   { signal, onProgress }: TransferOptions,
-  work: (source: RowSource) => Promise<Result>,
+  answers: ReadingAnswers,
+  work: (files: readonly [NamedSource, ...NamedSource[]]) => Promise<Result>,
 ): Promise<Result> {
   let path = '';
   try {
-    const sources: { readonly name: string; readonly source: RowSource }[] = [];
+    const sources: NamedSource[] = [];
     const files = await inputFiles(inputs);
     const shares = files.map(() => 0);
     for (const [place, file] of files.entries()) {
@@ -45,21 +61,28 @@ async function withSource<Result>(
           shares.length,
         );
       };
-      sources.push({ name: file.name, source: await openRows({ ...file, onRead }) });
+      const source = await openRows({ ...file, onRead }, answers);
+      requireFit(source, answers);
+      sources.push({ name: file.name, source: await inRange(source, answers) });
     }
-    const [first] = sources as [(typeof sources)[number]];
-    return await work(sources.length === 1 ? first.source : joinedRows(sources));
+    return await work(sources as [NamedSource]);
   } catch (error) {
     throw unreadable(path, error);
   }
 }
 
-async function openRows(file: SourceFile): Promise<RowSource> {
+/** An answer that cannot count is refused, not ignored. */
+function requireFit({ header, sheets }: RowSource, { sheet, delimiter, range, headerLine, unitsLine }: ReadingAnswers): void {
+  const unfit = [sheets === undefined ? sheet : delimiter, header && (range ?? headerLine ?? unitsLine)];
+  if (unfit.some((answer) => answer !== undefined)) throw notForFormat();
+}
+
+async function openRows(file: SourceFile, answers: ReadingAnswers): Promise<RowSource> {
   const begin = Buffer.from(await firstBytes(file)).toString('latin1');
-  if (begin === 'PAR1') return parquetRows(file);
-  if (begin === 'PK\x03\x04') return workbookRows(file);
-  const text = await openTextFile(file);
-  return isJson(text.beginning) ? jsonRows(text) : delimitedRows(text);
+  if (begin === 'PAR1') return withPoints(await parquetRows(file));
+  if (begin === 'PK\x03\x04') return workbookRows(file, answers);
+  const text = await openTextFile(file, answers.encoding);
+  return isJson(text.beginning) && answers.delimiter === undefined ? withPoints(await jsonRows(text)) : delimitedRows(text, answers);
 }
 
 async function firstBytes(file: KeyedPath): Promise<Uint8Array> {

@@ -4,10 +4,13 @@ import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { fromHex } from '../../base/bytes.ts';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
+import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { intervalRows, isIntervalFile } from '../../dataset/import/interval-file.ts';
+import { labviewDelimiter, labviewRows } from '../../dataset/import/labview-file.ts';
 import { delimiterOf, rowsOf } from '../../dataset/import/layout.ts';
+import { isLineProtocol, pointRows } from '../../dataset/import/line-protocol.ts';
 import { RecordSplitter } from '../../dataset/import/records.ts';
-import { noRows, notATable, rowTooLong } from '../../dataset/import/refusals.ts';
+import { noRows, notATable, otherEncoding, rowTooLong } from '../../dataset/import/refusals.ts';
 import type { RowSource } from '../../dataset/import/rows.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
@@ -17,8 +20,15 @@ const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
 
-const encodingNames = { 'utf-8': 'UTF-8', 'utf-16le': 'UTF-16', 'utf-16be': 'UTF-16', 'windows-1252': 'Windows-1252' } as const;
-type Encoding = keyof typeof encodingNames;
+const encodingNames: Partial<Record<Encoding, string>> = {
+  'utf-8': 'UTF-8',
+  'utf-16le': 'UTF-16',
+  'utf-16be': 'UTF-16',
+  'windows-1252': 'Windows-1252',
+};
+type Encoding = NonNullable<ReadingAnswers['encoding']>;
+/** A delimiter that no text has. */
+const WHOLE_LINES = '\0';
 
 const OFFICE_DOCUMENT = '\xd0\xcf\x11\xe0';
 /** Files that are no text, by their first bytes. */
@@ -35,6 +45,8 @@ const signatures: readonly (readonly [string, Sentence])[] = [
 export interface TextFile {
   readonly file: SourceFile;
   readonly encoding: Encoding;
+  /** Whether the text is taken for UTF-8 by its beginning alone. */
+  readonly isGuessed: boolean;
   readonly size: number;
   readonly beginning: string;
   /** Lines of the end, unless the beginning has them all. */
@@ -42,40 +54,56 @@ export interface TextFile {
 }
 
 /** Errors: AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`; those of the file system. */
-export async function openTextFile(file: SourceFile): Promise<TextFile> {
+export async function openTextFile(file: SourceFile, told?: Encoding): Promise<TextFile> {
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
-  const encoding = encodingOf(beginning, end, !isWhole);
+  const encoding = told ?? encodingOf(beginning, end, !isWhole);
   const text = new TextDecoder(encoding).decode(beginning);
   // The first line of the end is a part of one.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
-  return { file, encoding, size, beginning: isWhole ? `${text}\n` : text, end: last };
+  return {
+    file,
+    encoding,
+    isGuessed: told === undefined && encoding === 'utf-8',
+    size,
+    beginning: isWhole ? `${text}\n` : text,
+    end: last,
+  };
 }
 
 /** The whole text in pieces. */
-export async function* textOf({ file, size, encoding }: TextFile): AsyncGenerator<string> {
-  const decoder = new TextDecoder(encoding);
+export async function* textOf({ file, size, encoding, isGuessed }: TextFile): AsyncGenerator<string> {
+  const decoder = new TextDecoder(encoding, { fatal: isGuessed });
+  const decode = (chunk?: Uint8Array): string => {
+    try {
+      return decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch (error) {
+      throw otherEncoding(error);
+    }
+  };
   let done = 0;
   for await (const chunk of KeyedFile.pieces(file, CHUNK_BYTES)) {
     done += chunk.length;
     file.onRead(done, size);
-    yield decoder.decode(chunk, { stream: true });
+    yield decode(chunk);
   }
-  yield decoder.decode();
+  yield decode();
 }
 
 /** What is said of the encoding if it is no UTF-8. */
 export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
-  return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding]}.`];
+  return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding] ?? encoding}.`];
 }
 
 /** A cell such as `="007"`, which keeps it a text in a spreadsheet, or `'on'`. */
 const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
 /** The rows of a text with delimiters. Errors: AppError `DATASET_CSV_MALFORMED`. */
-export function delimitedRows(file: TextFile): RowSource {
-  const delimiter = delimiterOf(file.beginning);
+export function delimitedRows(file: TextFile, { delimiter: told, range, headerLine, unitsLine }: ReadingAnswers): RowSource {
+  const labview = labviewDelimiter(file.beginning);
+  const hasPoints = told === undefined && isLineProtocol(file.beginning);
+  const delimiter = hasPoints ? WHOLE_LINES : (told ?? labview ?? delimiterOf(file.beginning));
   const first = rowsOf(file.beginning, delimiter);
   const isCut = file.size > BEGINNING_BYTES;
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
@@ -92,6 +120,10 @@ export function delimitedRows(file: TextFile): RowSource {
       splitter.end();
     },
   };
+  if (hasPoints) return pointRows(source);
+  // If the user names lines, the file is read as it stands.
+  if ((range ?? headerLine ?? unitsLine) !== undefined) return source;
+  if (labview !== undefined) return labviewRows(source);
   return isIntervalFile(source.first) ? intervalRows(source) : source;
 }
 

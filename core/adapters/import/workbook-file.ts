@@ -1,18 +1,21 @@
 /** Excel workbooks as rows. A sheet is read as it is unpacked; only its shared texts are kept. */
+
 import { Readable } from 'node:stream';
 import { SAXParser } from 'sax';
 import { type Entry, fromRandomAccessReaderPromise, RandomAccessReader, type ZipFile } from 'yauzl';
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex } from '../../base/bytes.ts';
-import { type Said, say } from '../../base/sentence.ts';
-import type { Row } from '../../dataset/import/layout.ts';
+import { say } from '../../base/sentence.ts';
+import type { DecimalMark } from '../../dataset/decimal.ts';
+import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import { decimalMarkOf, type Row, SAMPLE_ROWS } from '../../dataset/import/layout.ts';
+import { columnOf } from '../../dataset/import/range.ts';
 import type { RowSink } from '../../dataset/import/records.ts';
-import { damagedFile, noRows, notATable } from '../../dataset/import/refusals.ts';
+import { damagedFile, noRows, noSheet, notATable } from '../../dataset/import/refusals.ts';
 import type { RowSource } from '../../dataset/import/rows.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-const SAMPLE_ROWS = 1000;
 /** Most bytes of the parts that are kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
 /** A sheet that shrinks more than this is no table that somebody wrote. */
@@ -48,54 +51,66 @@ interface Workbook {
 }
 
 /** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`; those of the file system. */
-export async function workbookRows(file: SourceFile): Promise<RowSource> {
-  const zip = await openZip(file);
-  let sheet: Sheet | undefined;
-  let decisions: readonly Said[] = [];
-  const first: Row[] = [];
-  try {
-    const workbook = await readWorkbook(zip);
-    sheet = workbook.sheets.toSorted((left, right) => right.entry.uncompressedSize - left.entry.uncompressedSize)[0];
-    if (sheet === undefined) throw noRows();
-    if (workbook.sheets.length > 1)
-      decisions = [say`The sheet "${sheet.name}" is read, the other sheets are left out: ${workbook.sheets.length - 1}.`];
-    await readSheet(
-      workbook,
-      sheet,
-      (cells, line) => first.push({ cells: cells.map((cell) => cell.trim()), line }),
-      SAMPLE_ROWS,
-      () => undefined,
+export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise<RowSource> {
+  return withWorkbook(file, async (workbook) => {
+    const sheet = sheetOf(workbook, answers.sheet);
+    const sample = async (mark: DecimalMark | null) => {
+      const rows: Row[] = [];
+      await readSheet(workbook, sheet, mark, (cells, line) => rows.push({ cells: cells.map((cell) => cell.trim()), line }), SAMPLE_ROWS);
+      return rows;
+    };
+    // Only texts leave the decimal mark open. The cells that are numbers are written with the same one.
+    const decimals = decimalMarkOf(
+      (await sample(null)).map(({ cells }) => cells),
+      ';',
     );
+    const mark = answers.decimalMark ?? decimals.mark;
+    const first = await sample(mark);
+    if (first.length === 0) throw noRows();
+    // Empty cells at the end of a row are not in the file.
+    const width = Math.max(...first.map(({ cells }) => cells.length));
+    const padded = (cells: readonly string[]) =>
+      cells.length < width ? [...cells, ...new Array<string>(width - cells.length).fill('')] : cells;
+    const sheets = workbook.sheets.map(({ name }) => name);
+    const { name } = sheet;
+    const question = { about: say`Which sheet holds the data?`, choices: sheets, suggested: name, answers: [] };
+    return {
+      delimiter: ',',
+      decimals,
+      sheets,
+      decisions: sheets.length > 1 ? [say`The sheet "${name}" is read, the other sheets are left out: ${sheets.length - 1}.`] : [],
+      questions: sheets.length > 1 && answers.sheet === undefined ? [question] : [],
+      first: first.map(({ cells, line }) => ({ cells: padded(cells), line })),
+      last: [],
+      rows: (sink) =>
+        withWorkbook(file, (again) =>
+          readSheet(again, sheetOf(again, name), mark, (cells, line) => sink(padded(cells), line), Number.POSITIVE_INFINITY, file.onRead),
+        ),
+    };
+  });
+}
+
+async function withWorkbook<Result>(file: SourceFile, work: (workbook: Workbook) => Promise<Result>): Promise<Result> {
+  const zip = await openZip(file);
+  try {
+    return await work(await readWorkbook(zip));
   } finally {
     zip.close();
   }
-  if (first.length === 0) throw noRows();
-  const { name } = sheet;
-  // Empty cells at the end of a row are not in the file.
-  const width = Math.max(...first.map(({ cells }) => cells.length));
-  const padded = (cells: readonly string[]) =>
-    cells.length < width ? [...cells, ...new Array<string>(width - cells.length).fill('')] : cells;
-  return {
-    delimiter: ',',
-    decisions,
-    first: first.map(({ cells, line }) => ({ cells: padded(cells), line })),
-    last: [],
-    rows: async (sink) => {
-      const again = await openZip(file);
-      try {
-        const workbook = await readWorkbook(again);
-        await readSheet(
-          workbook,
-          workbook.sheets.find((candidate) => candidate.name === name) as Sheet,
-          (cells, line) => sink(padded(cells), line),
-          Number.POSITIVE_INFINITY,
-          file.onRead,
-        );
-      } finally {
-        again.close();
-      }
-    },
-  };
+}
+
+/** The sheet with this name or number, or the largest. */
+function sheetOf({ sheets }: Workbook, told: string | undefined): Sheet {
+  const [largest] = sheets.toSorted((left, right) => right.entry.uncompressedSize - left.entry.uncompressedSize);
+  if (largest === undefined) throw noRows();
+  if (told === undefined) return largest;
+  const sheet = sheets.find(({ name }) => name === told) ?? sheets[Number(told) - 1];
+  if (sheet === undefined)
+    throw noSheet(
+      told,
+      sheets.map(({ name }) => name),
+    );
+  return sheet;
 }
 
 /** The bytes of a file for the reader of archives. */
@@ -175,7 +190,7 @@ async function readFormats(zip: ZipFile, styles: Entry | undefined): Promise<rea
 function formatOf(code: string): TimeFormat | null {
   const letters = code.replaceAll(/"[^"]*"|\\.|\[(?!h|m|s)[^\]]*\]/gi, '').toLowerCase();
   if (/[dy]/.test(letters)) return 'date';
-  return /h|s/.test(letters) && !letters.includes('[') && !letters.includes('0') ? 'clock' : null;
+  return /h|s/.test(letters) && !letters.includes('[') && !letters.replace(/s\.0+/, '').includes('0') ? 'clock' : null;
 }
 
 type Attributes = Readonly<Record<string, string | undefined>>;
@@ -244,8 +259,15 @@ function tooLarge({ fileName, uncompressedSize }: Entry): Error {
   );
 }
 
-/** Tells the rows of a sheet, `most` at most. */
-async function readSheet(workbook: Workbook, { entry }: Sheet, sink: RowSink, most: number, onRead: SourceFile['onRead']): Promise<void> {
+/** Tells the rows of a sheet, `most` at most. Without a decimal mark, numbers are left out. */
+async function readSheet(
+  workbook: Workbook,
+  { entry }: Sheet,
+  mark: DecimalMark | null,
+  sink: RowSink,
+  most: number,
+  onRead?: SourceFile['onRead'],
+): Promise<void> {
   let rows = 0;
   let line = 0;
   let cells: string[] = [];
@@ -267,35 +289,35 @@ async function readSheet(workbook: Workbook, { entry }: Sheet, sink: RowSink, mo
     if (parent === 'v' || (parent === 't' && !parents.includes('rPh'))) value += text;
   };
   const onEnd = (tag: string): void => {
-    if (tag === 'c') cells.push(cellText(workbook, cell, value));
+    if (tag === 'c') cells.push(cellText(workbook, cell, value, mark));
     else if (tag === 'row' && rows < most) {
       rows++;
       sink(cells, line);
     }
   };
   await readXml(workbook.zip, entry, onTag, onText, onEnd, (bytesRead) => {
-    onRead(bytesRead, entry.uncompressedSize);
+    onRead?.(bytesRead, entry.uncompressedSize);
     return rows >= most;
   });
 }
 
-/** The place of a column such as `AB` in `AB12`, counted from 0. */
-function columnOf(address: string): number | null {
-  let column = 0;
-  for (const letter of /^[A-Z]{1,3}/.exec(address)?.[0] ?? '') column = column * 26 + letter.charCodeAt(0) - 64;
-  return column === 0 ? null : column - 1;
-}
-
-function cellText({ texts, formats, firstDay }: Workbook, { t: type = 'n', s: style = '' }: Attributes, value: string): string {
+function cellText(
+  { texts, formats, firstDay }: Workbook,
+  { t: type = 'n', s: style = '' }: Attributes,
+  value: string,
+  mark: DecimalMark | null,
+): string {
   if (type === 's') return value === '' ? '' : (texts[Number(value)] ?? '');
   if (type === 'b') return value === '1' ? 'TRUE' : 'FALSE';
   if (type !== 'n' || value === '') return value;
+  if (mark === null) return '';
   const number = Number(value);
   const format = formats[Number(style)] ?? null;
-  if (format === null || !Number.isFinite(number)) return value.length > DIGITS ? String(Number(number.toPrecision(DIGITS))) : value;
+  if (format === null || !Number.isFinite(number))
+    return (value.length > DIGITS ? String(Number(number.toPrecision(DIGITS))) : value).replace('.', mark);
   const time = new Date(Math.round((number - firstDay) * DAY_MS));
   if (Number.isNaN(time.getTime())) return value;
   const text = time.toISOString().replace('.000', '').replace('Z', '');
-  if (format === 'clock' && number < 1) return text.slice(11);
+  if (format === 'clock' && number <= 1) return number === 1 ? '24:00:00' : text.slice(11);
   return Number.isInteger(number) ? text.slice(0, 10) : text.replace('T', ' ');
 }

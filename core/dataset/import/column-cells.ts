@@ -1,16 +1,18 @@
 /** Makes the cells of a table from those of a file, by the importer's rules (docs/data-and-proofs.md, "The table"). */
+
 import { utf8 } from '../../base/bytes.ts';
 import { type Decimal, toFixedPoint } from '../decimal.ts';
 import { SPREAD_MAX } from '../table/constants.ts';
 import { recordedUnit } from '../table/conversion.ts';
 import { powerOfTen } from '../table/integers.ts';
 import { type Column, EMPTY, INTEGER_END } from '../table/table.ts';
-import { isMissingMark } from './layout.ts';
+import { isMissingMark } from './cell-class.ts';
+import { toNumber } from './column-summary.ts';
 import { NumberReader, parseNumber } from './numbers.ts';
 import type { ColumnRecipe } from './reading.ts';
 import { ownText } from './records.ts';
 import type { Plan } from './rows.ts';
-import { TimeReader } from './time-columns.ts';
+import { TimeReader } from './time-reader.ts';
 import type { TimeSummary } from './time-summary.ts';
 import type { Moment } from './times.ts';
 import { ucumOf } from './units.ts';
@@ -65,7 +67,8 @@ export class ColumnCells {
         : this.#store({ digits: BigInt(reader.digits), exponent: -reader.decimals });
     }
     const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, this.#plan.mark);
-    return number === null ? EMPTY : this.#store(number.value);
+    const { stopgaps } = this.recipe;
+    return number === null || (stopgaps.size > 0 && stopgaps.has(toNumber(number.value))) ? EMPTY : this.#store(number.value);
   }
 
   /** The text that a row has in a column of texts. */
@@ -112,7 +115,10 @@ export class TimeCells {
   readonly #decimals: number;
   #isRounded: boolean;
 
-  constructor(title: string, times: TimeSummary) {
+  readonly #zone: string | null;
+
+  constructor(title: string, times: TimeSummary, zone: string | null) {
+    this.#zone = zone;
     this.#title = title;
     const needed = times.decimals;
     // Up to one second more than the gap.
@@ -143,7 +149,11 @@ export class TimeCells {
   }
 
   describe(): Column {
-    const column = { kind: this.#kind, title: titleOf(this.#title) };
+    const column = {
+      kind: this.#kind,
+      title: titleOf(this.#title),
+      ...(this.#kind === 'time' && this.#zone !== null ? { zone: this.#zone } : {}),
+    };
     if (this.#kind === 'text') return { ...column, unit: '', decimals: 0, rounded: false };
     return { ...column, unit: this.#kind === 'time' ? 's' : OTHER_TIMES, decimals: this.#decimals, rounded: this.#isRounded };
   }

@@ -1,6 +1,6 @@
 /** What a column of a file holds, from all its cells. */
 import { compareDecimals, type Decimal, type DecimalMark } from '../decimal.ts';
-import { isMissingMark } from './layout.ts';
+import { isMissingMark } from './cell-class.ts';
 import { type MeasuredNumber, NumberReader, NumberSummary, parseNumber } from './numbers.ts';
 import { ownText } from './records.ts';
 import { Sketch } from './sketch.ts';
@@ -15,7 +15,7 @@ export interface Word {
 /** Numbers that many programs write where there is no reading. */
 const stopgaps = new Set([
   -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
-  99_999, 999_999, 32_767, 65_535,
+  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 9.9e37, -9.9e37, 9.91e37, 99, 99.9, 99.99,
 ]);
 const WORDS_MAX = 100;
 const CACHE_MAX = 1000;
@@ -46,7 +46,11 @@ export class ColumnSummary {
   readonly #reader: NumberReader;
   readonly #cache = new Map<string, MeasuredNumber | null>();
 
-  constructor(mark: DecimalMark) {
+  readonly #told: ReadonlySet<number>;
+
+  /** @param told numbers that somebody says are missing */
+  constructor(mark: DecimalMark, told: ReadonlySet<number>) {
+    this.#told = told;
     this.#mark = mark;
     this.#reader = new NumberReader(mark);
   }
@@ -67,7 +71,7 @@ export class ColumnSummary {
     const { digits, decimals } = reader;
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
     const value = decimals === 0 ? digits : digits / 10 ** decimals;
-    if ((value <= -99 || value >= 999) && stopgaps.has(value)) this.#addStopgap(value, { digits: BigInt(digits), exponent: -decimals });
+    if (this.#isStopgap(value)) this.#addStopgap(value, { digits: BigInt(digits), exponent: -decimals });
     else {
       this.numbers.add(digits, decimals);
       this.sketch.add(this.#row, value);
@@ -79,17 +83,32 @@ export class ColumnSummary {
     return this.texts > this.numbers.count ? [] : [...this.words.values()];
   }
 
-  /** Adds the numbers that turned out to be readings, or that somebody says are, and returns the others. Called once. */
-  settleStopgaps(readings: ReadonlySet<string>): ReadonlySet<number> {
-    const { least, greatest } = this.numbers;
-    const found = new Set<number>();
-    for (const [value, { value: decimal, count }] of this.stopgaps) {
-      const isAlone = least === null || greatest === null;
-      const isMissing = isAlone ? value < 0 && count > 1 : isFarFrom(value, count, toNumber(least), toNumber(greatest));
-      if (isMissing && !readings.has(String(value))) found.add(value);
-      else this.numbers.addDecimal(decimal, count);
-    }
+  /** Whether the column has 999 or the like where a reading is missing. */
+  get hasNines(): boolean {
+    return [...this.stopgaps].some(([value, { count }]) => String(value).startsWith('999') && this.#isOutside(value, count));
+  }
+
+  /**
+   * Adds the numbers that turned out to be readings, or that somebody says are, and returns the others. Called once.
+   * @param hasNines of any column. 99 is a usual reading in other files.
+   */
+  settleStopgaps(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
+    const missing = [...this.stopgaps].filter(
+      ([value, { count }]) => this.#told.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
+    );
+    const found = new Set(missing.map(([value]) => value).filter((value) => !readings.has(String(value))));
+    for (const [value, { value: decimal, count }] of this.stopgaps) if (!found.has(value)) this.numbers.addDecimal(decimal, count);
     return found;
+  }
+
+  #isOutside(value: number, count: number): boolean {
+    const { least, greatest } = this.numbers;
+    if (least === null || greatest === null) return count > 1 && /^(-|99)/.test(String(value));
+    return isFarFrom(value, count, toNumber(least), toNumber(greatest));
+  }
+
+  #isStopgap(value: number): boolean {
+    return ((value <= -99 || value >= 99) && stopgaps.has(value)) || (this.#told.size > 0 && this.#told.has(value));
   }
 
   #addStopgap(value: number, decimal: Decimal): void {
@@ -122,8 +141,12 @@ export class ColumnSummary {
       return;
     }
     if (number.unit !== '') this.units.add(number.unit);
-    this.numbers.addDecimal(number.value);
-    this.sketch.add(this.#row, toNumber(number.value));
+    const value = toNumber(number.value);
+    if (this.#isStopgap(value)) this.#addStopgap(value, number.value);
+    else {
+      this.numbers.addDecimal(number.value);
+      this.sketch.add(this.#row, value);
+    }
   }
 
   #addWord(text: string, line: number): void {
@@ -135,8 +158,8 @@ export class ColumnSummary {
   }
 }
 
-function toNumber({ digits, exponent }: Decimal): number {
-  return Number(digits) * 10 ** exponent;
+export function toNumber({ digits, exponent }: Decimal): number {
+  return Number(`${digits}e${exponent}`);
 }
 
 /** Whether a value lies so far from all others that it is hardly a reading: a negative one among none, or one farther away than the others from each other. */

@@ -4,7 +4,7 @@ import type { ReadingAnswers } from './answers.ts';
 import type { Layout } from './layout.ts';
 import type { Plan, RowNotes } from './rows.ts';
 import type { TimePlan } from './time-columns.ts';
-import type { DateOrder } from './times.ts';
+import { type DateOrder, isoTime } from './times.ts';
 import type { ZoneClock } from './zone-clock.ts';
 import type { Zone } from './zones.ts';
 
@@ -13,7 +13,7 @@ export interface Question {
   readonly about: Said;
   readonly choices: readonly Said[];
   readonly suggested: Said;
-  /** What each choice says to `readTable`; empty for the time zone, which only moves the times. */
+  /** What each choice says to `readTable`; empty for zone, sheet and table, which the app has fields for. */
   readonly answers: readonly ReadingAnswers[];
 }
 
@@ -50,20 +50,22 @@ export function stopgapQuestion(value: number): Question {
   };
 }
 
-export function layoutDecisions({ hasNames, headerLine, unitsLine, titles }: Layout): Sentence[] {
+export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipped, dataLine }: Layout): Sentence[] {
   if (hasNames && headerLine === null) return [];
-  if (headerLine === null) return [say`The file has no header, so the columns have numbers.`];
+  const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Other rows above it are left out: ${skipped}.`];
+  if (headerLine === null) return [say`The file has no header, so the columns have numbers.`, ...others];
   const header =
     unitsLine === null
       ? say`The header is in line ${headerLine}.`
       : say`The header is in line ${headerLine}, the units are in line ${unitsLine}.`;
-  return titles.length === 0 ? [header] : [header, say`Rows above the header are left out: ${titles.length}.`];
+  return titles.length === 0 ? [header, ...others] : [header, say`Rows above the header are left out: ${titles.length}.`, ...others];
 }
 
-export function rowDecisions({ footers, shortRows, between, misdated, firstMisdated }: RowNotes): Sentence[] {
+export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated }: RowNotes): Sentence[] {
   const decisions: Sentence[] = [];
   if (footers[0] !== undefined) decisions.push(say`Rows below the table are left out: ${footers.length}, from line ${footers[0].line}.`);
   if (between > 0) decisions.push(say`Headers and remarks between the rows are left out: ${between}.`);
+  if (undated > 0) decisions.push(say`Rows without a date take that of the row above: ${undated}.`);
   if (shortRows > 0) decisions.push(say`Rows with fewer cells than the table has columns: ${shortRows}. The other cells count as missing.`);
   if (firstMisdated !== null)
     decisions.push(say`Rows without a time: ${misdated}. The first is in line ${firstMisdated.line}: "${firstMisdated.text}".`);
@@ -73,6 +75,10 @@ export function rowDecisions({ footers, shortRows, between, misdated, firstMisda
 export function describeTime(plan: Plan, time: TimePlan, offset: number | null, decisions: Said[], questions: Question[]): void {
   const parts = time.parts.map(({ column }) => nameOf(plan.layout, column)).join(', ');
   decisions.push(say`The time of a row stands in: ${parts}.`);
+  const [{ column, part }] = time.parts as [TimePlan['parts'][number]];
+  if (part === 'seconds since the start') decisions.push(say`The times count from ${isoTime(time.start, null)}.`);
+  if (plan.layout.names.lastIndexOf(nameOf(plan.layout, column)) > column && time.parts.length === 1)
+    decisions.push(say`Another column is called "${parts}", too. If a second table begins there, choose the range of one.`);
   if (time.otherOrder !== null)
     questions.push({
       about: say`Is "${time.example}" written with the ${orders[time.order]} or the ${orders[time.otherOrder]}?`,
@@ -113,4 +119,15 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
     suggested: isDecimal ? say`three decimals` : say`above a thousand`,
     answers: isDecimal ? [{ decimalMark: mark }, { decimalMark: other }] : [{ decimalMark: other }, { decimalMark: mark }],
   };
+}
+
+/** Says which columns a long table is made of, and warns of a last column that has numbers but no name. */
+export function columnDecisions({ layout, series }: Plan): Sentence[] {
+  const { names, sample, width, hasNames } = layout;
+  if (series !== null) {
+    const [keys, value] = [series.keys.map((column) => nameOf(layout, column)).join(', '), nameOf(layout, series.value)];
+    return [say`Each sensor in "${keys}" becomes a column with its values from "${value}". Other columns stay in the original file only.`];
+  }
+  const isSplit = hasNames && names.at(-1) === '' && sample.every((cells) => /^\d+$/.test(cells[width - 1] ?? ''));
+  return isSplit ? [say`The last column has no name. Check whether a decimal comma has split the numbers before it.`] : [];
 }

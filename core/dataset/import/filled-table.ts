@@ -1,10 +1,12 @@
 /** Fills a table with the cells of a file. Only the blocks that are being filled are in memory. */
+
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../table/constants.ts';
 import type { Cells } from '../table/exported.ts';
 import { type Column, EMPTY, type Table } from '../table/table.ts';
 import { ColumnCells, TimeCells } from './column-cells.ts';
 import type { Reading, Recipe } from './reading.ts';
 import { tooManyColumns, tooManyRows } from './refusals.ts';
+import { sensorOf } from './series.ts';
 import { eachRowInOrder, type Scratch } from './sorted-rows.ts';
 import type { Moment } from './times.ts';
 
@@ -51,10 +53,11 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
     if (column.kind === 'number') blocks.integers(row, place)[row % BLOCK_ROWS] = column.integer(cells);
     else blocks.texts(row, place)[row % BLOCK_ROWS] = column.text(cells);
   };
-  const bySensor = new Map(columns.map((column, index) => [column.recipe.name, [column, places[index] as number] as const]));
+  const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
+  const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, places[index] as number] as const]));
   const shared = new SharedRows();
   await eachRowInOrder(recipe, room.scratch, (cells, moment) => {
-    const sensor = isLong ? (cells[plan.series?.key ?? 0] ?? '').trim() : '';
+    const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
     const row = isLong ? shared.place(moment, sensor, blocks.rows) : blocks.rows;
     blocks.reach(row, isLong ? shared.first : row);
     if (time?.kind === 'number' && moment !== null) blocks.integers(row, timePlace)[row % BLOCK_ROWS] = time.integer(moment);
@@ -67,10 +70,10 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
   return { columns: all.map((column) => column.describe()), rows: blocks.rows };
 }
 
-function timeOf({ plan, times }: Recipe): TimeCells | null {
+function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
   if (plan.time === null) return null;
   const title = plan.time.parts.map(({ column }) => plan.layout.names[column] || `(column ${column + 1})`).join(' ');
-  return new TimeCells(title, times);
+  return new TimeCells(title, times, zone);
 }
 
 /** Finds the rows of a long table: the readings of different sensors at one time share a row. */

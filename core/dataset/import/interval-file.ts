@@ -37,6 +37,7 @@ export function intervalRows(source: RowSource): RowSource {
 /** Makes rows of days. The lines after a day say of which quality its values are. */
 class Unfolder {
   readonly #sink: RowSink;
+  #meter: string | undefined;
   #channel = '';
   #minutes = 30;
   #day: Row | null = null;
@@ -53,7 +54,9 @@ class Unfolder {
     }
     this.end();
     if (cells[0] === '200') {
-      this.#channel = cells[4] ?? '';
+      // Each meter of a file has its own E1.
+      this.#meter ??= cells[1];
+      this.#channel = cells[1] === this.#meter ? (cells[4] ?? '') : `${cells[4]} ${cells[1]}`;
       this.#minutes = Number(cells[8]) || this.#minutes;
     } else if (cells[0] === '300') {
       this.#day = { cells, line };

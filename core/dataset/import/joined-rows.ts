@@ -1,16 +1,18 @@
 /** Reads several files of one kind as one. */
+
 import { isAppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
-import { layoutDecisions, nameOf } from './decisions.ts';
+import { english, type Sentence, say } from '../../base/sentence.ts';
+import type { ReadingAnswers } from './answers.ts';
+import { layoutDecisions, nameOf, rowDecisions } from './decisions.ts';
 import { legendOf } from './layout.ts';
 import { inFile, otherColumn, otherUnit } from './refusals.ts';
 import { eachRow, type Plan, planOf, type RowSource } from './rows.ts';
-import { TimeReader } from './time-columns.ts';
+import { TimeReader } from './time-reader.ts';
 import { isoTime } from './times.ts';
 import { unitInLegend } from './units.ts';
 
 /** A file and what it is called. */
-interface NamedSource {
+export interface NamedSource {
   readonly name: string;
   readonly source: RowSource;
 }
@@ -23,20 +25,25 @@ interface Part extends NamedSource {
 }
 
 /** The files follow each other in the order of their times. Errors: AppError `DATASET_COLUMNS_DIFFER`, and those of each file with its name. */
-export function joinedRows(files: readonly NamedSource[]): RowSource {
+export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswers): RowSource {
   const parts: Part[] = [];
-  for (const file of files) parts.push(partOf(file, parts[0]));
+  for (const file of files) parts.push(partOf(file, parts[0], answers));
   const [model] = parts as [Part, ...Part[]];
   const { layout } = model.plan;
   const ordered = parts.map((part) => ({ part, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
+  const decisions = [
+    say`The files are read as one, in the order of their times: ${files.length}.`,
+    ...new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision])).values(),
+    // A missing header is said of all files together.
+    ...(layout.hasNames ? layoutDecisions(layout) : []),
+  ];
+  /** What is left out of each file is known once it was read. */
+  const leftOut = new Map<Part, readonly Sentence[]>();
   return {
-    delimiter: model.source.delimiter,
-    decisions: [
-      say`The files are read as one, in the order of their times: ${files.length}.`,
-      ...model.source.decisions,
-      // A missing header is said of all files together.
-      ...(layout.hasNames ? layoutDecisions(layout) : []),
-    ],
+    ...model.source,
+    get decisions() {
+      return [...decisions, ...[...leftOut.values()].flat()];
+    },
     header: { names: layout.names, units: model.units, titles: isCounted(model.plan) ? [] : layout.titles },
     first: ordered.flatMap(({ part }) => {
       const arrange = arrangerOf(part);
@@ -46,13 +53,17 @@ export function joinedRows(files: readonly NamedSource[]): RowSource {
     rows: async (sink) => {
       for (const { part } of ordered) {
         const arrange = arrangerOf(part);
-        await named(part.name, () => eachRow(part.source, part.plan, (cells, line) => sink(arrange(cells), line)));
+        const notes = await named(part.name, () => eachRow(part.source, part.plan, (cells, line) => sink(arrange(cells), line)));
+        leftOut.set(
+          part,
+          rowDecisions({ ...notes, shortRows: 0, firstMisdated: null }).map((decision) => say`${part.name}: ${decision}`),
+        );
       }
     },
   };
 }
 
-async function named<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+export async function named<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();
   } catch (error) {
@@ -60,8 +71,8 @@ async function named<Result>(name: string, work: () => Promise<Result>): Promise
   }
 }
 
-function partOf({ name, source }: NamedSource, model: Part | undefined): Part {
-  const plan = planOf(source, {});
+function partOf({ name, source }: NamedSource, model: Part | undefined, answers: ReadingAnswers): Part {
+  const plan = { ...planOf(source, answers), zone: null };
   const { layout } = plan;
   const units = layout.units.map((unit, column) => unit ?? unitInLegend(legendOf(layout, column) ?? ''));
   const part = { name, source, plan, units, places: layout.names.map((_, column) => column) };

@@ -202,13 +202,18 @@ type Json = string | number | boolean | null | readonly Json[] | { readonly [nam
 /** The rows of a record, as cells by name: one, or those of the list within it. Errors: SyntaxError. */
 export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, string>[] {
   const record = parseExactly(text);
-  if (inner === null) return [cellsOf(record)];
-  let items = record;
-  for (const name of inner) items = (items as Readonly<Record<string, Json>> | null)?.[name] ?? null;
-  if (!Array.isArray(items)) return [];
-  // What stands beside the list, such as the name of the sensor, belongs to each of its rows.
-  const labels = Array.isArray(record) ? new Map<string, string>() : cellsOf(record, inner[0]);
-  return items.map((item: Json) => new Map([...labels, ...cellsOf(item)]));
+  return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);
+}
+
+/** What stands beside a list, such as the name of the sensor, belongs to each of its rows. InfluxDB has the names of the columns there. */
+function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, string>[] {
+  const [name, ...rest] = path;
+  if (Array.isArray(value))
+    return value.flatMap((item: Json) => (name === undefined ? [cellsOf(item, names)] : rowsWithin(item, path, names)));
+  if (name === undefined || typeof value !== 'object' || value === null) return [];
+  const { [name]: inner = null, columns, ...others } = value as Readonly<Record<string, Json>>;
+  const labels = cellsOf(others);
+  return rowsWithin(inner, rest, Array.isArray(columns) ? columns : []).map((cells) => new Map([...labels, ...cells]));
 }
 
 /** Keeps the digits of numbers that a JavaScript number does not hold. */
@@ -228,14 +233,16 @@ function cellText(value: Json): string {
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
-function cellsOf(record: Json, except?: string): ReadonlyMap<string, string> {
+function cellsOf(record: Json, names: readonly Json[] = []): ReadonlyMap<string, string> {
   const cells = new Map<string, string>();
   const add = (name: string, value: Json): void => {
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-      for (const [key, part] of Object.entries(value)) if (name !== '' || key !== except) add(name === '' ? key : `${name}.${key}`, part);
+      for (const [key, part] of Object.entries(value)) add(name === '' ? key : `${name}.${key}`, part);
     } else cells.set(name, cellText(value));
   };
-  if (Array.isArray(record)) for (const [index, value] of record.entries()) add(`(column ${index + 1})`, value as Json);
+  if (Array.isArray(record))
+    for (const [index, value] of record.entries())
+      add(typeof names[index] === 'string' ? names[index] : `(column ${index + 1})`, value as Json);
   else add('', record);
   return cells;
 }

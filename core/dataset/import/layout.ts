@@ -1,11 +1,13 @@
 /** Finds the table in a file from its first and last rows: delimiter, titles, header, units and decimal mark. */
+
 import type { DecimalMark } from '../decimal.ts';
+import type { ReadingAnswers } from './answers.ts';
+import { type CellClass, classOf } from './cell-class.ts';
+import { headerOf, namesOf, unitOf } from './header.ts';
 import { parseNumber } from './numbers.ts';
 import { ALIGNED, RecordSplitter } from './records.ts';
-import { noRows } from './refusals.ts';
+import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
-import { TimeScanner } from './times.ts';
-import { isUnit, unitInCell, unitInName } from './units.ts';
 
 /** A row and the line that it begins in. */
 export interface Row {
@@ -27,27 +29,19 @@ export interface Layout {
   readonly dataLine: number;
   /** Rows above the header. */
   readonly titles: readonly Row[];
+  /** Rows between the header and the data that hold no units. */
+  readonly skipped: number;
   /** Rows of data among those that were looked at. */
   readonly sample: readonly (readonly string[])[];
 }
 
-type CellClass = 'empty' | 'number' | 'time' | 'text';
+export const SAMPLE_ROWS = 1000;
 
-const SAMPLE_ROWS = 1000;
-const LABVIEW_HEADER_END = '***End_of_Header***';
-const HEADER_ROWS_MAX = 10;
-const scanner = new TimeScanner();
-
-/** Texts that stand for "no value" in files of all kinds. */
-const marks = new Set(
-  'nan null none nil n/a na #n/a #n/v #na - -- --- . ? * nanstt nonemsg missing unknown unavailable undefined #div/0! #value! #ref! #num! #name? #null! \\n'.split(
-    ' ',
-  ),
-);
-
-/** Whether a text is known to stand for a missing value. */
-export function isMissingMark(text: string): boolean {
-  return marks.has(text.toLowerCase());
+/** The place of a column that is called by its name or its number. @throws AppError `DATASET_NO_COLUMN` */
+export function columnNamed({ names }: Layout, name: string): number {
+  const column = names.includes(name) ? names.indexOf(name) : Number(/^(?:\(column )?(\d+)\)?$/.exec(name)?.[1]) - 1;
+  if (names[column] === undefined) throw noColumn(name);
+  return column;
 }
 
 /** The rows of a part of a file. */
@@ -83,7 +77,8 @@ export function delimiterOf(text: string): string {
 }
 
 /** How many rows agree in their number of cells, and how many of these cells are numbers or times. */
-function regularity(rows: readonly Row[]): number {
+function regularity(all: readonly Row[]): number {
+  const rows = withoutProse(all);
   const regular = regularRows(rows);
   if ((regular[0]?.cells.length ?? 0) < 2) return 0;
   const filled = bodyOf(regular)
@@ -92,6 +87,17 @@ function regularity(rows: readonly Row[]): number {
     .filter((kind) => kind !== 'empty');
   const typed = filled.filter((kind) => kind !== 'text').length / Math.max(1, filled.length);
   return (regular.length / rows.length) * (0.2 + typed);
+}
+
+/** A report may have more lines of prose than of data. Where the last rows begin with dates, only such rows count. */
+function withoutProse(rows: readonly Row[]): readonly Row[] {
+  const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
+  return dated.length >= 3 &&
+    dated.length * 2 < rows.length &&
+    rows.slice(-10).includes(dated.at(-1) as Row) &&
+    rows.every((row) => dated.includes(row) || !/^\d|^$/.test(row.cells[0] ?? ''))
+    ? dated
+    : rows;
 }
 
 /** The rows with the most usual number of cells. Titles and remarks have one cell; a table has one only if nothing has more. */
@@ -106,34 +112,33 @@ function regularRows(rows: readonly Row[]): readonly Row[] {
 
 /** The part of regular rows that is data whatever stands above it. */
 function bodyOf(rows: readonly Row[]): readonly Row[] {
-  return rows.slice(-Math.max(3, Math.ceil(rows.length / 3)));
-}
-
-function classOf(cell: string): CellClass {
-  if (cell === '' || isMissingMark(cell)) return 'empty';
-  if (parseNumber(cell, '.') !== null || parseNumber(cell, ',') !== null) return 'number';
-  const isTime = scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first') || scanner.time(cell);
-  return isTime ? 'time' : 'text';
+  // Remarks below the table may be as wide as it is.
+  const end = rows.findLastIndex(({ cells }) => cells.some((cell) => classOf(cell) === 'number')) + 1;
+  return rows.slice(0, end * 2 > rows.length ? end : rows.length).slice(-Math.max(3, Math.ceil(rows.length / 3)));
 }
 
 /**
  * Finds the table among the first rows of a file.
- * @param last rows from its end, without those of the beginning
- * @throws AppError `DATASET_EMPTY`
+ * @throws AppError `DATASET_EMPTY`, `DATASET_ANSWER_UNFIT`
  */
-export function layoutOf(first: readonly Row[], last: readonly Row[]): Layout {
+export function layoutOf({ first, last, delimiter }: RowSource, answers: ReadingAnswers): Layout {
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
-  const body = bodyOf(regularRows(rows));
+  const [toldNames, toldUnits] = [answers.headerLine, answers.unitsLine].map((line) => rowIn(rows, line));
+  const below = rows.filter(({ line }) => line > Math.max(toldNames?.line ?? 0, toldUnits?.line ?? 0));
+  const body = bodyOf(regularRows(withoutProse(below)));
   const usualWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, usualWidth);
-  const start = dataStart(rows, classes);
+  const start = rows.length - below.length + dataStart(below, classes, toldNames !== undefined);
   if (start >= rows.length) throw noRows();
   const above = rows.slice(0, start);
-  const header = headerOf(above, usualWidth, classes);
-  const names = [...(header.names?.cells ?? [])];
+  const found = headerOf(
+    above.filter((row) => row !== toldUnits),
+    classes,
+    toldNames,
+  );
+  const header = toldUnits === undefined ? found : { ...found, units: toldUnits };
+  const names = namesOf(header, above, classes, delimiter);
   const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
-  // Programs such as R leave out the name of the first column. A last column without cells is only a delimiter too many.
-  if (names.length === width - 1 && names.length > 0 && classes[width - 1] !== 'empty') names.unshift('');
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
   const headerLine = header.names?.line ?? null;
   return {
@@ -145,8 +150,17 @@ export function layoutOf(first: readonly Row[], last: readonly Row[]): Layout {
     unitsLine: header.units?.line ?? null,
     dataLine: (rows[start] as Row).line,
     titles: above.filter((row) => row !== header.groups && row.line < (headerLine ?? Number.POSITIVE_INFINITY)),
+    skipped: above.filter((row) => row !== header.units && row.line > (headerLine ?? 0)).length,
     sample: withoutOthers([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
+}
+
+/** Null for line 0, which says that the file has no such row. */
+function rowIn(rows: readonly Row[], line: number | undefined): Row | null | undefined {
+  if (!line) return line === 0 ? null : undefined;
+  const row = rows.find((candidate) => candidate.line === line);
+  if (row === undefined) throw noLine(line);
+  return row;
 }
 
 /** The layout of a format that keeps its names apart from the rows. */
@@ -162,6 +176,7 @@ export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource
     unitsLine: null,
     dataLine: 0,
     titles,
+    skipped: 0,
     sample,
   };
 }
@@ -184,21 +199,24 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
 }
 
 /** The first row that agrees with the columns and is about as full as the others; the header of a table of texts is its first row. */
-function dataStart(rows: readonly Row[], classes: readonly CellClass[]): number {
-  if (classes.every((kind) => kind === 'text' || kind === 'empty')) return rows.findIndex((row) => row.cells.length === classes.length) + 1;
-  const headerEnd = rows.findLastIndex((row) => row.cells[0] === LABVIEW_HEADER_END);
+function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
+  if (classes.every((kind) => kind === 'text' || kind === 'empty'))
+    return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
-  const data = rows.slice(headerEnd + 1).filter((row) => agrees(row, classes));
+  // Without a time, only its width tells a row from numbers in a title.
+  const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
+  const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
   const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
   let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
   if (start < 0) return 0;
-  if (start === 0 && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
+  if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
   // A row with a remark in place of a number is data, too.
-  while (start > headerEnd + 1 && comparison(rows[start - 1] as Row, classes).same > 0) start--;
+  while (start > 0 && mayBeData(rows[start - 1] as Row) && comparison(rows[start - 1] as Row, classes).same > 0) start--;
   return start;
 }
 
-const totals = /^(grand )?(total|totals|sum|summe|gesamt|gesamtsumme|somme|suma|totaal|average|mittelwert|mean)\b/i;
+const totals =
+  /^(grand )?(total|totals|sum|summe|gesamt|gesamtsumme|somme|suma|totaal|average|mittelwert|mean)\b|^(min|max|minimum|maximum|avg|std.?dev)[.:]?$/i;
 
 /** Whether a row begins with a word such as `Total`. */
 export function isTotal(cells: readonly string[]): boolean {
@@ -240,53 +258,6 @@ function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly s
   return { same, other };
 }
 
-interface Header {
-  readonly names: Row | null;
-  readonly units: Row | null;
-  /** Names of groups of columns, which may hold units. */
-  readonly groups: Row | null;
-}
-
-/** Which of the rows above the data holds the names: the one with the most different texts that are no units. */
-function headerOf(above: readonly Row[], width: number, classes: readonly CellClass[]): Header {
-  // Rows above the header may be wider than the table. The last row may be, too, if the last columns are empty.
-  const candidates = above
-    .slice(-HEADER_ROWS_MAX)
-    .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width);
-  const different = (row: Row) => new Set(row.cells.filter((cell) => cell !== '')).size;
-  const names = candidates
-    .filter((row) => !isUnitRow(row, classes))
-    .toSorted((left, right) => different(right) - different(left) || right.line - left.line)[0];
-  const chosen =
-    names !== undefined && (different(names) > 1 || width <= 2)
-      ? names
-      : (candidates.find((row) => different(row) > 1) ?? candidates.at(-1) ?? null);
-  if (chosen === null || (different(chosen) === 1 && width > 2)) return { names: null, units: null, groups: null };
-  const units = candidates.find((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes)) ?? null;
-  const isGroups = (row: Row) =>
-    row !== units &&
-    row.cells.length <= width &&
-    (different(row) > 1 || row.cells[0] === '') &&
-    row.cells.every((cell) => classOf(cell) !== 'number');
-  const groups =
-    candidates.findLast((row) => row.line < chosen.line && isGroups(row) && row.cells.some((cell) => unitInName(cell) !== null)) ?? null;
-  return { names: chosen, units, groups };
-}
-
-function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
-  const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
-  // `C` is a unit in a row of units only.
-  const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
-  return units.length > 0 && units.length * 2 >= measured.length;
-}
-
-function unitOf({ units, groups }: Header, name: string, column: number): string | null {
-  const own = unitInCell(units?.cells[column] ?? '') ?? unitInName(name);
-  if (own !== null || groups === null) return own;
-  // An empty cell belongs to the group on its left.
-  return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');
-}
-
 /** Which mark stands before decimals; `open` names a cell such as `1,234` if nothing in the file settles it. */
 export function decimalMarkOf(
   sample: readonly (readonly string[])[],
@@ -310,9 +281,18 @@ export function decimalMarkOf(
   if (evidence['.'] + evidence[','] > 0) return { mark: evidence[','] > evidence['.'] ? ',' : '.', open: null };
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
-  // Beside `987`, and in quotes in a file of commas, `1,234` is above a thousand.
-  const isGrouped = (cell.includes(',') && delimiter === ',') || sample.some((cells) => /^[1-9]\d{0,2}$/.test(cells[column] ?? ''));
+  // In quotes in a file of commas, `1,234` is above a thousand. So it is beside `987`, but `99,123` is not beside `100`.
+  const cells = sample.map((row) => row[column] ?? '');
+  const greatest = (pattern: RegExp) =>
+    cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
+  const isGrouped = delimiter === ',' ? cell.includes(',') : greatest(/^\d{1,3}$/) > 3 * greatest(/^\d+[.,]/);
   return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
+}
+
+/** Formats with numbers of their own write a point. Only texts in them can have a decimal comma. */
+export function withPoints(source: RowSource): RowSource {
+  const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
+  return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
 }
 
 /** What a line such as `T = Temperature (in 0.1 °C)` above the header says of a column. */

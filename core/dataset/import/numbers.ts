@@ -58,7 +58,7 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
   const direct = parseDecimal(text, mark);
   if (direct !== null) return { value: direct, unit: '' };
   const plain = text.normalize('NFKC').replaceAll(/[−–]/g, '-').trim();
-  const [, sign = '', amount = plain] = currency.exec(plain) ?? [];
+  const [, sign = '', amount = plain] = currency.exec(plain.replace(/^-([$€£¥])/u, '$1-')) ?? [];
   const match = grouped[mark].exec(amount);
   if (match === null) return null;
   const [, before = '', whole = '', , fraction = '', power = '', after = '', space = '', unit = sign] = match;

@@ -1,8 +1,9 @@
 /** What a person sees of a file before the import: its first rows and those that caused trouble, with what each cell counts as. */
-import { isMissingMark, type Row } from './layout.ts';
+import { isMissingMark } from './cell-class.ts';
+import type { Row } from './layout.ts';
 import { parseNumber, plainDecimal } from './numbers.ts';
 import type { ColumnRecipe, Reading } from './reading.ts';
-import { TimeReader } from './time-columns.ts';
+import { TimeReader } from './time-reader.ts';
 
 /** `odd`: a text among numbers, or something in place of a time. */
 export type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';
@@ -67,6 +68,6 @@ function kindOf(text: string, { kind, words, stopgaps, odd }: ColumnRecipe, mark
   if (kind === 'time') return hasTime ? 'time' : 'odd';
   if (odd.some((word) => word.text === text)) return 'odd';
   if (kind !== 'number') return 'text';
-  const number = stopgaps.size === 0 ? null : parseNumber(text, mark);
-  return number !== null && stopgaps.has(Number(plainDecimal(number.value))) ? 'missing' : 'number';
+  const number = parseNumber(text, mark);
+  return number === null || stopgaps.has(Number(plainDecimal(number.value))) ? 'missing' : 'number';
 }

@@ -2,10 +2,13 @@
  * Reads a table from the rows of a file: what its columns hold, its times, and its sensors if it is long. What no program can know becomes a question;
  * everything that was decided is said in words.
  */
+
 import { type Said, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { ColumnSummary, isConstant, type Word } from './column-summary.ts';
+import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries, withUnitColumns } from './column-kinds.ts';
+import { ColumnSummary, toNumber, type Word } from './column-summary.ts';
 import {
+  columnDecisions,
   describeClock,
   describeTime,
   layoutDecisions,
@@ -13,17 +16,16 @@ import {
   numberQuestion,
   type Question,
   rowDecisions,
-  stopgapQuestion,
   wordQuestion,
 } from './decisions.ts';
-import { legendOf } from './layout.ts';
-import { type NumberSummary, plainDecimal } from './numbers.ts';
+import { type NumberSummary, parseNumber, plainDecimal } from './numbers.ts';
+import { ownText } from './records.ts';
 import { eachRow, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows.ts';
+import { sensorOf } from './series.ts';
 import type { Sketch } from './sketch.ts';
-import { TimeReader } from './time-columns.ts';
+import { TimeReader } from './time-reader.ts';
 import { type TimeOrder, TimeSummary } from './time-summary.ts';
-import { isoTime } from './times.ts';
-import { unitInLegend } from './units.ts';
+import { isoOffset, isoTime } from './times.ts';
 
 export interface ColumnReading {
   readonly name: string;
@@ -49,8 +51,7 @@ export interface TimeReading extends Span {
 }
 
 /** One sensor of a table that has a row for each sensor and time. */
-export interface SeriesReading extends Span, Pick<ColumnReading, 'missing' | 'min' | 'max' | 'sum'> {
-  readonly name: string;
+export interface SeriesReading extends Span, ColumnReading {
   readonly rows: number;
 }
 
@@ -75,10 +76,12 @@ export interface Recipe {
   readonly source: RowSource;
   readonly plan: Plan;
   readonly columns: readonly ColumnRecipe[];
-  /** By the name of the sensor; empty unless the table is long. */
+  /** By `sensorOf` a row; empty unless the table is long. */
   readonly series: ReadonlyMap<string, ColumnRecipe>;
   /** Of the rows. */
   readonly times: TimeSummary;
+  /** The zone in which the times were written; null for UTC, and if it is not known. */
+  readonly zone: string | null;
   /** Whether the rows stand in the order of their times, and those without a time last. */
   readonly isInOrder: boolean;
 }
@@ -96,16 +99,15 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
 }
 
 const TROUBLES_MAX = 20;
-const ODD_TEXTS_MAX = 3;
 const SERIES_MAX = 10_000;
 
 /** Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and what the source throws. */
 export async function readTable(source: RowSource, answers: ReadingAnswers = {}): Promise<Reading> {
   const { repeatedHour } = answers;
   let plan = planOf(source, answers);
-  let pass = await readRows(source, plan);
-  const better = corrected(plan, pass);
-  const again = better === null ? null : await readRows(source, better);
+  let pass = await readRows(source, plan, answers);
+  const better = corrected(plan, pass, answers.decimalMark !== undefined || source.decimals !== undefined, answers.dateOrder !== undefined);
+  const again = better === null ? null : await readRows(source, better, answers);
   if (better !== null && again !== null && again.notes.misdated <= pass.notes.misdated) {
     plan = better;
     pass = again;
@@ -113,26 +115,29 @@ export async function readTable(source: RowSource, answers: ReadingAnswers = {})
   const single = pass.notes.clock?.single ?? new Set();
   if (repeatedHour !== undefined && single.size > 0) {
     plan = { ...plan, singleHours: new Map([...single].map((hour) => [hour, repeatedHour])) };
-    pass = await readRows(source, plan);
+    pass = await readRows(source, plan, answers);
   }
   return readingOf(source, plan, pass, answers);
 }
 
 /** Another plan if the sample was misleading. */
-function corrected(plan: Plan, { notes, columns }: Pass): Plan | null {
+function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
+  const isOrderRight = isOrderKnown || notes.redated === 0;
   const { time, mark } = plan;
   const hasOtherMark =
-    columns.some((column) => column.hasOtherMark && column.numbers.count > 0) && columns.every(({ numbers }) => numbers.decimals === 0);
-  if (notes.redated === 0 && !hasOtherMark) return null;
+    !isMarkKnown &&
+    columns.some((column) => column.hasOtherMark && column.numbers.count > 0) &&
+    columns.every(({ numbers }) => numbers.decimals === 0);
+  if (isOrderRight && !hasOtherMark) return null;
   return {
     ...plan,
     ...(hasOtherMark ? { mark: mark === '.' ? ',' : '.', openNumber: null } : {}),
-    time: time === null || notes.redated === 0 ? time : { ...time, order: otherOrderOf(time), otherOrder: null },
+    time: time === null || isOrderRight ? time : { ...time, order: otherOrderOf(time), otherOrder: null },
   };
 }
 
 /** What was collected on the way through the file. */
-interface Pass {
+export interface Pass {
   readonly rows: number;
   readonly notes: RowNotes;
   readonly columns: readonly ColumnSummary[];
@@ -147,12 +152,15 @@ interface Pass {
 interface SeriesSummary {
   readonly times: TimeSummary;
   readonly values: ColumnSummary;
+  /** The first two in the column of units. */
+  readonly units: Set<string>;
   rows: number;
 }
 
-async function readRows(source: RowSource, plan: Plan): Promise<Pass> {
+async function readRows(source: RowSource, plan: Plan, { missing = [] }: ReadingAnswers): Promise<Pass> {
+  const told = new Set(missing.flatMap((text) => (parseNumber(text, '.') ?? parseNumber(text, ','))?.value ?? []).map(toNumber));
   const { layout, mark, series: seriesColumns } = plan;
-  const columns = Array.from({ length: layout.width }, () => new ColumnSummary(mark));
+  const columns = Array.from({ length: layout.width }, () => new ColumnSummary(mark, told));
   // All that is asked of these is how many cells are missing.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
@@ -178,9 +186,11 @@ async function readRows(source: RowSource, plan: Plan): Promise<Pass> {
       else if (found === 'other') dates.set(position, null);
     }
     if (seriesColumns === null) return;
-    const sensor = seriesNamed(series, (cells[seriesColumns.key] ?? '').trim(), mark);
+    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), mark, told);
     if (sensor === null) return;
     sensor.rows++;
+    const unit = seriesColumns.unit < 0 ? '' : (cells[seriesColumns.unit] ?? '').trim();
+    if (unit !== '' && sensor.units.size < 2) sensor.units.add(unit);
     sensor.values.add(cells[seriesColumns.value] ?? '', line);
     if (time !== null) sensor.times.add(time.seconds, time.nanos);
   });
@@ -188,11 +198,16 @@ async function readRows(source: RowSource, plan: Plan): Promise<Pass> {
   return { rows, notes, columns, times, dates, series, offset: offsets.size > 1 ? 0 : (lastOffset ?? null) };
 }
 
-function seriesNamed(series: Map<string, SeriesSummary>, name: string, mark: Plan['mark']): SeriesSummary | null {
+function seriesNamed(
+  series: Map<string, SeriesSummary>,
+  name: string,
+  mark: Plan['mark'],
+  told: ReadonlySet<number>,
+): SeriesSummary | null {
   const known = series.get(name);
   if (known !== undefined || series.size >= SERIES_MAX) return known ?? null;
-  const begun = { times: new TimeSummary(), values: new ColumnSummary(mark), rows: 0 };
-  series.set(name, begun);
+  const begun = { times: new TimeSummary(), values: new ColumnSummary(mark, told), units: new Set<string>(), rows: 0 };
+  series.set(ownText(name), begun);
   return begun;
 }
 
@@ -207,24 +222,26 @@ async function compareUnsorted(source: RowSource, plan: Plan, times: TimeSummary
 }
 
 async function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAnswers): Promise<Reading> {
-  const readings = new Set(answers.readings);
+  const known = knownOf(plan, pass, answers);
+  const { words, readings } = known;
   const { layout } = plan;
   const { settledBy } = pass.notes;
   const time = plan.time === null || settledBy === null ? plan.time : { ...plan.time, otherOrder: null, example: settledBy };
   const { times, offset } = pass;
-  const decisions: Said[] = [...source.decisions, ...layoutDecisions(layout), ...rowDecisions(pass.notes)];
-  const questions: Question[] = [];
-  const words = new Set([...missingWords(pass.columns), ...(answers.missing ?? [])].filter((word) => !readings.has(word)));
+  const decisions: Said[] = [...source.decisions, ...layoutDecisions(layout), ...rowDecisions(pass.notes), ...columnDecisions(plan)];
+  const questions = [...(source.questions ?? [])];
   const recipes = withUnitColumns(
-    pass.columns.map((column, position) => settle(plan, pass, column, position, { words, readings }, decisions)),
+    pass.columns.map((column, position) => settle(plan, pass, column, position, known, decisions)),
     pass.columns,
   );
   const filled = recipes.filter(({ position }) => !isNothing(plan, pass, position));
   if (filled.length < layout.width) decisions.push(say`Empty columns without a name are left out: ${layout.width - filled.length}.`);
   const kept = filled.filter(({ position }) => !countsRows(plan, pass, position));
   if (kept.length < filled.length) decisions.push(say`A column without a name that only counts the rows is left out.`);
-  describeMissing(pass, recipes, words, decisions, questions);
-  for (const word of oddTexts(kept)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
+  const series = settleSeries(pass, recipes[plan.series?.value ?? -1], known, decisions);
+  const recorded = series.length > 0 ? series.map(({ recipe }) => recipe) : kept;
+  describeMissing(recorded, answers, decisions, questions);
+  for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
@@ -234,32 +251,18 @@ async function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: Rea
   if (offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < times.count + 1000)
     decisions.push(say`The times go back by up to an hour: ${stepsBack}. Perhaps the clock left summer time.`);
   if (times.order === 'unsorted') await compareUnsorted(source, plan, times);
-  const series = [...pass.series].map(([name, sensor]) => {
-    const recipe = settleNumbers(sensor.values, { words, readings });
-    return {
-      name,
-      sensor,
-      recipe: {
-        ...recipe,
-        name,
-        position: plan.series?.value ?? 0,
-        unit: recipes[plan.series?.value ?? 0]?.unit ?? null,
-      },
-    };
-  });
+  if (series.length === 0 && times.repeated > 0) decisions.push(say`Rows with the time of an earlier row are kept: ${times.repeated}.`);
   return {
     rows: pass.rows,
     header: layout.names,
-    columns: kept.map((recipe) => columnReading(recipe, pass, words)),
+    columns: kept.map((recipe) => columnReading(recipe, pass.columns[recipe.position] as ColumnSummary)),
     time: hasTime
       ? { columns: time.parts.map(({ column }) => nameOf(layout, column)), ...spanOf(times, offset), order: times.order }
       : null,
-    series: series.map(({ name, sensor, recipe }) => ({
-      name,
+    series: series.map(({ sensor, recipe }) => ({
+      ...columnReading(recipe, sensor.values),
       rows: sensor.rows,
-      missing: missingIn(sensor.values, recipe),
       ...spanOf(sensor.times, offset),
-      ...figures(sensor.values.numbers),
     })),
     decisions,
     questions,
@@ -268,11 +271,17 @@ async function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: Rea
       source,
       plan,
       columns: kept,
-      series: new Map(series.map(({ name, recipe }) => [name, recipe])),
+      series: new Map(series.map(({ key, recipe }) => [key, recipe])),
+      zone: zoneOf(plan, offset),
       times,
       isInOrder: times.isInOrder,
     },
   };
+}
+
+function zoneOf({ zone }: Plan, offset: number | null): string | null {
+  if (zone !== null && !/^(utc|z)$/i.test(zone.name)) return zone.name;
+  return offset ? isoOffset(offset) : null;
 }
 
 function troublesOf({ notes }: Pass, columns: readonly ColumnRecipe[]): readonly number[] {
@@ -280,24 +289,15 @@ function troublesOf({ notes }: Pass, columns: readonly ColumnRecipe[]): readonly
   return [...new Set(lines)].toSorted((left, right) => left - right).slice(0, TROUBLES_MAX);
 }
 
-function columnReading(recipe: ColumnRecipe, pass: Pass, words: ReadonlySet<string>): ColumnReading {
-  const { name, unit, kind, numbers, position } = recipe;
-  const column = pass.columns[position] as ColumnSummary;
-  const none = { min: null, max: null, sum: null };
+function columnReading(recipe: ColumnRecipe, column: ColumnSummary): ColumnReading {
+  const { name, unit, kind, numbers } = recipe;
   return {
     name,
     unit,
     kind,
-    missing: missingIn(column, { words, stopgaps: recipe.stopgaps }),
-    ...(kind === 'number' ? figures(numbers) : none),
+    missing: missingIn(column, recipe),
+    ...(kind === 'number' ? figures(numbers) : { min: null, max: null, sum: null }),
   };
-}
-
-function missingIn(column: ColumnSummary, { words, stopgaps }: Pick<ColumnRecipe, 'words' | 'stopgaps'>): number {
-  let { missing } = column;
-  for (const word of words) missing += column.words.get(word)?.count ?? 0;
-  for (const value of stopgaps) missing += column.stopgaps.get(value)?.count ?? 0;
-  return missing;
 }
 
 function spanOf(times: TimeSummary, offset: number | null): Span {
@@ -322,102 +322,4 @@ function countsRows({ layout }: Plan, { columns, rows }: Pass, position: number)
   if (!layout.hasNames || layout.names[position] !== '' || numbers.count !== rows || numbers.decimals > 0 || rows < 2) return false;
   const [least, greatest, sum] = [numbers.least, numbers.greatest, numbers.sum].map((value) => Number(value && plainDecimal(value)));
   return (least === 0 || least === 1) && greatest === least + rows - 1 && sum === (rows * (least + greatest)) / 2;
-}
-
-/** Words that stand for "missing" in this file: those that a column of numbers has in place of some of them, such as `MM` or `ERR`. */
-function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
-  const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
-  return new Set(found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word))));
-}
-
-/** The few texts that make a column of numbers one of text. */
-function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> {
-  return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
-}
-
-/** Says what counts as missing, and asks whether it does. */
-function describeMissing(
-  pass: Pass,
-  recipes: readonly ColumnRecipe[],
-  words: ReadonlySet<string>,
-  decisions: Said[],
-  questions: Question[],
-): void {
-  for (const word of words) {
-    const count = pass.columns.filter((column) => column.words.has(word)).length;
-    if (count === 0) continue;
-    decisions.push(say`"${word}" counts as missing (columns: ${count}).`);
-    questions.push(wordQuestion(word, true));
-  }
-  for (const value of new Set(recipes.flatMap(({ stopgaps }) => [...stopgaps]))) {
-    const count = recipes.filter(({ stopgaps }) => stopgaps.has(value)).length;
-    decisions.push(say`${String(value)} counts as missing (columns: ${count}).`);
-    questions.push(stopgapQuestion(value));
-  }
-}
-
-/** Words that stand for missing values, and what does not although it looks like it. */
-interface Known {
-  readonly words: ReadonlySet<string>;
-  readonly readings: ReadonlySet<string>;
-}
-
-type SettledNumbers = Pick<ColumnRecipe, 'kind' | 'numbers' | 'times' | 'words' | 'stopgaps' | 'odd' | 'sketch'>;
-
-/** Whether a column holds numbers, and which of them are missing ones. */
-function settleNumbers(column: ColumnSummary, { words, readings }: Known): SettledNumbers {
-  const stopgaps = column.settleStopgaps(readings);
-  const texts = [...column.words.values()].reduce((rest, { text, count }) => (words.has(text) ? rest - count : rest), column.texts);
-  const { numbers, units, code } = column;
-  // `60min` in every row is a label.
-  const isLabel = units.size > 0 && isConstant(numbers) && numbers.count > 1;
-  const isNumber = numbers.count > 0 && texts === 0 && code === null && !isLabel && units.size < 2;
-  const textKind = column.words.size < 50 && numbers.count === 0 ? 'category' : 'text';
-  return { kind: isNumber ? 'number' : textKind, numbers, times: null, words, stopgaps, odd: column.odd, sketch: column.sketch };
-}
-
-function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: number, known: Known, decisions: Said[]): ColumnRecipe {
-  const { words } = known;
-  const { layout, time } = plan;
-  const name = nameOf(layout, position);
-  const part = time?.parts.find((candidate) => candidate.column === position)?.part;
-  const dates = pass.dates.get(position) ?? null;
-  const base = { name, position, numbers: column.numbers, words, stopgaps: new Set<number>(), odd: [], sketch: column.sketch };
-  if (part !== undefined) return { ...base, unit: part === 'seconds since the start' ? 's' : null, kind: 'time', times: pass.times };
-  if (dates !== null && dates.count > 0) return { ...base, unit: null, kind: 'time', times: dates };
-  const settled = settleNumbers(column, known);
-  const [unitInCells] = column.units;
-  const unit =
-    layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
-  const recipe = { ...base, ...settled, unit };
-  if (settled.kind === 'number') return recipe;
-  // A column of nothing but `NaN`, or with a unit, is one of numbers without a reading.
-  const isUnread = missingIn(column, { words, stopgaps: settled.stopgaps }) === pass.rows;
-  if (
-    isUnread &&
-    (unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark)) || column.texts + settled.stopgaps.size > 0)
-  )
-    return { ...recipe, kind: 'number' };
-  if (column.numbers.count > 0) explainText(name, column, words, decisions);
-  return { ...recipe, unit: null };
-}
-
-function explainText(name: string, { code, units, words: found }: ColumnSummary, words: ReadonlySet<string>, decisions: Said[]): void {
-  const reason = [...found.values()].find(({ text }) => !words.has(text)) ?? code;
-  if (reason !== null) decisions.push(say`The column "${name}" is text because of line ${reason.line}: "${reason.text}".`);
-  else if (units.size > 1)
-    decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
-}
-
-/** Takes the unit of a number column from the next column that says nothing but `kWh`. */
-function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
-  const changed = [...columns];
-  for (const { name, kind, position } of columns) {
-    const words = summaries[position]?.words;
-    if (kind === 'number' || words?.size !== 1 || !/^(units?|einheit|uom|unité|unidad|eenheid)$/i.test(name.trim())) continue;
-    const measured = changed.findLastIndex((column) => column.position < position && column.kind === 'number');
-    const column = changed[measured];
-    if (column !== undefined && column.unit === null) changed[measured] = { ...column, unit: [...words.keys()][0] as string };
-  }
-  return changed;
 }

@@ -45,7 +45,7 @@ export function otherWidth(line: number, cells: number, width: number): AppError
     {
       what: say`Line ${line} of the file has ${cells} cells, but the table has ${width} columns.`,
       consequence: nothing,
-      remedy: 'Correct the line. Put a cell that holds the delimiter in quotes. If the file holds two tables, save each as a file.',
+      remedy: 'Correct the line. Put a cell that holds the delimiter in quotes. Or choose the delimiter or the range to read.',
     },
     { data: { line } },
   );
@@ -57,7 +57,7 @@ export function secondTable(line: number): AppError {
     {
       what: say`The file holds more than one table: line ${line} is the header of another.`,
       consequence: nothing,
-      remedy: 'Save each table as a file of its own.',
+      remedy: 'Choose the range to read, on the command line with --range.',
     },
     { data: { line } },
   );
@@ -202,4 +202,68 @@ export function damagedFile(format: Sentence, cause: unknown): AppError {
 
 export function notATable(what: Said, remedy: Said): AppError {
   return new AppError('DATASET_NOT_TEXT', { what, consequence: nothing, remedy });
+}
+
+export function noPoint(line: number): AppError {
+  return new AppError('DATASET_CSV_MALFORMED', {
+    what: say`Line ${line} of the file is no InfluxDB point with fields and a time.`,
+    consequence: nothing,
+    remedy: 'Check that the file was saved to its end, or save the data again.',
+  });
+}
+
+export function otherEncoding(cause: unknown): AppError {
+  return new AppError(
+    'DATASET_NOT_TEXT',
+    {
+      what: 'The file begins as UTF-8, but later it has characters of another encoding.',
+      consequence: nothing,
+      remedy: 'Choose the encoding, on the command line with --encoding windows-1252.',
+    },
+    { cause },
+  );
+}
+
+/** The user said something of a file that does not fit it. */
+function unfit(what: Said, remedy: Said = say`Change this choice, or leave it out.`): AppError {
+  return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothing, remedy });
+}
+
+export function noSheet(name: string, sheets: readonly string[]): AppError {
+  return unfit(say`The workbook has no sheet "${name}". Its sheets are: ${sheets.slice(0, 50).join(', ')}.`);
+}
+
+export function noTable(number: number, tables: number): AppError {
+  return unfit(say`The file has no table ${number}. Tables in it: ${tables}.`);
+}
+
+export function noLine(line: number): AppError {
+  return unfit(
+    say`Line ${line} is empty, or is not among the first 1,000 lines that are read.`,
+    say`Name another line, or choose a range that begins there.`,
+  );
+}
+
+export function noTimes(columns: readonly string[]): AppError {
+  return unfit(
+    say`These columns make no time: ${columns.join(', ')}.`,
+    say`Choose columns with a date. For seconds since a start, name the start.`,
+  );
+}
+
+export function nothingCounts(): AppError {
+  return unfit(
+    say`A start is named, but no column counts from it.`,
+    say`Choose the column with the seconds as the time, or leave the start out.`,
+  );
+}
+
+export function notLong(): AppError {
+  return unfit(say`A table with a row for each sensor needs three different columns: time, sensor and value.`);
+}
+
+export function notForFormat(): AppError {
+  return unfit(
+    say`A choice does not apply to the format of this file. Only workbooks have sheets, and only text has a delimiter. Ranges and lines are for both.`,
+  );
 }

@@ -1,11 +1,16 @@
 /** The rows of data in a file: finds the table, and leaves out what stands above, between and below. */
+
 import type { Said } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
 import type { ReadingAnswers } from './answers.ts';
+import type { Question } from './decisions.ts';
 import { decimalMarkOf, isTotal, type Layout, layoutOf, namedLayout, type Row } from './layout.ts';
 import { ALIGNED, type RowSink } from './records.ts';
 import { noRows, otherWidth, secondTable } from './refusals.ts';
-import { datesBeside, type TimePlan, TimeReader, timePlanOf } from './time-columns.ts';
+import { type SeriesColumns, sensorOf, seriesOf } from './series.ts';
+import type { TableLines } from './tables.ts';
+import { datesBeside, type TimePlan, timePlanOf } from './time-columns.ts';
+import { TimeReader } from './time-reader.ts';
 import type { DateOrder } from './times.ts';
 import { type RepeatedHour, ZoneClock } from './zone-clock.ts';
 import { Zone } from './zones.ts';
@@ -15,6 +20,13 @@ export interface RowSource {
   readonly delimiter: string;
   /** What was decided to get the rows, such as the encoding. */
   readonly decisions: readonly Said[];
+  readonly questions?: readonly Question[];
+  /** Of a workbook. */
+  readonly sheets?: readonly string[];
+  /** If the file has several. */
+  readonly tables?: readonly TableLines[];
+  /** How numbers are written, if the format says it. */
+  readonly decimals?: ReturnType<typeof decimalMarkOf>;
   /** Names and units of the columns, if the format has them apart from the rows. */
   readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
   /** Rows of the beginning and the end. */
@@ -39,17 +51,13 @@ export interface Plan {
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
 }
 
-/** The columns of a table that has a row for each sensor and time. */
-export interface SeriesColumns {
-  readonly key: number;
-  readonly value: number;
-}
-
 /** Rows that are left out, or lack something. */
 export interface RowNotes {
   /** Below the table. */
   footers: readonly Row[];
   shortRows: number;
+  /** Rows that take their date from a row above. */
+  undated: number;
   /** The header again, and remarks that begin with `#`. */
   between: number;
   /** Rows whose cell is no time. */
@@ -71,43 +79,26 @@ export type RowVisitor = (cells: readonly string[], line: number, time: TimeRead
 /** Rows that do not look like data are held back until it is clear that they stand between others. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
-const SERIES_WIDTH_MAX = 12;
-const sensorName =
-  /^(entity_?id|channel|var_?name|tag|tag_?name|sensor|sensor_?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device_?id|kanal|messstelle)$/i;
-const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
+const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };
 
 /** Errors: AppError `DATASET_EMPTY`. */
 export function planOf(source: RowSource, answers: ReadingAnswers): Plan {
-  const layout =
-    source.header === undefined ? layoutOf(source.first, source.last) : namedLayout(source.header, [...source.first, ...source.last]);
-  const found = decimalMarkOf(layout.sample, source.delimiter);
+  const layout = source.header === undefined ? layoutOf(source, answers) : namedLayout(source.header, [...source.first, ...source.last]);
+  const found = source.decimals ?? decimalMarkOf(layout.sample, source.delimiter);
   const { decimalMark: mark = found.mark, dateOrder } = answers;
   const ordered = <Time extends TimePlan | null>(time: Time): Time =>
     time === null || dateOrder === undefined ? time : { ...time, order: dateOrder, otherOrder: null };
-  const time = ordered(timePlanOf(layout, mark, source.delimiter));
+  const time = ordered(timePlanOf(layout, mark, source.delimiter, answers));
   return {
     layout,
     mark,
     openNumber: answers.decimalMark === undefined ? found.open : null,
     time,
-    dates: datesBeside(layout, time, mark, source.delimiter).map(ordered),
-    series: seriesOf(layout, time),
+    dates: answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered),
+    series: seriesOf(layout, time, answers),
     zone: answers.zone === undefined ? null : Zone.named(answers.zone),
     singleHours: new Map(),
   };
-}
-
-/** Whether the table has a row for each sensor and time: one column names the sensor, one has the value. */
-function seriesOf({ names, width, sample }: Layout, time: TimePlan | null): SeriesColumns | null {
-  if (time === null || width > SERIES_WIDTH_MAX) return null;
-  const different = (column: number) => new Set(sample.map((cells) => cells[column])).size;
-  const [key] = names
-    .flatMap((name, column) =>
-      sensorName.test(name.trim()) && sample.some((cells) => /[^\d.,-]/.test(cells[column] ?? '')) ? [column] : [],
-    )
-    .toSorted((left, right) => different(right) - different(left));
-  const value = names.findIndex((name) => valueName.test(name.trim()));
-  return key === undefined || value < 0 ? null : { key, value };
 }
 
 /** The order that a date may have as well. */
@@ -119,13 +110,11 @@ export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
 export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
   const { layout, mark, time, zone, series } = plan;
   const clock = zone && new ZoneClock(zone, plan.singleHours);
-  const notes: RowNotes = {
-    ...{ footers: [], shortRows: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null, misdatedLines: [], clock },
-  };
+  const notes: RowNotes = { ...noNotes, misdatedLines: [], clock };
   const reader = time === null ? null : new TimeReader(time, mark);
   const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
   let rows = 0;
-  let held: Row[] = [];
+  const held: Row[] = [];
   let isOpen = time !== null && time.otherOrder !== null;
   const tell = (cells: readonly string[], line: number, hasTime: boolean): void => {
     rows++;
@@ -134,14 +123,15 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
       notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
     }
     if (hasTime && reader !== null && reader.offset === null && clock !== null)
-      reader.settle(clock.offsetOf(reader.seconds, series === null ? '' : (cells[series.key] ?? '')));
+      reader.settle(clock.offsetOf(reader.seconds, series === null ? '' : sensorOf(cells, series)));
     visit(cells, line, hasTime ? reader : null);
   };
   const release = (): void => {
-    const released = held;
-    held = [];
+    const released = held.splice(0);
+    // Titles and units come again with their header.
+    const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
-      if (isRemark(cells, layout)) {
+      if (isHeader(cells, layout) || isComment(cells) || (hasHeader && reader.read(cells) !== 'time')) {
         notes.between++;
         continue;
       }
@@ -160,8 +150,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
       tell(cells, line, found === 'time');
     }
   };
-  await source.rows((cells, line) => {
-    if (line < layout.dataLine || cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) return;
+  await eachFilledRow(source, plan, notes, (cells, line) => {
     const found = reader?.read(cells) ?? 'empty';
     if (found === 'other' || cells.length !== layout.width || (found === 'empty' && (isTotal(cells) || isComment(cells)))) {
       held.push({ cells, line });
@@ -174,11 +163,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
     }
     tell(cells, line, found === 'time');
   });
-  // Rows at the end that only lack cells belong to the table.
-  const isData = (cells: readonly string[]) =>
-    cells.length * 2 > layout.width && (reader === null ? !isTotal(cells) && !isComment(cells) : reader.read(cells) === 'time');
-  const complete = held.findIndex(({ cells }) => !isData(cells));
-  const footers = complete < 0 ? [] : held.splice(complete);
+  const footers = held.splice(footersStart(held, layout, reader));
   release();
   if (rows === 0) throw noRows();
   return { ...notes, footers };
@@ -192,9 +177,29 @@ function isComment(cells: readonly string[]): boolean {
   return (cells[0] ?? '').startsWith('#');
 }
 
-function isRemark(cells: readonly string[], { names }: Layout): boolean {
-  const isHeader = cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
-  return isHeader || isComment(cells);
+function isHeader(cells: readonly string[], { names }: Layout): boolean {
+  return cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
+}
+
+/** Rows at the end that only lack cells belong to the table. */
+function footersStart(held: readonly Row[], { width }: Layout, reader: TimeReader | null): number {
+  const isData = ({ cells }: Row) =>
+    cells.length * 2 > width && (reader === null ? !isTotal(cells) && !isComment(cells) : reader.read(cells) === 'time');
+  return reader === null && !held.every(isData) ? held.findIndex((row) => !isData(row)) : held.findLastIndex(isData) + 1;
+}
+
+/** Tells the rows below the header. A date that stands only in the first row of its day, or in a merged cell, is written into the others. */
+function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink): Promise<void> {
+  const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
+  let above = '';
+  return source.rows((cells, line) => {
+    if (line < layout.dataLine || cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) return;
+    const own = date && cells[date.column];
+    if (own === undefined || date === undefined || clock === undefined || isBlank(cells[clock.column] ?? '')) return sink(cells, line);
+    if (!isBlank(own)) above = own;
+    else if (above !== '') notes.undated++;
+    sink(own === above ? cells : cells.with(date.column, above), line);
+  });
 }
 
 function requireWidth(cells: readonly string[], line: number, width: number, delimiter: string): void {

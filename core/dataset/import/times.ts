@@ -106,8 +106,12 @@ export class TimeScanner {
   /** Reads a date, with or without a time of day; the beginning of `01.02.2024 00:00 - 01.02.2024 01:00`. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
-    const dash = text.length > 20 ? text.indexOf(' - ') : -1;
-    return dash >= 10 && this.#date(text.slice(dash + 3), order) && this.#date(text.slice(0, dash), order);
+    const between = text.length > 20 && text.length < 100 ? / - | to |(?<=:\S{2,16})\//.exec(text) : null;
+    if (between === null || between.index < 10) return false;
+    const end = text.slice(between.index + between[0].length);
+    return (
+      (this.#date(end, order) || this.time(end)) && this.#date(text.slice(0, between.index), order) && (this.hasClock || !end.includes(':'))
+    );
   }
 
   #date(text: string, order: DateOrder): boolean {
@@ -169,7 +173,7 @@ export class TimeScanner {
           hasColon = true;
           sign = COLON;
         } else {
-          if (!this.#word(word.toLowerCase(), text.charCodeAt(at) === POINT)) return false;
+          if (!this.#word(word.toLowerCase(), text.charCodeAt(at) === POINT || hasColon)) return false;
           sign = 0;
         }
         // `a.m.`, `A. M.`, `Jan.`
@@ -183,14 +187,14 @@ export class TimeScanner {
     return this.#count > 0 && (sign === 0 || sign === SPACE);
   }
 
-  #word(word: string, hasPoint: boolean): boolean {
+  #word(word: string, mayBeHalf: boolean): boolean {
     const month = months.get(word);
     if (month !== undefined && this.#month === 0 && this.#count < 3) {
       this.#month = month;
       this.#monthAt = this.#count;
       return true;
     }
-    if (word === 'am' || word === 'pm' || (hasPoint && (word === 'a' || word === 'p'))) {
+    if (word === 'am' || word === 'pm' || (mayBeHalf && (word === 'a' || word === 'p'))) {
       this.#half = word.startsWith('p') ? 12 : 0;
       return this.#count > 0;
     }
@@ -218,6 +222,8 @@ export class TimeScanner {
     }
     if (lengthA === 8) return this.#setDate(Math.floor(a / 10_000), Math.floor(a / 100) % 100, a % 100) ? 1 : 0;
     if (lengthA === 14 || lengthA === 12) return this.#readPacked(lengthA === 14 ? a : a * 100) ? 1 : 0;
+    // `2024013008`. Seconds since 1970 have as many digits, but begin with 18 at most until 2030.
+    if (lengthA === 10) return a >= 1.9e9 && this.#count === 1 && this.#readPacked(a * 10_000) ? 1 : 0;
     // `2024-01`
     if (this.#count === 2 && lengthA === 4 && lengthB === 2 && (this.#signs[1] === MINUS || this.#signs[1] === SLASH))
       return this.#setDate(a, b, 1) ? 2 : 0;

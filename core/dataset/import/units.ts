@@ -4,6 +4,8 @@
 const spellings: Readonly<Record<string, string>> = {
   '°c': 'Cel',
   '℃': 'Cel',
+  '*c': 'Cel',
+  ºc: 'Cel',
   degc: 'Cel',
   'deg c': 'Cel',
   'degrees celsius': 'Cel',
@@ -11,6 +13,8 @@ const spellings: Readonly<Record<string, string>> = {
   c: 'Cel',
   cel: 'Cel',
   '°f': '[degF]',
+  '*f': '[degF]',
+  ºf: '[degF]',
   degf: '[degF]',
   'deg f': '[degF]',
   fahrenheit: '[degF]',
@@ -29,6 +33,7 @@ const spellings: Readonly<Record<string, string>> = {
   mbar: 'mbar',
   sec: 's',
   secs: 's',
+  second: 's',
   seconds: 's',
   hour: 'h',
   hours: 'h',
@@ -152,6 +157,8 @@ const letters: readonly (readonly [RegExp, string])[] = [
 export function unitInName(name: string): string | null {
   const bracketed = [...name.matchAll(/(\s?)([[(（])([^\])）]{1,20})[\])）]/gu)].findLast(([, space, bracket, unit = '']) => {
     if (!isUnit(unit)) return false;
+    // `Energy Wh (A)` names a phase.
+    if (/^[AC]$/.test(unit) && /energy|power|volt|phase \(/i.test(name) && !/current|temp/i.test(name)) return false;
     // `Sensor(s)` and `Temperature (min)` name no units.
     return unit === 'min' ? /time|dur|interval|period|zeit|dauer/i.test(name) : unit.length > 1 || bracket === '[' || space !== '';
   });

@@ -23,7 +23,7 @@ export class Zone {
   /** Null for a text that names no zone. */
   static named(name: string): Zone | null {
     const minutes = /^(?:utc|z)$/i.test(name) ? 0 : readOffset(name);
-    if (minutes !== null) return new Zone(name, null, minutes * 60);
+    if (minutes !== null) return new Zone(name.trim(), null, minutes * 60);
     try {
       const parts = { year: 'numeric', month: 'numeric', day: 'numeric', hour: 'numeric', minute: 'numeric', second: 'numeric' } as const;
       return new Zone(name, new Intl.DateTimeFormat('en-US', { timeZone: name, hourCycle: 'h23', ...parts }));
@@ -47,11 +47,12 @@ export class Zone {
 
   /** The offset of the clock at a time in UTC. */
   offsetAt(utc: number): number {
+    if (this.#format === null) return this.#fixed[0];
     const quarter = Math.floor(utc / QUARTER);
     let offset = this.#offsets.get(quarter);
     if (offset === undefined) {
       const at = quarter * QUARTER;
-      const parts = new Map(this.#format?.formatToParts(at * 1000).map(({ type, value }) => [type, Number(value)] as const));
+      const parts = new Map(this.#format.formatToParts(at * 1000).map(({ type, value }) => [type, Number(value)] as const));
       const part = (type: Intl.DateTimeFormatPartTypes) => parts.get(type) ?? 0;
       offset = Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute'), part('second')) / 1000 - at;
       this.#offsets.set(quarter, offset);

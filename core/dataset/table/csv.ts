@@ -1,6 +1,9 @@
-/** A table as CSV: ISO times in UTC and a point as decimal mark, or the way in which spreadsheets of many countries read it. */
+/** A table as CSV: ISO times with their offset and a point as decimal mark, or the way in which spreadsheets of many countries read it. */
+
 import { utf8 } from '../../base/bytes.ts';
-import { blocksOf, type Cells, exportedNames } from './exported.ts';
+import { isoOffset } from '../import/times.ts';
+import type { Zone } from '../import/zones.ts';
+import { blocksOf, type Cells, exportedNames, onClock, zoneOf } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
@@ -15,21 +18,26 @@ const byteOrderMark = '\uFEFF';
 /** The bytes of the file, a block of rows at a time. */
 export async function* csvOf(table: Table, { decimalComma = false }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
   const delimiter = decimalComma ? ';' : ',';
+  const zone = zoneOf(table.columns);
   const names = exportedNames(table.columns, decimalComma).map(quoted);
   // Without the mark, a spreadsheet takes the file for one in an old encoding.
   yield utf8(`${decimalComma ? byteOrderMark : ''}${names.join(delimiter)}\n`);
   for await (const block of blocksOf(table)) {
-    const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma));
+    const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma, zone));
     const lines = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => columns.map((cells) => cells[row]).join(delimiter));
     yield utf8(`${lines.join('\n')}\n`);
   }
 }
 
-function textsOf(column: Column, cells: Cells, decimalComma: boolean): readonly string[] {
+function textsOf(column: Column, cells: Cells, decimalComma: boolean, zone: Zone | null): readonly string[] {
   if (!(cells instanceof BigInt64Array)) return cells.map(quoted);
-  const texts = Array.from(cells, (integer) => cellText(column, integer));
-  if (!decimalComma) return texts;
-  return texts.map((text) => (column.kind === 'time' ? text.replace('T', ' ').replace('Z', '') : text).replace('.', ','));
+  const texts = Array.from(cells, (integer) => {
+    if (column.kind !== 'time' || integer === EMPTY) return cellText(column, integer);
+    const { local, offset } = onClock(integer, column.decimals, zone);
+    const text = cellText(column, local);
+    return decimalComma ? text.replace('T', ' ').replace('Z', '') : text.replace('Z', isoOffset(offset));
+  });
+  return decimalComma ? texts.map((text) => text.replace('.', ',')) : texts;
 }
 
 /** The integer of a number or time column as text; nothing for an empty cell. */

@@ -1,4 +1,5 @@
 /** What all exports of a table share: the names of its columns, and its cells in blocks of rows. */
+import { Zone } from '../import/zones.ts';
 import { blockCount } from './payload.ts';
 import type { Column, Table } from './table.ts';
 
@@ -9,11 +10,11 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
-/** A name for each column, with its unit. `tellsZone` is for formats whose times do not say that they are in UTC. */
+/** A name for each column, with its unit. `tellsZone` is for formats whose times do not say their zone. */
 export function exportedNames(columns: readonly Column[], tellsZone: boolean): readonly string[] {
   const names = new Set<string>();
   for (const { title, unit, kind } of columns) {
-    const detail = kind === 'time' ? (tellsZone ? 'UTC' : '') : unit;
+    const detail = kind === 'time' ? (tellsZone ? zoneName(columns) : '') : unit;
     const name = detail === '' ? title : `${title} (${detail})`;
     let own = name;
     for (let count = 2; names.has(own); count++) own = `${name} ${count}`;
@@ -30,4 +31,24 @@ export async function* blocksOf(table: Table): AsyncGenerator<readonly Cells[]> 
   });
   for (let block = 0; block < blockCount(table.rows); block++)
     yield await Promise.all(readers.map(async (reader) => (await reader.next()).value as Cells));
+}
+
+/** The zone of a table's times; null for UTC, and for one that this computer does not know. */
+export function zoneOf(columns: readonly Column[]): Zone | null {
+  const name = columns.find(({ kind }) => kind === 'time')?.zone;
+  return name === undefined ? null : Zone.named(name);
+}
+
+/** `UTC`, `UTC+01:00` or `Europe/Berlin`. */
+export function zoneName(columns: readonly Column[]): string {
+  return zoneOf(columns)?.name.replace(/^[+-]/, 'UTC$&') ?? 'UTC';
+}
+
+/** A time on the clock of a zone, and the minutes that this is east of UTC. */
+export function onClock(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
+  const second = 10n ** BigInt(decimals);
+  const seconds = Number(integer / second);
+  // Zones have rules for a few centuries only.
+  const offset = zone === null || Math.abs(seconds) > 1e10 ? 0 : Math.round(zone.offsetAt(seconds) / 60);
+  return { local: integer + BigInt(offset * 60) * second, offset };
 }

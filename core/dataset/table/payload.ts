@@ -22,6 +22,7 @@ export const columnShape = z.strictObject({
   unit: z.string(),
   decimals: z.int(),
   rounded: z.boolean(),
+  zone: z.string().max(100).exactOptional(),
 });
 const manifest = z.strictObject({
   columns: z.array(columnShape).min(1).max(COLUMNS_MAX),
@@ -42,7 +43,7 @@ export interface Manifest {
 /** The bytes before the frames. */
 export function encodeManifest(value: Manifest): Uint8Array {
   const { columns, rows, seed, original } = value;
-  const members = columns.map(({ kind, title, unit, decimals, rounded }) => ({ kind, title, unit, decimals, rounded }));
+  const members = columns.map(({ kind, title, unit, decimals, rounded, zone }) => ({ kind, title, unit, decimals, rounded, zone }));
   const text = utf8(JSON.stringify({ columns: members, rows, seed, original }));
   requireTable(text.length <= MANIFEST_BYTES_MAX, 'the manifest has 1 MiB at most');
   return concatBytes(utf8(MAGIC), new Encoder().uint(PAYLOAD_VERSION, 2).bytes(text).finish());

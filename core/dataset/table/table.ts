@@ -18,6 +18,8 @@ export interface Column {
   readonly decimals: number;
   /** Whether a cell of the imported file had more decimals. */
   readonly rounded: boolean;
+  /** Of a time column: the zone in which exports write it. Cells are in UTC, and no proof depends on it. */
+  readonly zone?: string;
 }
 
 /** The stored integer of an empty cell: no value has it. */

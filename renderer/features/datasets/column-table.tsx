@@ -3,7 +3,7 @@ import { memo, startTransition, useEffect, useState } from 'react';
 import { type InspectionView, unitLengthMax } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDecimal } from '../../model/figures.ts';
-import { Button, Checkbox, formatCount, Sparkline, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, formatCount, Select, Sparkline, TextField } from '../../ui/index.ts';
 import { KindLabel } from './cell-kinds.tsx';
 import styles from './column-table.module.css';
 import { WideTable } from './parts.tsx';
@@ -11,8 +11,10 @@ import { WideTable } from './parts.tsx';
 /** What the user decides about a column. */
 export interface ColumnChoice {
   readonly isRecorded: boolean;
-  readonly unit: string;
+  /** Null: that of the file. */
+  readonly unit: string | null;
 }
+export type OnKind = (column: string, kind: 'number' | 'text') => void;
 type FoundColumn = InspectionView['columns'][number];
 
 /** Columns drawn at first: a file may have thousands. */
@@ -24,7 +26,9 @@ export const ColumnTable = memo(function ColumnTable({
   columns,
   choices,
   onChange,
+  onKind,
 }: {
+  readonly onKind: OnKind;
   readonly columns: readonly FoundColumn[];
   readonly choices: readonly ColumnChoice[];
   readonly onChange: (place: number, choice: ColumnChoice) => void;
@@ -58,6 +62,7 @@ export const ColumnTable = memo(function ColumnTable({
                 choice={choices[place] as ColumnChoice}
                 place={place}
                 onChange={onChange}
+                onKind={onKind}
               />
             ))}
           </tbody>
@@ -73,11 +78,13 @@ export const ColumnTable = memo(function ColumnTable({
 });
 
 const ColumnRow = memo(function ColumnRow({
-  column: { name, type, missing, least, mean, greatest, sketch },
+  column: { id, name, unit: found, type, missing, least, mean, greatest, sketch },
   choice,
   place,
   onChange,
+  onKind,
 }: {
+  readonly onKind: OnKind;
   readonly column: FoundColumn;
   readonly choice: ColumnChoice;
   readonly place: number;
@@ -97,15 +104,15 @@ const ColumnRow = memo(function ColumnRow({
           </Checkbox>
         )}
       </th>
-      <td>
-        <KindLabel kind={type} />
+      <td className={styles.kind}>
+        <Kind name={name} type={type} onChange={(kind) => onKind(id, kind)} />
       </td>
       <td className={styles.unit}>
         {type === 'number' ? (
           <TextField
             label={t('columns.unit-of', { column: name })}
             hideLabel
-            value={unit}
+            value={unit ?? found}
             maxLength={unitLengthMax}
             isDisabled={!isRecorded}
             onChange={(typed) => onChange(place, { ...choice, unit: typed })}
@@ -124,3 +131,17 @@ const ColumnRow = memo(function ColumnRow({
     </tr>
   );
 });
+
+function Kind({ name, type, onChange }: Pick<FoundColumn, 'name' | 'type'> & { readonly onChange: (kind: 'number' | 'text') => void }) {
+  const t = useTexts('datasets');
+  if (type === 'time') return <KindLabel kind={type} />;
+  return (
+    <Select
+      label={t('columns.type-of', { column: name })}
+      hideLabel
+      value={type}
+      onChange={(kind) => onChange(kind === 'number' ? kind : 'text')}
+      options={['number', 'text'].map((id) => ({ id, label: t(`type.${id}`) }))}
+    />
+  );
+}

@@ -1,9 +1,11 @@
 /** What was decided about a file, what it leaves open, and the zone of times that name none. */
-import type { ReadingAnswers } from '../../../core/dataset/import/answers.ts';
+
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { formatCount, Notice, Section, Select, Stack } from '../../ui/index.ts';
+import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './how-it-was-read.module.css';
+import { type Answering, Chosen, ImportOptions } from './import-options.tsx';
 
 /** The zone of this computer, and then all others: fixed ones, and those with summer time by their names. */
 const zones = [
@@ -19,35 +21,36 @@ function fixedZone(hours: number): string {
   return hours === 0 ? 'UTC' : `${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
 }
 
-/** In place of an answer: what the program finds counts. */
-export const asFound = 'as-found';
-/** Answers to what the program did not ask. */
-export type Changed = Readonly<Partial<Record<'zone' | 'dateOrder' | 'decimalMark', string>>>;
-
 /** A question about the file, with the choice that is taken now. */
 export type OpenQuestion = InspectionView['questions'][number] & { readonly id: string; readonly chosen: number };
 
 export function HowItWasRead({
-  inspection: { decisions, rows, time },
+  inspection,
   questions,
   onAnswer,
-  answers,
-  onChange,
-}: {
-  readonly inspection: InspectionView;
+  ...answering
+}: Answering & {
+  /** Null for a file that could not be read. */
+  readonly inspection: InspectionView | null;
   readonly questions: readonly OpenQuestion[];
   /** Reads the file again. */
   readonly onAnswer: (question: string, choice: number) => void;
-  readonly answers: ReadingAnswers;
-  /** The same, for what was decided without a question. */
-  readonly onChange: (change: Changed) => void;
 }) {
   const t = useTexts('datasets');
   const language = useLanguage();
   const inWords = useSaid();
-  const { zone, dateOrder, decimalMark } = answers;
-  const isAsked = (answer: keyof ReadingAnswers) => questions.some(({ choices }) => choices.some((choice) => answer in choice.answer));
+  const asked = questions.flatMap(({ choices }) => choices.flatMap(({ answer }) => Object.keys(answer)));
+  const options = (
+    <Disclosure title={t('option.title')}>
+      <ImportOptions layout={inspection?.layout ?? null} asked={asked} {...answering} />
+    </Disclosure>
+  );
+  if (inspection === null) return options;
+  const { decisions, rows, time, layout } = inspection;
+  const { zone } = answering.answers;
   const isLocal = zone !== undefined || (time?.first != null && !/(?:Z|[+-]\d\d:\d\d)$/.test(time.first));
+  const sheets = layout.sheets.map((label, place) => ({ id: String(place), value: label, label }));
+  const tables = layout.tables.map((lines, place) => ({ id: String(place), value: place + 1, label: t('option.lines', lines) }));
   return (
     <Section title={t('reading.title')} lead={t('reading.lead', { count: rows, rows: formatCount(rows, language) })}>
       <Stack gap={4}>
@@ -72,31 +75,18 @@ export function HowItWasRead({
           </Notice>
         )}
         <div className={styles.changes}>
+          {sheets.length > 1 && <Chosen name="sheet" options={sheets} {...answering} />}
+          {tables.length > 1 && <Chosen name="table" options={tables} {...answering} />}
           {isLocal ? (
             <Select
               label={t('reading.zone')}
               value={zone ?? 'UTC'}
-              onChange={(chosen) => onChange({ zone: chosen })}
+              onChange={(chosen) => answering.onChange({ zone: chosen })}
               options={zones.map((id) => ({ id, label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id }))}
             />
           ) : null}
-          {time === null || isAsked('dateOrder') ? null : (
-            <Select
-              label={t('reading.dates')}
-              value={dateOrder ?? asFound}
-              onChange={(chosen) => onChange({ dateOrder: chosen })}
-              options={[asFound, 'day-first', 'month-first', 'year-first'].map((id) => ({ id, label: t(`reading.${id}`) }))}
-            />
-          )}
-          {isAsked('decimalMark') ? null : (
-            <Select
-              label={t('reading.decimal-mark')}
-              value={decimalMark ?? asFound}
-              onChange={(chosen) => onChange({ decimalMark: chosen })}
-              options={[asFound, '.', ','].map((id) => ({ id, label: id === asFound ? t(`reading.${id}`) : `1${id}5` }))}
-            />
-          )}
         </div>
+        {options}
       </Stack>
     </Section>
   );

@@ -1,4 +1,4 @@
-/** One page about a file: how it was read, its columns, and its name; then the import. */
+/** One page about a file: its rows, its columns, and its name; then the import. */
 import { Eye, EyeOff } from 'lucide-react';
 import { useCallback, useState } from 'react';
 import type { ReadingAnswers } from '../../../core/dataset/import/answers.ts';
@@ -8,9 +8,8 @@ import type { DatasetView, InspectionView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatCount, Notice, Row, Section, Select, Stack, shortHex, TaskProgress, Text, TextField } from '../../ui/index.ts';
-import { type ColumnChoice, ColumnTable } from './column-table.tsx';
+import { type ColumnChoice, ColumnTable, type OnKind } from './column-table.tsx';
 import { FilePreview } from './file-preview.tsx';
-import { type Changed, HowItWasRead, type OpenQuestion } from './how-it-was-read.tsx';
 import styles from './import-form.module.css';
 import { KeepAsPreset, newPresetName } from './presets.tsx';
 
@@ -45,7 +44,6 @@ function WhoSeesWhat() {
 
 /** What the user has said of a file so far. */
 export interface KnownOfFile {
-  readonly questions: readonly OpenQuestion[];
   readonly answers: ReadingAnswers;
   /** The one that the file is read by. */
   readonly preset: Preset | undefined;
@@ -55,18 +53,19 @@ export interface KnownOfFile {
 /** The form. */
 export function ImportForm({
   inspection,
-  known: { questions, answers, preset, presets },
+  known: { answers, preset, presets },
   more,
-  onAnswer,
-  onChange,
+  isStale,
+  onKind,
   onDone,
 }: {
   readonly inspection: InspectionView;
   readonly known: KnownOfFile;
   /** Tokens of files that are read as one with the first. */
   readonly more: readonly string[];
-  readonly onAnswer: (question: string, choice: number) => void;
-  readonly onChange: (change: Changed) => void;
+  /** Whether the inspection is not that of the answers. */
+  readonly isStale: boolean;
+  readonly onKind: OnKind;
   readonly onDone: (dataset: DatasetView) => void;
 }) {
   const t = useTexts('datasets');
@@ -80,7 +79,9 @@ export function ImportForm({
   const identity = useCall('identity.get', {});
   const importing = useTask('dataset.import');
   const pseudonyms = identity.data?.pseudonyms ?? [];
-  const recorded = choices.flatMap(({ isRecorded, unit }, place) => (isRecorded ? [{ place, unit: unit.trim() }] : []));
+  const recorded = choices.flatMap(({ isRecorded, unit }, place) =>
+    isRecorded ? [{ place, unit: (unit ?? columns[place]?.unit ?? '').trim() }] : [],
+  );
   const problem = recorded.length === 0 ? 'none' : recorded.length >= COLUMNS_MAX ? 'many' : null;
   const isBlocked = problem !== null || name.trim() === '' || keptAs?.trim() === '';
   const start = () =>
@@ -93,12 +94,11 @@ export function ImportForm({
 
   return (
     <Stack gap={8}>
-      <HowItWasRead inspection={inspection} questions={questions} onAnswer={onAnswer} answers={answers} onChange={onChange} />
       <FilePreview preview={inspection.preview} />
       <Section title={t('columns.title')} lead={t('columns.lead')}>
         <Stack gap={3}>
           {problem === null ? null : <Notice kind="danger">{t(`columns.problem.${problem}`, { count: COLUMNS_MAX - 1 })}</Notice>}
-          <ColumnTable columns={columns} choices={choices} onChange={change} />
+          <ColumnTable columns={columns} choices={choices} onChange={change} onKind={onKind} />
         </Stack>
       </Section>
       <WhoSeesWhat />
@@ -129,7 +129,7 @@ export function ImportForm({
           <TaskProgress task={importing} title={t('import.running', { name: name.trim() })} />
         ) : null}
         <Row align="center" gap={4} wrap>
-          <Button kind="primary" isDisabled={isBlocked} busy={importing.running} onPress={start}>
+          <Button kind="primary" isDisabled={isBlocked || isStale} busy={importing.running} onPress={start}>
             {t('import.start', { count: rows, rows: formatCount(rows, language) })}
           </Button>
           <Text tone="quiet" size="small">
@@ -142,8 +142,8 @@ export function ImportForm({
 }
 
 function choicesFor(columns: InspectionView['columns'], preset: Preset | undefined): readonly ColumnChoice[] {
-  return columns.map(({ name, unit }, place) => ({
-    unit: preset?.units[name] ?? unit,
+  return columns.map(({ name }, place) => ({
+    unit: preset?.units[name] ?? null,
     isRecorded: preset?.columns?.includes(name) ?? place < COLUMNS_MAX - 1,
   }));
 }
@@ -151,7 +151,7 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
 /** The choices by the names of columns. Units of the file are left out, and columns if all are recorded: another file may have others. */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
   const units = columns.flatMap(({ name: column, unit }, place) => {
-    const chosen = choices[place]?.unit.trim() ?? unit;
+    const chosen = choices[place]?.unit?.trim() ?? unit;
     return chosen === unit ? [] : [[column, chosen]];
   });
   const recorded = columns.flatMap(({ name: column }, place) => (choices[place]?.isRecorded ? [column] : []));

@@ -1,13 +1,15 @@
 /** Reads a file, or several as one, asks what it leaves open, and shows the form for its import. */
+
 import { startTransition, useEffect, useRef, useState } from 'react';
-import { type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
+import { placeAnswers, type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
 import { type Preset, presetFor } from '../../../core/dataset/import/preset.ts';
 import type { DatasetView, FileView, InspectionView } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Stack, TaskProgress } from '../../ui/index.ts';
-import { asFound, type Changed, type OpenQuestion } from './how-it-was-read.tsx';
+import { HowItWasRead, type OpenQuestion } from './how-it-was-read.tsx';
 import { ImportForm } from './import-form.tsx';
+import type { Changed } from './import-options.tsx';
 import { PresetNotice } from './presets.tsx';
 
 /** Files to import: as one dataset, or one after another. */
@@ -36,12 +38,22 @@ interface Said {
 
 const nothingSaid: Said = { questions: [] };
 
-function answersOf({ preset, questions, changed }: Said): ReadingAnswers {
-  const known = questions.reduce(
-    (answers: ReadingAnswers, { choices, chosen }) => withAnswer(answers, choices[chosen]?.answer ?? {}),
-    preset?.answers ?? {},
-  );
-  return Object.fromEntries(Object.entries({ ...known, ...changed }).filter(([, value]) => value !== asFound));
+/** What the preset and the fields say. */
+function chosenIn({ preset, changed }: Said): ReadingAnswers {
+  return Object.fromEntries(Object.entries({ ...preset?.answers, ...changed }).filter(([, value]) => value !== undefined));
+}
+
+function answersOf(said: Said): ReadingAnswers {
+  return said.questions.reduce((answers, { choices, chosen }) => withAnswer(answers, choices[chosen]?.answer ?? {}), chosenIn(said));
+}
+
+/** A table in another place has other columns and questions, so what was said of these is forgotten. */
+function withChange(said: Said, change: Changed): Said {
+  const moved = placeAnswers.findIndex((name) => name in change);
+  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'kinds'];
+  const stale = moved >= 0 ? [...placeAnswers.slice(moved + 1), ...ofColumns] : 'sensor' in change ? ['kinds'] : [];
+  const forgotten = Object.fromEntries(stale.map((name) => [name, undefined]));
+  return { ...said, questions: moved < 0 ? said.questions : [], changed: { ...said.changed, ...forgotten, ...change } };
 }
 
 /** A question that was answered is not asked again, but stays, so that the answer can be changed. */
@@ -54,19 +66,18 @@ function withNewQuestions(known: readonly OpenQuestion[], { questions }: Inspect
   return [...known, ...found.filter(({ id }) => known.every((each) => each.id !== id))];
 }
 
-export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readonly onDone: (dataset: DatasetView) => void }) {
-  const t = useTexts('datasets');
-  const { files, isTogether, hasBegun } = batch;
-  const [{ token: file, name }, ...others] = files;
-  const more = isTogether ? others.map(({ token }) => token) : [];
+/** Reads the files at once, and again when something is said of them. */
+function useReading(file: string, more: string[], hasBegun: boolean) {
   const inspect = useTask('file.inspect');
-  const presets = useCall('preset.list', {});
   const [inspection, setInspection] = useState<InspectionView | null>(null);
   const [said, setSaid] = useState(nothingSaid);
+  const newest = useRef(said);
   const read = async (next: Said): Promise<void> => {
     setSaid(next);
+    newest.current = next;
     try {
       const found = await inspect.run({ file, more, answers: answersOf(next) });
+      if (newest.current !== next) return;
       // A file that follows another one is read like that without a question.
       const preset = hasBegun && next === nothingSaid ? presetFor(await call('preset.list', {}), found.header) : undefined;
       if (preset !== undefined) return await read({ preset, questions: [] });
@@ -87,6 +98,19 @@ export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readon
     begun.current = true;
     void latest.current(nothingSaid);
   }, []);
+  return { inspect, inspection, said, read };
+}
+
+export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readonly onDone: (dataset: DatasetView) => void }) {
+  const t = useTexts('datasets');
+  const { files, isTogether, hasBegun } = batch;
+  const [{ token: file, name }, ...others] = files;
+  const more = isTogether ? others.map(({ token }) => token) : [];
+  const { inspect, inspection, said, read } = useReading(file, more, hasBegun);
+  const presets = useCall('preset.list', {});
+  const change = (changed: Changed) => void read(withChange(said, changed));
+  const answer = (question: string, chosen: number) =>
+    void read({ ...said, questions: said.questions.map((each) => (each.id === question ? { ...each, chosen } : each)) });
   const suggested = said.preset ?? presetFor(presets.data ?? [], inspection?.header ?? []);
   return (
     <Stack gap={6}>
@@ -99,16 +123,17 @@ export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readon
           onUse={(isUsed) => void read({ questions: [], ...(isUsed ? { preset: suggested } : {}) })}
         />
       )}
+      {inspection === null && inspect.error === null && said.changed === undefined ? null : (
+        <HowItWasRead inspection={inspection} questions={said.questions} answers={chosenIn(said)} onAnswer={answer} onChange={change} />
+      )}
       {inspection === null ? null : (
         <ImportForm
-          key={`${inspection.columns.length} ${said.preset?.name}`}
+          key={`${inspection.columns.map((column) => column.name)} ${said.preset?.name}`}
           inspection={inspection}
           more={more}
-          known={{ questions: said.questions, answers: answersOf(said), preset: said.preset, presets: presets.data ?? [] }}
-          onAnswer={(question, chosen) =>
-            void read({ ...said, questions: said.questions.map((each) => (each.id === question ? { ...each, chosen } : each)) })
-          }
-          onChange={(change) => void read({ ...said, changed: { ...said.changed, ...change } })}
+          known={{ answers: answersOf(said), preset: said.preset, presets: presets.data ?? [] }}
+          isStale={inspect.running || inspect.error !== null}
+          onKind={(column, kind) => change({ kinds: { ...chosenIn(said).kinds, [column]: kind } })}
           onDone={onDone}
         />
       )}

@@ -6,7 +6,12 @@ import { readTable } from '../../../../core/dataset/import/reading.ts';
 import { textSource } from '../../../kit/text-source.ts';
 
 const joined = async (...texts: string[]) =>
-  readTable(joinedRows(texts.map((text, place) => ({ name: `${place + 1}.csv`, source: textSource(text) }))));
+  readTable(
+    joinedRows(
+      texts.map((text, place) => ({ name: `${place + 1}.csv`, source: textSource(text) })),
+      {},
+    ),
+  );
 
 describe('files of one kind', () => {
   test('follow each other in the order of their times, without their titles and totals', async () => {

@@ -1,7 +1,9 @@
 /** Tables that are written for other programs: what an importer reads in each file is what the table had. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Ajv } from 'ajv';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { exportFormatOf, exportTable } from '../../../../../core/adapters/export/export-table.ts';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
@@ -39,6 +41,10 @@ const table: Table = {
   },
 };
 
+const profile = JSON.parse(readFileSync(new URL('../../../../vectors/data-package/datapackage.json', import.meta.url), 'utf8'));
+// The public schema has keywords and formats for editors.
+const isDataPackage = new Ajv({ strict: false, validateFormats: false }).compile(profile);
+
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'export-'));
@@ -62,6 +68,23 @@ describe.each(exportFormats)('a table as %s', (format) => {
       { missing: 1, min: '1', max: '4', sum: '10' },
     ]);
     expect(found[3]).toMatchObject({ missing: 1 });
+  });
+
+  test.each([
+    ['Europe/Berlin', 'Europe/Berlin'],
+    ['+01:00', 'UTC+01:00'],
+  ])('keeps the zone %s, in a description that the public schema accepts', async (zone, timeZone) => {
+    const path = join(folder, 'zoned');
+    const zoned = { ...table, columns: columns.with(0, { ...(columns[0] as Column), zone }) };
+    const { description } = await exportTable(zoned, { path, format, replaces: false }, 'Offer 1', {});
+    const { time } = await inspectTable(path, {}, { zone });
+    expect(time?.first).toBe(format === 'parquet' ? '2026-01-31T23:59:58Z' : '2026-02-01T00:59:58+01:00');
+    const described = JSON.parse(readFileSync(description as string, 'utf8'));
+    const [field] = described.resources[0].schema.fields;
+    expect(field).toMatchObject({ timeZone });
+    expect(isDataPackage(described) ? [] : isDataPackage.errors).toEqual([]);
+    field.type = 'moment';
+    expect(isDataPackage(described)).toBe(false);
   });
 
   test('has a description of its columns beside it', async () => {

@@ -311,7 +311,9 @@ async function read(content: string | Uint8Array): Promise<{ readonly names: str
   const path = join(folder, 'file');
   writeFileSync(path, content);
   let csv = '';
-  for await (const piece of csvOf(await tableOf(await inspectTable(path)))) csv += new TextDecoder().decode(piece);
+  const table = await tableOf(await inspectTable(path));
+  const inUtc = table.columns.map(({ zone: _, ...column }) => column);
+  for await (const piece of csvOf({ ...table, columns: inUtc })) csv += new TextDecoder().decode(piece);
   const [names = '', ...rows] = csv.trimEnd().split('\n');
   return { names, rows: rows.map((row) => row.replaceAll(/(\.\d*?)0+(?=[,Z]|$)/g, '$1').replaceAll(/\.(?=[,Z]|$)/g, '')) };
 }

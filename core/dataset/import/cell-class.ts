@@ -1,0 +1,27 @@
+/** What a cell looks like by itself, before anything is known of its column. */
+import { parseNumber } from './numbers.ts';
+import { TimeScanner } from './times.ts';
+
+export type CellClass = 'empty' | 'number' | 'time' | 'text';
+
+const scanner = new TimeScanner();
+export const timeName = /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|(^|_)(ts|at)$|^(ts|t|dt)$|created|updated/i;
+
+/** Texts that stand for "no value" in files of all kinds. */
+const marks = new Set(
+  'nan null none nil n/a na #n/a #n/v #na - -- --- . ? * nanstt nonemsg missing unknown unavailable undefined #div/0! #value! #ref! #num! #name? #null! \\n'.split(
+    ' ',
+  ),
+);
+
+/** Whether a text is known to stand for a missing value. */
+export function isMissingMark(text: string): boolean {
+  return marks.has(text.toLowerCase());
+}
+
+export function classOf(cell: string): CellClass {
+  if (cell === '' || isMissingMark(cell)) return 'empty';
+  if (parseNumber(cell, '.') !== null || parseNumber(cell, ',') !== null) return 'number';
+  const isTime = scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first') || scanner.time(cell);
+  return isTime ? 'time' : 'text';
+}

@@ -1,0 +1,168 @@
+/** Settles what each column and sensor holds, its unit, and what counts as missing in it. */
+import { type Said, say } from '../../base/sentence.ts';
+import type { ReadingAnswers } from './answers.ts';
+import { type ColumnSummary, isConstant } from './column-summary.ts';
+import { nameOf, type Question, stopgapQuestion, wordQuestion } from './decisions.ts';
+import { columnNamed, legendOf } from './layout.ts';
+import type { ColumnRecipe, Pass } from './reading.ts';
+import type { Plan } from './rows.ts';
+import { sensorNames, unitName } from './series.ts';
+import { unitInLegend } from './units.ts';
+
+const ODD_TEXTS_MAX = 3;
+const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
+
+/** Words that stand for "missing" in this file: those that a column of numbers has in place of some of them, such as `MM` or `ERR`. */
+function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
+  const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
+  return new Set(found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word))));
+}
+
+/** The few texts that make a column of numbers one of text. */
+export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> {
+  return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
+}
+
+/** Says what counts as missing, and asks whether it does. */
+export function describeMissing(
+  recipes: readonly ColumnRecipe[],
+  { missing = [] }: ReadingAnswers,
+  decisions: Said[],
+  questions: Question[],
+): void {
+  for (const word of new Set(recipes.flatMap(({ words }) => [...words]))) {
+    decisions.push(say`"${word}" counts as missing (columns: ${recipes.filter(({ words }) => words.has(word)).length}).`);
+    if (!missing.includes(word)) questions.push(wordQuestion(word, true));
+  }
+  for (const value of new Set(recipes.flatMap(({ stopgaps }) => [...stopgaps]))) {
+    const count = recipes.filter(({ stopgaps }) => stopgaps.has(value)).length;
+    decisions.push(say`${String(value)} counts as missing (columns: ${count}).`);
+    if (!missing.includes(String(value))) questions.push(stopgapQuestion(value));
+  }
+}
+
+/** Words that stand for missing values, and what does not although it looks like it. */
+interface Known {
+  readonly words: ReadonlySet<string>;
+  readonly readings: ReadonlySet<string>;
+  readonly hasNines: boolean;
+  /** What somebody says, by the place of a column or the name of a sensor. */
+  readonly kinds: ReadonlyMap<number | string, ToldKind>;
+}
+
+type ToldKind = 'number' | 'text' | undefined;
+type SettledNumbers = Pick<ColumnRecipe, 'kind' | 'numbers' | 'times' | 'words' | 'stopgaps' | 'odd' | 'sketch'>;
+
+/** Errors: AppError `DATASET_NO_COLUMN`. */
+export function knownOf({ layout }: Plan, { columns, series }: Pass, answers: ReadingAnswers): Known {
+  const readings = new Set(answers.readings);
+  const summaries = series.size > 0 ? [...series.values()].map(({ values }) => values) : columns;
+  const sensors = sensorNames([...series.keys()]);
+  return {
+    readings,
+    words: new Set([...missingWords(summaries), ...(answers.missing ?? [])].filter((word) => !readings.has(word))),
+    hasNines: summaries.some(({ hasNines }) => hasNines),
+    kinds: new Map(
+      Object.entries(answers.kinds ?? {}).map(([name, kind]) => [sensors.includes(name) ? name : columnNamed(layout, name), kind]),
+    ),
+  };
+}
+
+export function missingIn(column: ColumnSummary, { kind, words, stopgaps }: SettledNumbers): number {
+  let { missing } = column;
+  if (kind === 'number') missing += column.texts;
+  else for (const word of words) missing += column.words.get(word)?.count ?? 0;
+  for (const value of stopgaps) missing += column.stopgaps.get(value)?.count ?? 0;
+  return missing;
+}
+
+/** Whether a column holds numbers, and which of them are missing ones. */
+function settleNumbers(
+  name: string,
+  column: ColumnSummary,
+  unit: string | null,
+  known: Known,
+  told: ToldKind,
+  decisions: Said[],
+): SettledNumbers {
+  const { numbers, units, code, sketch, odd } = column;
+  const plain = { numbers, times: null, words: new Set<string>(), stopgaps: new Set<number>(), odd: [], sketch };
+  if (told === 'text' || (told === undefined && unit === null && numbers.decimals === 0 && serialName.test(name)))
+    return { ...plain, kind: 'text' };
+  const stopgaps = column.settleStopgaps(known.readings, known.hasNines);
+  const words = new Set([...column.words.keys()].filter((word) => known.words.has(word)));
+  const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
+  const settled = { ...plain, words, stopgaps, odd };
+  if (told === 'number' && texts > 0) decisions.push(say`Texts in the column "${name}" count as missing: ${texts}.`);
+  // `60min` in every row is a label, and `007` is a code unless it has a unit.
+  const isLabel = (units.size > 0 && isConstant(numbers) && numbers.count > 1) || (code !== null && unit === null);
+  // A column of nothing but `NaN`, or with a unit, is one of numbers without a reading.
+  const isMeasured =
+    numbers.count + words.size + stopgaps.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
+  if (units.size < 2 && (told === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
+  // `off` may stand for a missing number in one column, and for a state in another.
+  if (numbers.count === 0) return { ...plain, kind: column.words.size < 50 ? 'category' : 'text' };
+  explainText(name, column, words, decisions);
+  return { ...settled, stopgaps: plain.stopgaps, kind: 'text' };
+}
+
+/** The sensors of a long table, whose values stand in `column`. */
+export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined, known: Known, decisions: Said[]) {
+  const names = sensorNames([...series.keys()]);
+  const position = column?.position ?? 0;
+  return [...series].map(([key, sensor], place) => {
+    const name = names[place] as string;
+    const { values, units } = sensor;
+    if (units.size > 1) for (const unit of units) values.units.add(unit);
+    const [unit = column?.unit ?? null] = [...units, ...values.units];
+    const settled = settleNumbers(name, values, unit, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
+    return { key, sensor, recipe: { ...settled, name, position, unit: settled.kind === 'number' ? unit : null } };
+  });
+}
+
+export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: number, known: Known, decisions: Said[]): ColumnRecipe {
+  const told = known.kinds.get(position);
+  const { layout, time } = plan;
+  const name = nameOf(layout, position);
+  const part = time?.parts.find((candidate) => candidate.column === position)?.part;
+  const dates = pass.dates.get(position) ?? null;
+  const base = {
+    name,
+    position,
+    numbers: column.numbers,
+    words: new Set<string>(),
+    stopgaps: new Set<number>(),
+    odd: [],
+    sketch: column.sketch,
+  };
+  if (part !== undefined)
+    return { ...base, unit: part === 'seconds since the start' ? (layout.units[position] ?? 's') : null, kind: 'time', times: pass.times };
+  if (dates !== null && dates.count > 0 && told === undefined) return { ...base, unit: null, kind: 'time', times: dates };
+  const [unitInCells] = column.units;
+  const unit =
+    layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
+  // Of a long table, only the sensors are recorded.
+  const settled = settleNumbers(name, column, unit, known, told, plan.series === null ? decisions : []);
+  return { ...base, ...settled, unit: settled.kind === 'number' ? unit : null };
+}
+
+function explainText(name: string, { code, units, words: found }: ColumnSummary, words: ReadonlySet<string>, decisions: Said[]): void {
+  const reason = [...found.values()].find(({ text }) => !words.has(text)) ?? code;
+  if (reason !== null) decisions.push(say`The column "${name}" is text because of line ${reason.line}: "${reason.text}".`);
+  else if (units.size > 1)
+    decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
+}
+
+/** Takes the unit of a number column from the next column that says nothing but `kWh`. */
+export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
+  const changed = [...columns];
+  for (const { name, kind, position } of columns) {
+    const words = summaries[position]?.words;
+    if (kind === 'number' || words?.size !== 1 || !unitName.test(name.trim())) continue;
+    const isNext = /^(value|wert)$/i.test(changed[position + 1]?.name ?? '') && changed[position - 1]?.name !== changed[position + 1]?.name;
+    const measured = changed.findLastIndex((column) => column.position < position + (isNext ? 2 : 0) && column.kind === 'number');
+    const column = changed[measured];
+    if (column !== undefined && column.unit === null) changed[measured] = { ...column, unit: [...words.keys()][0] as string };
+  }
+  return changed;
+}

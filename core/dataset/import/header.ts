@@ -1,0 +1,117 @@
+/** Finds names and units among the rows above the data. */
+import { type CellClass, classOf, timeName } from './cell-class.ts';
+import type { Row } from './layout.ts';
+import { ALIGNED } from './records.ts';
+import { isUnit, unitInCell, unitInName } from './units.ts';
+
+const HEADER_ROWS_MAX = 10;
+
+interface Header {
+  readonly names: Row | null;
+  readonly units: Row | null;
+  /** Names of groups of columns, which may hold units. */
+  readonly groups: Row | null;
+}
+
+/** Which of the rows above the data holds the names: the one with the most different texts that are no units. */
+function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
+  const width = classes.length;
+  const time = classes.indexOf('time');
+  const isBelowMerged = (cells: readonly string[], line: number) => {
+    const upper = candidates.find((row) => row.line === line - 1)?.cells ?? [];
+    return timeName.test(upper[time] ?? '') && upper.some((cell, column) => cell === '' && cells[column]);
+  };
+  const score = ({ cells, line }: Row) =>
+    new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
+    (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
+    (timeName.test(cells[time] ?? '') ? 0.5 : 0) +
+    (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
+  const [names] = candidates
+    .filter((row) => !isUnitRow(row, classes))
+    .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
+  const chosen =
+    names !== undefined && (different(names) > 1 || width <= 2)
+      ? names
+      : (candidates.find((row) => different(row) > 1) ?? candidates.at(-1));
+  return chosen === undefined || (different(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4) ? null : chosen;
+}
+
+function different({ cells }: Row): number {
+  return new Set(cells.filter((cell) => cell !== '')).size;
+}
+
+export function headerOf(above: readonly Row[], classes: readonly CellClass[], told: Row | null | undefined): Header {
+  const width = classes.length;
+  // Rows above the header may be wider than the table. The last row may be, too, if the last columns are empty.
+  const candidates = above
+    .slice(-HEADER_ROWS_MAX)
+    .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
+    .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
+  // Settings of a logger have as many cells as its table by chance. Only rows of one width stand between a header and its data.
+  const isNear = (row: Row) => {
+    const between = above.slice(above.indexOf(row) + 1);
+    const isSetting =
+      row.cells.includes('=') ||
+      (row.cells[0]?.startsWith('#') && (row.cells.length < width - 1 || row.cells.some((cell) => classOf(cell) === 'number')));
+    const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
+    return !isSetting && (hasTime || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2));
+  };
+  const chosen = told === undefined ? namesRow(candidates.filter(isNear), classes) : told;
+  if (chosen === null) return { names: null, units: null, groups: null };
+  const units = candidates.find((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes)) ?? null;
+  const isGroups = (row: Row) =>
+    row !== units &&
+    row.cells.length <= width &&
+    row.cells.length * 2 > width &&
+    (different(row) > 1 || row.cells[0] === '') &&
+    row.cells.every((cell) => classOf(cell) !== 'number');
+  const groups =
+    candidates.findLast((row) => row.line < chosen.line && isGroups(row) && row.cells.some((cell) => unitInName(cell) !== null)) ?? null;
+  return { names: chosen, units, groups };
+}
+
+function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
+  if (cells.length === 1 && classes.length > 1) return false;
+  // Campbell's loggers take any text as a unit.
+  if (cells[0] === 'TS' && cells[1] === 'RN') return true;
+  const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
+  // `C` is a unit in a row of units only.
+  const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
+  return units.length > 0 && units.length * 2 >= measured.length;
+}
+
+export function unitOf({ units, groups }: Header, name: string, column: number): string | null {
+  const own = unitInCell(units?.cells[column] ?? '') ?? unitInName(name);
+  if (own !== null || groups === null) return own;
+  // An empty cell belongs to the group on its left.
+  return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');
+}
+
+/** The names of a header, each at the place of its column. */
+export function namesOf(
+  { names: row, units }: Header,
+  above: readonly Row[],
+  classes: readonly CellClass[],
+  delimiter: string,
+): readonly string[] {
+  if (row === null) return [];
+  const upper = above.find(
+    (other) => other.line === row.line - 1 && other !== units && other.cells.filter((cell) => cell !== '').length > 1,
+  );
+  // A cell that is merged over two rows has its name in the upper one.
+  const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
+  let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
+  // Spaces also stand before a unit, and behind the sign of a remark.
+  if (delimiter === ALIGNED && names.length !== classes.length)
+    names = names
+      .join(' ')
+      .replace(/^[#%] /, '')
+      .split(/ (?![[(])/);
+  // A last column without cells is only a delimiter too many.
+  if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;
+  const time = classes.indexOf('time');
+  if (time >= 0 && timeName.test(names[time] ?? ''))
+    return classes[time + 1] === 'time' && !timeName.test(names[time + 1] ?? '') ? names.toSpliced(time + 1, 0, '') : names;
+  // Programs such as R leave out the name of the first column.
+  return ['', ...names];
+}

@@ -1,0 +1,74 @@
+/** Long tables, which have a row for each sensor and time. */
+import type { ReadingAnswers } from './answers.ts';
+import { classOf } from './cell-class.ts';
+import { columnNamed, type Layout } from './layout.ts';
+import { notLong } from './refusals.ts';
+import type { TimePlan } from './time-columns.ts';
+
+export interface SeriesColumns {
+  /** Together they name the sensor. */
+  readonly keys: readonly number[];
+  readonly value: number;
+  /** -1 if no column has the units. */
+  readonly unit: number;
+}
+
+const WIDTH_MAX = 12;
+const BETWEEN_KEYS = '\x1f';
+const sensorName =
+  /^(entity.?id|channel|var.?name|tag|tag.?(name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
+/** These name a sensor only where they tell rows of one time apart. */
+const vagueName =
+  /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
+const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
+export const unitName = /^(units?|unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
+/** Each other column of an InfluxDB export is a tag. */
+const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
+
+/** Null unless the table is long. Errors: AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`. */
+export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value: told }: ReadingAnswers): SeriesColumns | null {
+  if (sensor?.length === 0) return null;
+  const { names, sample } = layout;
+  const keys = sensor?.map((name) => columnNamed(layout, name)) ?? keysOf(layout, time);
+  const free = [...names.keys()].filter((column) => !keys.includes(column) && !time?.parts.some((part) => part.column === column));
+  const hasNumbers = (column: number) => sample.some((cells) => classOf(cells[column] ?? '') === 'number');
+  const named = free.filter((column) => valueName.test(names[column] ?? ''));
+  const value =
+    told === undefined ? (named.find(hasNumbers) ?? named[0] ?? (sensor && free.findLast(hasNumbers))) : columnNamed(layout, told);
+  if (time !== null && keys.length > 0 && value !== undefined && free.includes(value))
+    return { keys, value, unit: names.findIndex((name) => unitName.test(name)) };
+  if (sensor !== undefined || told !== undefined) throw notLong();
+  return null;
+}
+
+function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readonly number[] {
+  const called = (test: (name: string) => boolean) => names.flatMap((name, column) => (test(name.trim()) ? [column] : []));
+  if (names.includes('_field')) return [names.indexOf('_field'), ...called((name) => name !== '_field' && !influxName.test(name))];
+  if (time === null || width > WIDTH_MAX) return [];
+  const different = (...columns: number[]) => new Set(sample.map((cells) => columns.map((column) => cells[column]).join())).size;
+  const keys = called((name) => sensorName.test(name))
+    .filter((column) => sample.some((cells) => /[^\d.,-]/.test(cells[column] ?? '')))
+    .toSorted((left, right) => different(right) - different(left));
+  for (const column of called((name) => sensorName.test(name) || vagueName.test(name))) {
+    const known = [...time.parts.map((part) => part.column), ...keys];
+    if (different(column) * 2 <= sample.length && different(...known, column) >= 1.5 * different(...known)) keys.push(column);
+  }
+  return keys;
+}
+
+/** What tells the sensor of a row from all others. */
+export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): string {
+  if (keys.length === 1) return (cells[keys[0] as number] ?? '').trim();
+  return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
+}
+
+/** A name for each sensor: its first key, and those others that tell sensors apart. */
+export function sensorNames(sensors: readonly string[]): readonly string[] {
+  const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
+  let names = keys.map(([first = '']) => first);
+  for (let place = 1; place < (keys[0]?.length ?? 0); place++) {
+    const longer = names.map((name, sensor) => `${name} ${keys[sensor]?.[place]}`.trim());
+    if (new Set(longer).size > new Set(names).size) names = longer;
+  }
+  return names;
+}

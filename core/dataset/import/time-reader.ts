@@ -1,0 +1,140 @@
+/** Makes the time of a row from its cells. */
+import type { DecimalMark } from '../decimal.ts';
+import { isMissingMark } from './cell-class.ts';
+import { parseNumber, plainDecimal } from './numbers.ts';
+import type { TimePart, TimePlan } from './time-columns.ts';
+import { daysSince1970, TimeScanner } from './times.ts';
+import type { Zone } from './zones.ts';
+
+/** A greater count is no time: about the year 5000. */
+const SECONDS_MAX = 1e11;
+/** Greatest values of the parts that are whole numbers. */
+const greatest = {
+  year: 2200,
+  month: 12,
+  day: 31,
+  'day of the year': 366,
+  hour: 24,
+  minute: 59,
+  second: 60,
+  millisecond: 999,
+  'hour, minute and second': 240_000,
+  'hour and minute': 2400,
+} as const;
+
+/** Reads the time of each row by a plan. */
+export class TimeReader {
+  /** Since 1970 UTC, or on the local clock if the offset is null. */
+  seconds = 0;
+  nanos = 0;
+  /** The zone that the cell or the file names. */
+  offset: number | null = null;
+  #days = 0;
+  #year = 0;
+  #month = 0;
+  readonly #plan: TimePlan;
+  readonly #mark: DecimalMark;
+  readonly #scanner = new TimeScanner();
+
+  constructor(plan: TimePlan, mark: DecimalMark) {
+    this.#plan = plan;
+    this.#mark = mark;
+  }
+
+  /** Whether the row has a time, none, or something else in its place. */
+  read(cells: readonly string[]): 'time' | 'empty' | 'other' {
+    this.seconds = 0;
+    this.nanos = 0;
+    this.#days = 0;
+    this.offset = this.#plan.offset;
+    let isEmpty = false;
+    for (const { column, part } of this.#plan.parts) {
+      const cell = (cells[column] ?? '').trim();
+      if (cell !== '' && this.#add(cell, part)) continue;
+      if (cell !== '' && !isMissingMark(cell)) return 'other';
+      isEmpty = true;
+    }
+    if (isEmpty) return 'empty';
+    this.seconds += this.#days * 86_400 - (this.offset ?? 0) * 60;
+    return 'time';
+  }
+
+  /** Reads a time that is not the one of the row, such as that of a later change. */
+  readOther(cells: readonly string[], zone: Zone | null): 'time' | 'empty' | 'other' {
+    const found = this.read(cells);
+    if (found === 'time' && this.offset === null && zone !== null) this.settle(zone.offsetOf(this.seconds));
+    return found;
+  }
+
+  /** Makes a time on a local clock one in UTC. */
+  settle(offsetSeconds: number): void {
+    this.seconds -= offsetSeconds;
+    this.offset = offsetSeconds / 60;
+  }
+
+  #add(cell: string, part: TimePart): boolean {
+    const scan = this.#scanner;
+    if (part === 'date' || part === 'clock') {
+      if (!(part === 'date' ? scan.date(cell, this.#plan.order) : scan.time(cell))) return false;
+      if (part === 'date') this.#days = scan.days;
+      this.seconds += scan.clock;
+      this.nanos += scan.nanos;
+      if (scan.offset !== null) this.offset = scan.offset;
+      return true;
+    }
+    if (part === 'seconds since 1970' || part === 'seconds since the start' || part === 'days since 1900') {
+      if (part === 'seconds since 1970') this.offset = 0;
+      return this.#count(cell, part === 'days since 1900');
+    }
+    if (part === 'half of the day') {
+      this.seconds = (this.seconds % 43_200) + (/^p/i.test(cell) ? 43_200 : 0);
+      return /^[ap]m$/i.test(cell);
+    }
+    if (part === 'zone') {
+      this.offset = scan.time(`0:00 ${cell}`) ? scan.offset : null;
+      return this.offset !== null;
+    }
+    return this.#addWhole(Number(cell), part);
+  }
+
+  #addWhole(value: number, part: keyof typeof greatest): boolean {
+    if (!Number.isInteger(value) || value < 0 || value > greatest[part]) return false;
+    if (part === 'year') this.#year = value;
+    else if (part === 'month') {
+      this.#month = value;
+      this.#days = daysSince1970(this.#year, value, 1);
+    } else if (part === 'day') this.#days = daysSince1970(this.#year, this.#month, value);
+    else if (part === 'day of the year') this.#days = daysSince1970(this.#year, 1, 1) + value - 1;
+    else if (part === 'hour') this.seconds += value * 3600;
+    else if (part === 'minute') this.seconds += value * 60;
+    else if (part === 'second') this.seconds += value;
+    else if (part === 'millisecond') this.nanos = value * 1e6;
+    else if (part === 'hour, minute and second')
+      this.seconds += Math.floor(value / 10_000) * 3600 + (Math.floor(value / 100) % 100) * 60 + (value % 100);
+    else this.seconds += Math.floor(value / 100) * 3600 + (value % 100) * 60;
+    return true;
+  }
+
+  /** Reads a number of seconds or days exactly to the nanosecond. */
+  #count(cell: string, isDays: boolean): boolean {
+    const { decimals, start, step } = this.#plan;
+    const number = parseNumber(cell, this.#mark);
+    if (number === null) return false;
+    if (isDays) {
+      // A spreadsheet counts from 30 December 1899 and rounds to about a millisecond.
+      const milliseconds = Math.round((Number(plainDecimal(number.value)) - 25_569) * 86_400_000);
+      this.seconds = Math.floor(milliseconds / 1000);
+      this.nanos = (milliseconds - this.seconds * 1000) * 1e6;
+      return Math.abs(this.seconds) < SECONDS_MAX;
+    }
+    const { exponent } = number.value;
+    const digits = number.value.digits * BigInt(step);
+    const places = exponent - decimals + 9;
+    const since = places >= 0 ? digits * 10n ** BigInt(places) : digits / 10n ** BigInt(-places);
+    const nanos = since + BigInt(start.nanos);
+    const seconds = nanos / 1_000_000_000n - (nanos < 0n && nanos % 1_000_000_000n !== 0n ? 1n : 0n);
+    this.seconds = Number(seconds) + start.seconds;
+    this.nanos = Number(nanos - seconds * 1_000_000_000n);
+    return Math.abs(this.seconds) < SECONDS_MAX;
+  }
+}

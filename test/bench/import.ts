@@ -1,0 +1,76 @@
+/**
+ * `dataset inspect` and `dataset import` on a CSV file of five columns, each as a whole process, beside DuckDB.
+ * VOUCHSAFE_BENCH_DUCKDB names a folder in which `@duckdb/node-api` is installed. VOUCHSAFE_BENCH_ROWS has numbers of rows, with commas between them.
+ */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { vouchsafe } from '../kit/command-line.ts';
+import { createStoryNetwork } from '../kit/story-network.ts';
+
+const PIECE_ROWS = 100_000;
+const { VOUCHSAFE_BENCH_DUCKDB: duckdb, VOUCHSAFE_BENCH_ROWS: sizes = '2000000' } = process.env;
+const program = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
+const passphrase = 'the passphrase of a benchmark';
+const folder = mkdtempSync(join(tmpdir(), 'bench-import-'));
+const [file, home] = [join(folder, 'readings.csv'), join(folder, 'person')];
+
+const reportUsage = `data:text/javascript,process.on('exit', () => console.error('usage', JSON.stringify(process.resourceUsage())))`;
+/** The figures that an inspection gives. */
+const readWithDuckdb = `
+  const { DuckDBInstance } = await import('@duckdb/node-api');
+  const connection = await (await DuckDBInstance.create()).connect();
+  const query = 'SELECT count(*), count(COLUMNS(*)), min(COLUMNS(*)), max(COLUMNS(*)), sum(COLUMNS(* EXCLUDE (time, state))) FROM read_csv($1)';
+  console.log((await connection.runAndReadAll(query, [${JSON.stringify(file)}])).getRows()[0][0] + ' rows');`;
+
+function writeRows(rows: number): void {
+  writeFileSync(file, 'time,temperature (°C),pressure (kPa),flow,state\n');
+  for (let from = 0; from < rows; from += PIECE_ROWS) {
+    const lines = Array.from({ length: Math.min(PIECE_ROWS, rows - from) }, (_, step) => {
+      const row = from + step;
+      const time = new Date(Date.UTC(2026, 0, 1, 0, 0, row)).toISOString().replace('.000', '');
+      return `${time},${(20 + 5 * Math.sin(row / 977)).toFixed(2)},${(101 + Math.cos(row)).toFixed(3)},${(row * 7919) % 5003},${row % 50 < 40 ? 'on' : 'off'}\n`;
+    });
+    appendFileSync(file, lines.join(''));
+  }
+}
+
+function measure(name: string, rows: number, words: readonly string[], cwd = folder) {
+  const begin = performance.now();
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', reportUsage, ...words], {
+    cwd,
+    input: `${passphrase}\n`,
+    encoding: 'utf8',
+  });
+  const wall = (performance.now() - begin) / 1000;
+  if (status !== 0 || !stdout.includes(`${rows} rows`)) throw new Error(`${name} ended with ${status}:\n${stdout}${stderr}`);
+  const usage = JSON.parse(stderr.slice(stderr.lastIndexOf('usage ') + 6)) as NodeJS.ResourceUsage;
+  const processor = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
+  print(name, `${wall.toFixed(1)} s`, `${processor.toFixed(1)} s`, `${Math.round((usage.maxRSS * 1024) / 1e6)} MB`);
+  return { wall, processor };
+}
+
+function print(name: string, ...figures: readonly string[]): void {
+  process.stdout.write(`${name.padEnd(32)}${figures.map((figure) => figure.padStart(14)).join('')}\n`);
+}
+
+try {
+  await createStoryNetwork(folder, passphrase);
+  // The network does not run. Joining makes the home all the same, and an import needs no more.
+  await vouchsafe(['join', '--home', home, '--network', join(folder, 'network', 'network.json'), '--name', 'Ada'], { passphrase });
+  for (const rows of sizes.split(',').map(Number)) {
+    writeRows(rows);
+    print(`${rows} rows, ${Math.round(statSync(file).size / 1e6)} MB`, 'wall', 'processor', 'peak memory');
+    const ours = measure('inspect', rows, [program, 'dataset', 'inspect', file]);
+    measure('import, with the passphrase', rows, [program, 'dataset', 'import', file, '--home', home, '--passphrase-fd', '0']);
+    if (duckdb === undefined) print('DuckDB is not measured: VOUCHSAFE_BENCH_DUCKDB is not set.');
+    else {
+      const theirs = measure('DuckDB', rows, ['--input-type=module', '--eval', readWithDuckdb], duckdb);
+      print('inspect / DuckDB', (ours.wall / theirs.wall).toFixed(1), (ours.processor / theirs.processor).toFixed(1));
+    }
+  }
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}
