@@ -11,6 +11,7 @@ it('twelve validators lose nothing and agree on everything, whatever happens to 
   expect(report.kills).toBeGreaterThan(0);
   expect(report.viewChanges + report.leaderChanges).toBeGreaterThan(0);
   expect(report.acknowledged).toBeGreaterThan(100);
+  expect(report.tradeSteps).toBeGreaterThan(0);
   expect(report.aftermath.transactions).toBeGreaterThanOrEqual(report.acknowledged);
   expect(report.aftermath.certificates).toBe(12 * report.aftermath.blocks);
 });

@@ -22,7 +22,7 @@ seed ${seed}, ${minutes} minutes: ${[...report.byKind.values()].reduce((total, t
   ${report.kills} kills, ${report.pauses} pauses of processes, ${report.fullDisks} disks (${disks}); ${report.cutLogs} logs were cut by it
   ${report.viewChanges} view changes, ${report.leaderChanges} leader changes
   ${[...new Set(report.diskWords)].map((words) => `it said: ${words}`).join('\n  ')}
-load: ${report.acknowledged} transactions acknowledged, ${report.retries} sent again to another; final after ${seconds[0]} (half), ${seconds[1]} (99 of 100), ${seconds[2]} (all)
+load: ${report.acknowledged} transactions acknowledged, ${report.tradeSteps} of them steps of trades, ${report.retries} sent again to another; final after ${seconds[0]} (half), ${seconds[1]} (99 of 100), ${seconds[2]} (all)
 memory of a process: ${memoryMiB?.[0]} MiB when warm, at most ${memoryMiB?.[1]} MiB at the end
 present afterwards on each validator: ${aftermath.blocks} blocks with ${aftermath.transactions} transactions; ${aftermath.certificates} certificates verified with the genesis document
 violations: ${violations.length}`);

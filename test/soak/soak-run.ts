@@ -17,6 +17,7 @@ import { makeValidators, type ValidatorNetwork } from '../kit/validators.ts';
 import { Seeded } from '../simulator/seeded.ts';
 import { type Aftermath, examineChain } from './aftermath.ts';
 import { type Disturbance, disturbanceOrder, disturbances, type Place, planOf, type Scene } from './disturbances.ts';
+import { openMarket } from './market-load.ts';
 import { type SmallDisk, smallDisk } from './small-disk.ts';
 import { TransferLoad } from './transfer-load.ts';
 import { ask, type Member, statusOf, ValidatorProcesses } from './validator-processes.ts';
@@ -69,6 +70,8 @@ interface SoakReport {
   /** Members that asked for their votes after their log was cut. */
   readonly cutLogs: number;
   readonly acknowledged: number;
+  /** Those of them that were steps of trades. */
+  readonly tradeSteps: number;
   readonly retries: number;
   /** Milliseconds from sending to finality: half, 99 of 100, all. */
   readonly latencyMs: readonly [number, number, number];
@@ -153,7 +156,7 @@ class SoakRun {
       counter,
       perSecond,
       seed,
-      firstNonce: (wallet) => (wallet === 0 ? 1 : 0),
+      market: await openMarket(network.rpcUrls, chainId, wallets[0] as HDNodeWallet),
       onError: (what) => {
         if (!this.#isDiskFull) this.#violation(`a validator answered a transaction with an error: ${what}`);
       },
@@ -201,6 +204,7 @@ class SoakRun {
       leaderChanges: termsOf(last) - termsOf(first),
       cutLogs: this.#cutLogs,
       acknowledged: load.acknowledged.size,
+      tradeSteps: [...load.acknowledged.values()].filter(({ wallet }) => wallet === 0).length,
       retries: load.retries,
       latencyMs: [at(0.5), at(0.99), at(1)],
       memoryMiB,

@@ -1,5 +1,6 @@
 /**
  * A steady load of transactions from many accounts to random validators: transfers, and every fifth a call of a contract that counts.
+ * The first account trades at the market instead.
  * What a validator answered to counts as acknowledged; what none answered to is sent again, the same bytes, to another.
  */
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,6 +8,7 @@ import { type BaseWallet, Interface, Transaction } from 'ethers';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { Seeded } from '../simulator/seeded.ts';
+import type { MarketLoad } from './market-load.ts';
 
 interface LoadOptions {
   readonly wallets: readonly BaseWallet[];
@@ -17,8 +19,8 @@ interface LoadOptions {
   /** Transactions a second, of all accounts together. */
   readonly perSecond: number;
   readonly seed: number;
-  /** Nonces that the accounts have used already. */
-  readonly firstNonce: (wallet: number) => number;
+  /** What the first account sends. */
+  readonly market: MarketLoad;
   /** An answer that is an error of the validator. */
   readonly onError: (what: string) => void;
 }
@@ -76,28 +78,30 @@ export class TransferLoad {
   }
 
   async #send(wallet: number): Promise<void> {
-    const { wallets, rpcUrls, chainId, counter, perSecond, seed, firstNonce } = this.#options;
+    const { wallets, rpcUrls, chainId, counter, perSecond, seed, market } = this.#options;
+    const isTrader = wallet === 0;
     const random = new Seeded(seed * 1_000 + wallet);
     const signer = wallets[wallet] as BaseWallet;
     const provider = new ChainProvider(rpcUrls, chainId);
     const intervalMs = (1_000 * wallets.length) / perSecond;
     let dueMs = performance.now() + random.below(Math.ceil(intervalMs));
-    for (let nonce = firstNonce(wallet); ; nonce++) {
+    for (let nonce = isTrader ? market.firstNonce : 0; ; nonce++) {
       while (!this.#isOver && (performance.now() < dueMs || (this.#waiting[wallet] ?? 0) >= waitingMax))
         await delay(Math.max(20, Math.min(dueMs - performance.now(), retryMs)));
       if (this.#isOver) break;
       dueMs = Math.max(dueMs + intervalMs, performance.now() - 10 * intervalMs);
-      const isCall = nonce % everyFifth === everyFifth - 1;
+      const isCall = !isTrader && nonce % everyFifth === everyFifth - 1;
       const to = wallets[random.below(wallets.length)]?.address as string;
+      const plain = isCall
+        ? { to: counter, data: counterAbi.encodeFunctionData('count'), gasLimit: 100_000n }
+        : { to, value: 1n, gasLimit: 21_000n };
       const raw = await signer.signTransaction({
         type: 2,
         chainId,
         nonce,
         maxFeePerGas: 0n,
         maxPriorityFeePerGas: 0n,
-        ...(isCall
-          ? { to: counter, data: counterAbi.encodeFunctionData('count'), gasLimit: 100_000n }
-          : { to, value: 1n, gasLimit: 21_000n }),
+        ...(isTrader ? market.steps.next().value : plain),
       });
       const hash = Transaction.from(raw).hash as Hex;
       const sentMs = performance.now();

@@ -1,0 +1,104 @@
+/**
+ * Trades for the load: the real contracts, with verifying keys whose trapdoor is known, so that a proof costs the load no time.
+ * One account is owner, buyer and proxy. Its nonces keep the steps in order while validators are away.
+ */
+import { type BaseWallet, toBeHex, Wallet } from 'ethers';
+import { loadContractArtifact } from '../../core/adapters/chain/contract-artifacts.ts';
+import { deployContracts } from '../../core/adapters/chain/contract-deployment.ts';
+import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { fromHex, type Hex } from '../../core/base/bytes.ts';
+import type { ChainAccount } from '../../core/crypto/key-derivation.ts';
+import { tradeBinding, tradeOfferId, tradeRequestId } from '../../core/proofs/conditions/identifiers.ts';
+import { datasetIdOf } from '../../core/proofs/identifiers.ts';
+import type { ContractProof } from '../../core/proofs/proof.ts';
+import { parseVerifyingKey, type VerifyingKey } from '../../core/proofs/verifying-key.ts';
+import type { ContractName } from '../../core/sharing/chain.ts';
+import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { enrolmentTypes } from '../../core/sharing/enrolment.ts';
+import { signReceipt } from '../../core/sharing/trade/messages.ts';
+import { dataRecordTypes, signTypedData } from '../../core/sharing/typed-data.ts';
+import { trapdoorKey, trapdoorProof } from '../contracts/trapdoor-proofs.ts';
+
+const PRICE = 1000n;
+const ROOT = 7n;
+const MONTH_SECONDS = 30 * 24 * 3600;
+/** Stands for each hash, salt and key that the contracts only store. */
+const word = toBeHex(1, 32) as Hex;
+
+const callOf = (contract: ContractName, to: Hex, method: string, values: readonly unknown[], value = 0n) => ({
+  to,
+  value,
+  data: loadContractArtifact(contract).abi.encodeFunctionData(method, values),
+  gasLimit: 1_000_000n,
+});
+
+/** The transactions of one account, from its nonce on. */
+export interface MarketLoad {
+  readonly firstNonce: number;
+  readonly steps: Iterator<ReturnType<typeof callOf>, never>;
+}
+
+/** Deploys the contracts, enrols the wallet and records a dataset for it. */
+export async function openMarket(rpcUrls: readonly string[], chainId: number, wallet: BaseWallet): Promise<MarketLoad> {
+  const owner = wallet.address.toLowerCase() as Hex;
+  const account = { address: owner, privateKey: fromHex(wallet.privateKey as Hex) };
+  const provider = new ChainProvider(rpcUrls, chainId);
+  try {
+    const { entityRegistry, dataRecords, tradeMarket } = await deployContracts({
+      provider,
+      deployerKey: account.privateKey,
+      enrolmentAccount: owner,
+      parametersHash: word,
+      development: true,
+      verifyingKeys: { requirement: verifyingKey(14), readings: verifyingKey(3) },
+      proxies: [owner],
+      threshold: 1,
+    });
+    const send = (...call: Parameters<typeof callOf>) => sendAndWait(provider, new Wallet(wallet.privateKey, provider), callOf(...call), 0);
+    const roles = entityRoles.owner | entityRoles.consumer;
+    const enrolment = { pseudonym: owner, requestKey: word, messageKey: word, roles, expiry: 2 ** 40, secretCommitment: 0 };
+    const approval = signTypedData(account, { chainId, verifyingContract: entityRegistry }, enrolmentTypes, enrolment);
+    await send('entityRegistry', entityRegistry, 'enrol', [enrolment, approval]);
+    const datasetId = datasetIdOf(owner, word);
+    const record = { owner, datasetRoot: ROOT, headerHash: word, ciphertextHash: word, ciphertextSize: 1, recordedAt: 1 };
+    const signature = signTypedData(account, { chainId, verifyingContract: dataRecords }, dataRecordTypes, { datasetId, ...record });
+    await send('dataRecords', dataRecords, 'record', [word, ...Object.values(record), signature]);
+    return { firstNonce: await provider.getTransactionCount(owner), steps: trades(BigInt(chainId), tradeMarket, account, datasetId) };
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** One trade after another. Each step succeeds only if those before it did. */
+function* trades(chainId: bigint, market: Hex, account: ChainAccount, datasetId: Hex): MarketLoad['steps'] {
+  const call = (method: string, values: readonly unknown[], value = 0n) => callOf('tradeMarket', market, method, values, value);
+  for (let trade = 1n; ; trade++) {
+    const salt = toBeHex(trade, 32) as Hex;
+    const requestId = tradeRequestId(chainId, market, account.address, salt);
+    const offerId = tradeOfferId(requestId, datasetId);
+    const summaries = new Array<bigint>(8).fill(trade);
+    const proved = (dataset: bigint, id: Hex | bigint) => ({
+      answer: 1n,
+      summaries,
+      proof: trapdoorProof([1n, trade, ROOT, dataset, tradeBinding(id), 1n, ...summaries]),
+    });
+    const terms = { price: PRICE, deadline: Math.floor(Date.now() / 1000) + MONTH_SECONDS, exclusiveUntil: 0, everyReading: true };
+    yield call('publish', [salt, trade, terms, ROOT, proved(0n, requestId), '']);
+    yield call('proveReadings', [[{ summary: trade, before: 0, next: 0, proof: trapdoorProof([trade, 0n, 0n]) }]]);
+    const receipts = [signReceipt(account, { chainId, market }, offerId, word)];
+    const statement = proved(BigInt(datasetId), offerId);
+    yield call('offer', [{ requestId, datasetId, grantHash: word, statement, receipts, words: '' }], PRICE / 10n);
+    yield call('buy', [offerId], PRICE);
+    yield call('confirm', [offerId]);
+    yield call('withdraw', [account.address]);
+  }
+}
+
+function verifyingKey(nPublic: number): VerifyingKey {
+  const { alpha, beta, gamma, delta, ic } = trapdoorKey(nPublic);
+  const g1 = (point: ContractProof['a']) => [...point.map(String), '1'];
+  const g2 = (point: ContractProof['b']) => [...point.map((pair) => pair.map(String).reverse()), ['1', '0']];
+  const points = { vk_alpha_1: g1(alpha), vk_beta_2: g2(beta), vk_gamma_2: g2(gamma), vk_delta_2: g2(delta), IC: ic.map(g1) };
+  return parseVerifyingKey({ protocol: 'groth16', curve: 'bn128', nPublic, ...points });
+}
