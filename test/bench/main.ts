@@ -1,5 +1,5 @@
 /**
- * `npm run bench [NAME ...]`: runs the benchmarks one after another, each in a process of its own, and writes what they
+ * `npm run bench [NAME ...] [OPTIONS]`: runs the benchmarks one after another, each in a process of its own, and writes what they
  * print to docs/benchmarks.md with machine, date and command. A benchmark compares candidates within one run; its
  * absolute figures belong to the machine.
  */
@@ -26,6 +26,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'consensus-transfers': { title: 'Twelve validators with real transfers, beside anvil', arguments: ['transfers'], file: 'consensus' },
   'consensus-recovery': { title: 'The next final block after a leader or a group is gone', arguments: ['recovery'], file: 'consensus' },
   demo: { title: 'The demo on twelve validators, beside a chain of one', arguments: [] },
+  trade: { title: 'A trade from file to paid, a second buyer, and a large file', arguments: [] },
   app: { title: 'The app beside an empty Electron app', arguments: [], window: true },
   'app-data': { title: 'The window while a gigabyte is imported, and over a million rows', arguments: [], window: true },
 };
@@ -35,6 +36,9 @@ const begin = (name: string) => `<!-- begin ${name} -->`;
 const end = (name: string) => `<!-- end ${name} -->`;
 
 const asked = process.argv.slice(2);
+const firstOption = asked.findIndex((word) => word.startsWith('--'));
+/** These go to the benchmarks. */
+const options = firstOption === -1 ? [] : asked.splice(firstOption);
 const namesOf = (word: string) => Object.keys(benches).filter((name) => name === word || benches[name]?.file === word);
 const unknown = asked.find((word) => namesOf(word).length === 0);
 if (unknown !== undefined) {
@@ -49,7 +53,7 @@ for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(bench
 /** What a benchmark printed; it is shown while it runs. */
 function run(name: string): Promise<string> {
   const file = fileURLToPath(new URL(`./${benches[name]?.file ?? name}.ts`, import.meta.url));
-  const words = [process.execPath, file, ...(benches[name]?.arguments ?? [])];
+  const words = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
   // A window needs a display; where there is none, a virtual one.
   if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) words.unshift('xvfb-run', '-a');
   const child = spawn(words[0] as string, words.slice(1), {
@@ -75,7 +79,7 @@ function record(name: string, text: string, load: string): void {
     begin(name),
     `## ${benches[name]?.title}`,
     '',
-    `\`npm run bench -- ${name}\` on ${new Date().toISOString().slice(0, 10)}; ${machine}; load average ${load} when it began.`,
+    `\`npm run bench -- ${[name, ...options].join(' ')}\` on ${new Date().toISOString().slice(0, 10)}; ${machine}; load average ${load} when it began.`,
     '',
     '```',
     text.trimEnd(),
