@@ -1,0 +1,58 @@
+/** Each changed payload gets a verdict. An error instead would keep the judge from deciding, and a cheating owner would keep the deposit. */
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { zstdCompressSync } from 'node:zlib';
+import fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { openTable } from '../../core/adapters/datasets/received-table.ts';
+import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
+import { encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
+import { concatBytes, toHex } from '../../core/base/bytes.ts';
+import { Encoder } from '../../core/base/codec.ts';
+import { encodeIntegers, encodeTexts } from '../../core/dataset/table/frames.ts';
+import { encodeManifest } from '../../core/dataset/table/payload.ts';
+import { decimalsOf, EMPTY } from '../../core/dataset/table/table.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-payload-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const seed = toHex(new Uint8Array(32));
+const hash = await loadPoseidon();
+
+const units = fc.array(fc.constantFrom('km9', 'um9', 'h-9', '[psi]9', '[degF]', '%', 'constructor', '(', '/'), { maxLength: 4 });
+const cell = fc.constantFrom(0n, 1n, -1n, 2n ** 32n - 3n, EMPTY, EMPTY + 1n, -EMPTY - 1n);
+const column = fc.constantFrom('number', 'time', 'text').chain((kind) =>
+  fc.record({
+    kind: fc.constant(kind),
+    title: fc.string(),
+    unit: kind === 'number' ? units.map((parts) => parts.join('.')) : fc.constant(kind === 'time' ? 's' : ''),
+    decimals: fc.constantFrom(...decimalsOf[kind]),
+    rounded: fc.boolean(),
+    content:
+      kind === 'text'
+        ? fc.tuple(fc.string({ unit: 'binary' }), fc.string()).map(encodeTexts)
+        : fc.tuple(cell, cell).map((cells) => encodeIntegers(BigInt64Array.from(cells))),
+  }),
+);
+/** Bytes to overwrite, counted from the end, where the frame is. */
+const changes = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 1 });
+
+test('a payload with extreme cells, strange units or a changed byte fails at a step', async () => {
+  const steps = new Set<number | null>();
+  const judged = fc.asyncProperty(column, changes, async (made, changed) => {
+    const manifest = encodeManifest({ columns: [made], rows: 2, seed, original: null });
+    const bytes = concatBytes(manifest, new Encoder().bytes(zstdCompressSync(made.content)).finish());
+    for (const [back, value] of changed) bytes[bytes.length - 1 - back] = value;
+    const outputPath = join(mkdtempSync(join(folder, 'case-')), 'file');
+    const key = randomBytes(32);
+    const label = { chunkBytes: 4096, plaintextBytes: bytes.length, context: Uint8Array.of(1) };
+    await encryptToFile({ source: Readable.from([bytes]), outputPath, encapsulatedKey: key, label });
+    const expected = { datasetId: seed, datasetRoot: 1n, asked: null };
+    const verdict = await openTable(outputPath, `${outputPath}-table`, { key, label }, expected, hash, {});
+    steps.add(verdict.ok ? null : verdict.step);
+  });
+  await fc.assert(judged, { numRuns: 100 });
+  expect(steps).toEqual(new Set([3, 4]));
+});
