@@ -81,6 +81,8 @@ export interface OrderedLedger {
 
 /** Something that orders the blocks of a ledger. */
 export interface Ordering {
+  /** Whether the ledger lost blocks and only fetches them again. Clients must not see it meanwhile. */
+  readonly isRefilling?: boolean;
   /** Where it stands, as a JSON value for operators. */
   status(): unknown;
   /** Ends after the block in progress. */

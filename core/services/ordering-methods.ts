@@ -12,7 +12,7 @@ const oneHeight = z.tuple([z.int().min(1).max(Number.MAX_SAFE_INTEGER)]);
 const oneTime = z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)]);
 
 /** A validator as its methods see it. */
-interface OrderedChain {
+export interface OrderedChain {
   readonly genesis: GenesisDocument;
   readonly ledger: OrderedLedger;
   readonly ordering: Ordering;

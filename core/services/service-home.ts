@@ -2,6 +2,7 @@
  * The home folder of a service: `service.json` says what it is and where it listens, `network.json` which network it
  * serves, and a validator has `genesis.json`. Keys are in sealed documents beside them.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -19,7 +20,7 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { textFile } from '../adapters/system/text-file.ts';
 import type { ProposedBlocks } from '../adapters/validator/proposed-blocks.ts';
-import type { OrderingEvent } from '../adapters/validator/rbft-ordering.ts';
+import type { OrderingEvent, OrderingStatus } from '../adapters/validator/rbft-ordering.ts';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, utf8 } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
@@ -32,6 +33,7 @@ import { readNetworkFile } from '../sharing/network-file.ts';
 import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
 import type { ProxyStorage } from './proxy.ts';
+import type { ValidatorConfig } from './validator.ts';
 
 const listen = z.strictObject({
   host: z.string().max(255),
@@ -68,6 +70,8 @@ export interface Running {
   readonly url: string;
   /** What lies at it, where it is a proxy. */
   readonly storage?: () => Promise<ProxyStorage>;
+  /** Where it stands, where it is a validator. */
+  readonly status?: () => OrderingStatus;
   /** Writes its ledger as it is now to a new folder, where it is a validator. */
   readonly copyLedger?: (folder: string) => Promise<void>;
   stop(): Promise<void>;
@@ -147,7 +151,8 @@ async function startOrderingValidator(
   const { ProposedBlocks } = await import('../adapters/validator/proposed-blocks.ts');
   verify ??= rememberingVerifier();
   const shared = verify;
-  const validator = await start({
+  const { replacingDamaged } = await import('../adapters/ledger/ledger-folder.ts');
+  const config: ValidatorConfig = {
     folder: join(home, 'ledger'),
     genesis: document,
     verify: shared,
@@ -171,9 +176,15 @@ async function startOrderingValidator(
         onFailure: onOrderingFailure,
       });
     },
-  });
+  };
+  const validator = await replacingDamaged(
+    config.folder,
+    () => start(config),
+    (keptIn) => log({ event: 'ledger-damaged', data: { keptIn } }),
+  );
   return {
     name: 'validator',
+    status: () => validator.status() as OrderingStatus,
     url: validator.rpcUrl,
     copyLedger: (folder) => validator.copyLedger(folder),
     stop: async () => {

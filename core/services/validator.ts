@@ -1,4 +1,5 @@
 /** The validator: a ledger in a folder, whose blocks an ordering decides with others, served as Ethereum JSON-RPC. */
+
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ListenAddress } from '../adapters/http/http-service.ts';
 import { createEthereumjsEvm } from '../adapters/ledger/ethereumjs-evm.ts';
@@ -23,7 +24,7 @@ import type { Keccak256 } from '../ledger/merkle-patricia-trie.ts';
 import type { OrderedLedger, Ordering } from '../ledger/ordering.ts';
 import { PaceHistory } from '../ledger/pace.ts';
 import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../ledger/transaction.ts';
-import { orderingMethods } from './ordering-methods.ts';
+import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
 
 /** Begins to order the blocks of a ledger that was opened; `onFailure` is told of what ends it. */
 export type StartOrdering = (
@@ -64,6 +65,7 @@ export interface Validator {
   readonly webSocketUrl: string;
   /** Hash of the genesis block: the name of the network. */
   readonly genesisHash: Hex;
+  status(): unknown;
   /** Writes the ledger as it is now to a new folder, and goes on meanwhile. */
   copyLedger(folder: string): Promise<void>;
   stop(): Promise<void>;
@@ -97,6 +99,7 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
     rpcUrl: first.rpcUrl,
     webSocketUrl: first.rpcUrl.replace(/^http/, 'ws'),
     genesisHash: first.genesisHash,
+    status: () => (running ?? first).status(),
     copyLedger: async (folder) => {
       await replacing;
       await (running ?? first).copyLedger(folder);
@@ -156,23 +159,7 @@ async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) =
     throw error;
   }
   try {
-    const ofEthereum = ethereumMethods({
-      ledger,
-      clock,
-      random: systemRandom,
-      keccak256: crypto.keccak256,
-      clientVersion: 'Vouchsafe/0.1.0',
-    });
-    const onFailure = (method: string, error: unknown): void => {
-      log(`${method} failed: ${error instanceof Error ? error.message : String(error)}`);
-      if (isAppError(error, 'LEDGER_DISK_FAILED')) fail(error);
-    };
-    const methods = new Map([...ofEthereum, ...orderingMethods({ genesis, ledger, ordering, pace })]);
-    const { host = '127.0.0.1', port, tls, publicHosts } = config;
-    server = await startJsonRpcServer({
-      listen: { host, port, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },
-      handler: { methods, onFailure, pause: nextEvents },
-    });
+    server = await serve(config, { genesis, ledger, ordering, pace }, crypto.keccak256, fail);
   } catch (error) {
     await ordering.stop();
     await store.close();
@@ -181,6 +168,7 @@ async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) =
   const opened: OpenValidator = {
     rpcUrl: server.url,
     genesisHash: ledger.genesisHash,
+    status: () => ordering.status(),
     copyLedger: (folder) => copyFrozen(store, folder),
     stop: async () => {
       await server.close();
@@ -195,6 +183,26 @@ async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) =
   // After whoever opened it has it.
   void copy.installed.then(nextEvents).then(() => onCopied(opened));
   return opened;
+}
+
+/** Answers clients over JSON-RPC. */
+function serve(
+  config: ValidatorConfig,
+  chain: OrderedChain & { readonly ledger: Ledger },
+  keccak256: Keccak256,
+  fail: (error: unknown) => void,
+): Promise<JsonRpcServer> {
+  const { host = '127.0.0.1', port, tls, publicHosts, clock = systemClock } = config;
+  const ofEthereum = ethereumMethods({ ledger: chain.ledger, clock, random: systemRandom, keccak256, clientVersion: 'Vouchsafe/0.1.0' });
+  const onFailure = (method: string, error: unknown): void => {
+    config.log?.(`${method} failed: ${error instanceof Error ? error.message : String(error)}`);
+    if (isAppError(error, 'LEDGER_DISK_FAILED') || isAppError(error, 'LEDGER_STORE_CORRUPT')) fail(error);
+  };
+  return startJsonRpcServer({
+    listen: { host, port, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },
+    handler: { methods: new Map([...ofEthereum, ...orderingMethods(chain)]), onFailure, pause: nextEvents },
+    refusal: chain.ordering.isRefilling ? 'this validator copies its ledger again: ask another one' : undefined,
+  });
 }
 
 /** Where the ledger of the others is copied, while that in `store` follows them. */

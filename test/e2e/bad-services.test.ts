@@ -2,7 +2,7 @@
  * Services that die at each start, that find their state damaged, or that have another time: the window says so, everything
  * else goes on, and with the cause away the service comes back with all that it had.
  */
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start as startValidator, type Validator } from '../../core/services/validator.ts';
@@ -106,12 +106,14 @@ describe('a damaged state', () => {
       .map((name) => join(folder, name))
       .toSorted((one, other) => statSync(other).size - statSync(one).size)[0] as string;
 
-  test("a validator's: its group says so and changes nothing, the chain goes on with the others, and the good files bring it back", async () => {
+  test("a validator's, the second time: its group says so and changes nothing, the chain goes on with the others, and the good files bring it back", async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
     const damaged = 'validator-1-1';
     await ask(window, 'ownNetwork.stop', { networkId: network });
     const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
+    // After the first damage, a validator copies its ledger again by itself.
+    mkdirSync(`${ledger}-damaged`);
     const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
     await open('Network');
     await window.getByRole('button', { name: 'Start', exact: true }).click();

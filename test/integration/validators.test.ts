@@ -1,4 +1,5 @@
 /** Twelve validators with sockets and disks of their own, in one process: what they make final, through stops, and what proves it. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,10 +7,17 @@ import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
+import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { openLevel } from '../../core/adapters/ledger/level-ledger-store.ts';
+import { filesIn } from '../../core/adapters/validator/log-files.ts';
+import { FileVoteLog } from '../../core/adapters/validator/vote-log.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import type { CertifiedBytes } from '../../core/ledger/certified-block.ts';
+import { receiptsKey } from '../../core/ledger/ledger-store.ts';
 import { verifyBlock } from '../../core/services/block-verification.ts';
 import { type Running, startService } from '../../core/services/service-home.ts';
+import { openValidatorKeys } from '../../core/services/validator-state.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { makeValidators, type ValidatorNetwork } from '../kit/validators.ts';
 
@@ -122,6 +130,61 @@ describe('twelve validators', () => {
     for (const home of network.homes.flat()) await start(home);
     expect(await blocksAt(height)).toEqual(before);
     expect(await transfer(7)).toBeGreaterThan(height);
+  });
+});
+
+describe('a validator with a damaged ledger', () => {
+  async function damage(home: string): Promise<void> {
+    await stop(home);
+    const plain = await openLevel(join(home, 'ledger'));
+    await plain.write([{ key: receiptsKey(1), value: new Uint8Array(20) }]);
+    await plain.close();
+  }
+
+  /** Leaves the vote log without old blocks, as it is after some days. */
+  async function compactLog(home: string, height: number): Promise<void> {
+    const store = await HomeStore.open(home, lock);
+    const { logId } = await openValidatorKeys(homeDocuments(store), home);
+    await store.close();
+    const onFailure = (error: unknown) => failures.push(error);
+    const { log, records } = await FileVoteLog.open({
+      files: filesIn(home),
+      logId,
+      settledHeight: () => height,
+      compactionBytes: 1,
+      onFailure,
+    });
+    await new Promise<void>((done) => log.append(records.filter(({ kind }) => kind === 'final').slice(-1), done));
+    await log.close();
+  }
+
+  test('fills a new one from its vote log, and refuses to start after more damage', async () => {
+    const home = network.homes[1]?.[0] as string;
+    const height = await transfer(3);
+    await damage(home);
+    await start(home);
+    const provider = providerAt(3);
+    expect(await provider.getBlockNumber()).toBe(height);
+    provider.destroy();
+    await damage(home);
+    await expect(start(home)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
+    rmSync(join(home, 'ledger'), { recursive: true });
+    await start(home);
+  });
+
+  test('serves no client until it has copied the blocks of the others, and then votes again', async () => {
+    const [home, neighbour, third] = network.homes[0] as [string, string, string];
+    const height = await transfer(0);
+    for (const each of network.homes.flat()) await stop(each);
+    await damage(home);
+    await compactLog(home, height);
+    await start(home);
+    expect((await fetch(network.rpcUrls[0] as string, { method: 'POST' })).status).toBe(503);
+    // These make no block without its vote.
+    for (const other of [neighbour, ...network.homes.slice(1, 3).flat()]) await start(other);
+    const blocks = await blocksAt(await transfer(1));
+    expect(new Set(blocks.map(({ stateRoot }) => stateRoot)).size).toBe(1);
+    for (const other of [third, ...network.homes.slice(3).flat()]) await start(other);
   });
 });
 

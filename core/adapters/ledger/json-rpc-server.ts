@@ -38,8 +38,15 @@ const answerAheadMax = 65_536;
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
+interface ServerOptions {
+  readonly listen: ListenAddress;
+  readonly handler: RpcHandler;
+  /** If given, every request gets this with status 503, and clients ask another node. */
+  readonly refusal?: string | undefined;
+}
+
 /** Listens; port 0 takes any that is free. Errors: LEDGER_PORT_TAKEN, LEDGER_HOST_REFUSED, SERVICE_CERTIFICATE_UNUSABLE. */
-export async function startJsonRpcServer({ listen, handler }: { listen: ListenAddress; handler: RpcHandler }): Promise<JsonRpcServer> {
+export async function startJsonRpcServer({ listen, handler, refusal }: ServerOptions): Promise<JsonRpcServer> {
   const { host, port, tls, publicHosts = [] } = listen;
   if (!loopbackNames.has(host) && tls === undefined) {
     throw new AppError('LEDGER_HOST_REFUSED', {
@@ -60,6 +67,7 @@ export async function startJsonRpcServer({ listen, handler }: { listen: ListenAd
   server.addHook('onRequest', async (request, reply) => {
     if (!isForThisServer(request, publicHosts))
       return reply.code(403).type('application/json').send(refuseRpc(rpcErrorCodes.request, 'Host or Origin is not this machine'));
+    if (refusal !== undefined) return reply.code(503).type('application/json').send(refuseRpc(rpcErrorCodes.limit, refusal));
     const waitSeconds = tls === undefined ? 0 : limiter.take(networkOf(request.ip));
     if (waitSeconds > 0) return refuseBusy(reply, waitSeconds);
   });

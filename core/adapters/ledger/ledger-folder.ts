@@ -5,13 +5,13 @@
 
 import { existsSync } from 'node:fs';
 import { rm, statfs } from 'node:fs/promises';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { snapshotBytesMax, stateEntriesMax } from '../../consensus/limits.ts';
 import { LedgerCopy, type LedgerCopyOptions } from '../../ledger/ledger-copy.ts';
 import { type LedgerStore, pendingRange, type StoreView } from '../../ledger/ledger-store.ts';
 import { mempoolTransactionsMax } from '../../ledger/limits.ts';
-import { flushFolder, renameDurably } from '../system/atomic-file.ts';
+import { flushFolder, renameDurably, writing } from '../system/atomic-file.ts';
+import { inBatches } from './checked-store.ts';
 import { openLevelLedgerStore } from './level-ledger-store.ts';
 
 /** Bytes that a copy leaves free on the disk: the ledger and the vote log go on being written, and a validator that cannot write them ends. */
@@ -30,18 +30,31 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
   return openLevelLedgerStore(folder);
 }
 
+/**
+ * Starts on the ledger, or on an empty one if that is damaged. The damaged folder is kept under another name. While it is there, more damage
+ * is an error: a failing disk needs a person.
+ */
+export async function replacingDamaged<Started>(
+  folder: string,
+  start: () => Promise<Started>,
+  onKept: (folder: string) => void,
+): Promise<Started> {
+  try {
+    return await start();
+  } catch (error) {
+    const kept = `${folder}-damaged`;
+    if (!isAppError(error, 'LEDGER_STORE_CORRUPT') || existsSync(kept)) throw error;
+    await writing(kept, () => renameDurably(folder, kept));
+    onKept(kept);
+    return start();
+  }
+}
+
 /** Writes all of a ledger to a new folder. Errors: those of its writes. */
 export async function copyLedger(ledger: StoreView, folder: string): Promise<void> {
   const copy = await openLevelLedgerStore(folder);
   try {
-    let from = Uint8Array.of(0);
-    for (;;) {
-      const entries = await ledger.scan({ from, to: Uint8Array.of(255), limit: stateEntriesMax, bytesMax: snapshotBytesMax });
-      const last = entries.at(-1);
-      if (last === undefined) return;
-      await copy.write(entries.map(([key, value]) => ({ key, value })));
-      from = Uint8Array.of(...last[0], 0);
-    }
+    await inBatches(ledger, (entries) => copy.write(entries));
   } finally {
     await copy.close();
   }

@@ -1,9 +1,12 @@
 /** The ledger's store on LevelDB. Every write is one batch that is synced before it resolves, so that it is there whole after a crash or not at all. */
+
 import { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { corruptStore } from '../../ledger/head-record.ts';
 import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-store.ts';
+import { flushFolder } from '../system/atomic-file.ts';
+import { checkedStore } from './checked-store.ts';
 
 type Snapshot = ReturnType<ClassicLevel['snapshot']>;
 
@@ -12,6 +15,15 @@ const writeBufferBytes = 16_777_216;
 
 /** Opens the store in a folder, which is made if it does not exist. Errors: LEDGER_FOLDER_LOCKED, LEDGER_FOLDER_UNUSABLE, LEDGER_STORE_CORRUPT. */
 export async function openLevelLedgerStore(folder: string): Promise<LedgerStore> {
+  const plain = await openLevel(folder);
+  return checkedStore(plain, () => damaged(folder)).catch(async (error: unknown) => {
+    await plain.close();
+    throw error;
+  });
+}
+
+/** The values as LevelDB holds them. */
+export async function openLevel(folder: string): Promise<LedgerStore> {
   const database = new ClassicLevel<Uint8Array, Uint8Array>(folder, {
     keyEncoding: 'view',
     valueEncoding: 'view',
@@ -51,6 +63,8 @@ export async function openLevelLedgerStore(folder: string): Promise<LedgerStore>
     write: async (writes) => {
       try {
         await database.batch(writes.map(operation), { sync: true });
+        // LevelDB's sync leaves the batch in the cache of the drive there.
+        if (process.platform === 'darwin') await flushFolder(folder);
       } catch (error) {
         throw new AppError(
           'LEDGER_DISK_FAILED',

@@ -117,6 +117,11 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     });
   }
 
+  /** Resolves when everything that was asked so far is done. */
+  settled(): Promise<void> {
+    return this.#work;
+  }
+
   /** Ends after what is under way; what waits is left out. */
   async stop(): Promise<void> {
     this.#isOver = true;
@@ -204,6 +209,13 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
     records.push({ kind: 'epoch', epoch: number, start, members: membersOf(validators) });
   }
   return height > startHeight ? [...records, { kind: 'final', certificate: votesAt(height) }] : records;
+}
+
+/** The highest final block that a vote log names without holding it. A ledger below this height cannot be filled from the log. */
+export function heightBeforeLog(log: readonly DurableRecord[]): number {
+  const bodies = new Set(log.flatMap((record) => (record.kind === 'body' ? record.block.hash : [])));
+  const finals = log.flatMap((record) => (record.kind === 'final' ? record.certificate : record.kind === 'epoch' ? record.start : []));
+  return finals.findLast(({ blockHash }) => !bodies.has(blockHash))?.height ?? 0;
 }
 
 function diverged({ height, hash }: ProposedBlock, reason: string): AppError {

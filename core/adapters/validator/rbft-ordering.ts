@@ -17,7 +17,7 @@ import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { membersOf, type ValidatorList } from '../../ledger/validators.ts';
 import { signerOf } from '../system/node-ed25519.ts';
 import { systemClock } from '../system/system-clock.ts';
-import { OrderedConsensusLedger, recordsOfLedger } from './consensus-ledger.ts';
+import { heightBeforeLog, OrderedConsensusLedger, recordsOfLedger } from './consensus-ledger.ts';
 import { filesIn } from './log-files.ts';
 import { MisbehaviourReporter } from './misbehaviour-reporter.ts';
 import type { StrangerStatus } from './peer-listener.ts';
@@ -73,6 +73,8 @@ export type OrderingEvent =
   | { readonly kind: 'votes-lost' }
   /** It is far behind, and could not copy the ledger of the others: it follows block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
+  /** The ledger lost blocks. The validator neither votes nor answers clients until it has them again. */
+  | { readonly kind: 'ledger-refilling'; readonly from: number; readonly to: number }
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence; readonly accused: Hex; readonly epoch: number };
 
 /** Where a validator stands, for whoever shows it. */
@@ -81,6 +83,8 @@ export interface OrderingStatus {
   readonly epoch: number;
   readonly groups: readonly (readonly Hex[])[];
   readonly height: number;
+  /** Blocks that another validator claims to have beyond this ledger. */
+  readonly lag: number;
   readonly view: number;
   readonly isViewEntered: boolean;
   /** Whether it signs nothing, because it may have signed, or has, what its log does not hold. */
@@ -109,7 +113,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     isOver = true;
     options.onFailure(error);
   };
-  const { log, restored, isCut } = await openVoteLog(options, fail);
+  const { log, voter, refillTo } = await openVoteLog(options, fail);
   const reporter = new MisbehaviourReporter({ ledger, key: keys.account, onFailure: fail });
   const port = new OrderedConsensusLedger({
     ledger,
@@ -118,6 +122,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     onCommitted: () => {
       peers.meet();
       reporter.advance();
+      if (port.height === refillTo) options.copyPlace.install();
     },
     onInvalid: ({ height, hash }, reason) => onEvent({ kind: 'invalid-block', height, hash, reason }),
     onFailure: fail,
@@ -136,6 +141,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     onEnvelope: (from, envelope) => {
       if (isOver) return;
       snapshots.receive(from, envelope.messages, peers.has(from));
+      peers.hear(from, envelope.messages);
       runtime.receive(from, envelope);
     },
     random: () => randomInt(2 ** 32) / 2 ** 32,
@@ -147,16 +153,12 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   const runtime = new Runtime({
     genesisHash: ledger.genesisHash,
     members: membersOf(validators),
-    key,
-    sign: signerOf(keys.consensus),
+    ...voter,
     verify,
     isWellFormed: (block) => blocks.read(block) !== null,
     random: (bound) => randomInt(bound),
-    restored,
-    mustAsk: isCut,
     onAsked: () => void log.confirmCut().catch(fail),
     onVotesLost: () => onEvent({ kind: 'votes-lost' }),
-    log,
     ledger: port,
     send: (to, envelope) => transport.send(to, envelope),
     onRefused,
@@ -165,12 +167,15 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
       reporter.report({ epoch, evidence });
     },
   });
+  // Clients are served once the ledger has the blocks of the log.
+  await port.settled();
   peers.meet();
   transport.announce();
   spreadTransactions(ledger, runtime);
   const ticking = startTicking(runtime, port, () => isOver);
   return {
-    status: () => statusOf(key, runtime, transport),
+    isRefilling: refillTo !== null,
+    status: () => ({ ...statusOf(key, runtime, transport), lag: peers.lag }),
     stop: async () => {
       isOver = true;
       reporter.stop();
@@ -183,15 +188,39 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   };
 }
 
-/** The vote log with what it lacks of the ledger's blocks; `restored` is all that it holds then. */
-async function openVoteLog({ ledger, folder, keys }: RbftOptions, onFailure: (error: unknown) => void) {
+/**
+ * The vote log, with what it lacks of the ledger's blocks, and the validator as a voter. If the ledger lost blocks up to `refillTo`, the
+ * validator is an observer instead: it has no key and leaves the log untouched, so it cannot vote twice at a height.
+ */
+async function openVoteLog({ ledger, folder, keys, onEvent }: RbftOptions, onFailure: (error: unknown) => void) {
   const settledHeight = () => ledger.head().header.height;
   const { log, records, isCut } = await FileVoteLog.open({ files: filesIn(folder), logId: keys.logId, settledHeight, onFailure });
+  const refillTo = heightBeforeLog(records);
+  if (settledHeight() < refillTo) {
+    onEvent({ kind: 'ledger-refilling', from: settledHeight(), to: refillTo });
+    return { log, refillTo, voter: { ...observer, restored: recordsOfLedger(ledger, []) } };
+  }
   // A log that was cut is asked for first: the ledger knows nothing of votes. That of a restored validator is empty, and may be so everywhere.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
-  return { log, restored: [...records, ...copied], isCut };
+  const voter = {
+    key: publicKeyName(keys.consensus),
+    sign: signerOf(keys.consensus),
+    log,
+    restored: [...records, ...copied],
+    mustAsk: isCut,
+  };
+  return { log, refillTo: null, voter };
 }
+
+const observer = {
+  key: '0x' as Hex,
+  sign: (): never => {
+    throw new TypeError('an observer signs nothing');
+  },
+  log: { append: (_: unknown, done: () => void) => queueMicrotask(done) },
+  mustAsk: false,
+};
 
 /** Gives other nodes copies of the ledger, and asks them for one when this validator is far behind. */
 function exchangeSnapshots(
@@ -243,6 +272,8 @@ class LedgerPeers {
   readonly #ledger: OrderedLedger;
   readonly #ownKey: Hex;
   readonly #transport: PeerTransport;
+  /** The height that each one claimed last. Only operators look at it. */
+  readonly #heights = new Map<Hex, number>();
   #met: string | null = null;
   #names: ReadonlySet<Hex> = new Set();
 
@@ -254,6 +285,19 @@ class LedgerPeers {
 
   has(name: Hex): boolean {
     return this.#names.has(name);
+  }
+
+  get lag(): number {
+    const { height } = this.#ledger.head().header;
+    return Math.max(height, ...[...this.#names].map((name) => this.#heights.get(name) ?? 0)) - height;
+  }
+
+  hear(from: Hex, messages: readonly Message[]): void {
+    if (!this.has(from)) return;
+    for (const message of messages) {
+      if (message.kind === 'poll') this.#heights.set(from, message.finalHeight);
+      else if (message.kind === 'certificate') this.#heights.set(from, message.certificate.height - 1);
+    }
   }
 
   /** Connects with those whom the ledger names now. */
@@ -299,7 +343,7 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
   return setInterval(() => setImmediate(tick), tickMs);
 }
 
-function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): OrderingStatus {
+function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): Omit<OrderingStatus, 'lag'> {
   const { committee, machine, final } = runtime;
   const nameOf = (member: number | null | undefined): Hex | null =>
     member === null || member === undefined ? null : committee.nameOf(member);

@@ -19,7 +19,7 @@ export interface CopyPlace {
   /** Begins a copy in place of any other, with the blocks of the ledger; null if it is not wanted any more. */
   begin(isWanted: () => boolean): Promise<LedgerCopy | null>;
   discard(): Promise<void>;
-  /** Ends everything that runs on the ledger, and begins anew on the copy. */
+  /** Ends everything that runs on the ledger, and starts again: on the copy, unless that is discarded meanwhile. */
   install(): void;
 }
 

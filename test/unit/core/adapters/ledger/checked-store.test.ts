@@ -1,0 +1,50 @@
+/** Damage that LevelDB does not notice, and stores of format 1. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { expect, test } from 'vitest';
+import { checkedStore } from '../../../../../core/adapters/ledger/checked-store.ts';
+import { openLevel, openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
+import { toHex, utf8 } from '../../../../../core/base/bytes.ts';
+import { blockKey, codeKey, type LedgerStore } from '../../../../../core/ledger/ledger-store.ts';
+import { withFolder } from '../../../../kit/ledger-network.ts';
+
+const entry = { key: codeKey(sha256(utf8('key'))), value: sha256(utf8('value')) };
+const damaged = () => new Error('damaged');
+
+test.each(['key', 'value'] as const)('finds one changed bit of a %s on the disk', (part) =>
+  withFolder(async (folder) => {
+    const store = await openLevelLedgerStore(folder);
+    await store.write([entry]);
+    await store.close();
+    // Opening moves the journal into a table.
+    await (await openLevelLedgerStore(folder)).close();
+    const table = join(folder, readdirSync(folder).find((name) => name.endsWith('.ldb')) as string);
+    const bytes = readFileSync(table);
+    const at = bytes.indexOf(entry[part].subarray(8, 20));
+    bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+    writeFileSync(table, bytes);
+    await expect(openLevelLedgerStore(folder)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
+  }),
+);
+
+test('refuses a value that changed while the store was open', () =>
+  withFolder(async (folder) => {
+    const plain = await openLevel(folder);
+    const store = await checkedStore(plain, damaged);
+    await plain.write([entry]);
+    expect(() => store.get(entry.key)).toThrow('damaged');
+    await store.close();
+  }));
+
+test('keeps every value of format 1, although the upgrade is interrupted after each batch', () =>
+  withFolder(async (folder) => {
+    const entries = Array.from({ length: 21_000 }, (_, height) => ({ key: blockKey(height), value: entry.value.slice(0, height % 9) }));
+    const plain = await openLevel(folder);
+    await plain.write(entries);
+    const write: LedgerStore['write'] = (writes) => plain.write(writes).then(() => Promise.reject(new Error('the power failed')));
+    for (let batch = 0; batch < 4; batch++) await expect(checkedStore({ ...plain, write }, damaged)).rejects.toThrow('the power failed');
+    const store = await checkedStore({ ...plain, write }, damaged);
+    expect(entries.filter(({ key, value }) => toHex(store.get(key) as Uint8Array) !== toHex(value))).toEqual([]);
+    await store.close();
+  }));
