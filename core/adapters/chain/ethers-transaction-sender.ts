@@ -16,7 +16,7 @@ import {
   type TransactionFate,
   type TransactionSender,
 } from '../../sharing/chain.ts';
-import { connectionReason, connectionRemedy } from '../http/connection-reason.ts';
+import { connectionFault } from '../http/connection-reason.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
@@ -46,18 +46,18 @@ export function chainFailure(error: unknown): unknown {
   // Only ethers' own errors have a short message, and whatever they complain of came from the node or the way there.
   if (!(error instanceof Error && 'shortMessage' in error)) return error;
   const silent = isError(error, 'NETWORK_ERROR') || isError(error, 'TIMEOUT') || isError(error, 'SERVER_ERROR');
-  const reason = connectionReason(error.cause);
+  const fault = connectionFault(error.cause);
   return new AppError(
     'CHAIN_UNREACHABLE',
     {
       what:
-        reason !== null
-          ? say`The chain does not answer: ${verbatim(reason)}.`
+        fault !== null
+          ? say`The chain does not answer: ${fault.reason}.`
           : silent
             ? 'The chain does not answer.'
             : say`The chain does not answer with anything that can be used (${String((error as { code?: unknown }).code)}).`,
       consequence: 'What was waiting to be sent is kept and is sent when the chain is back.',
-      remedy: reason === null ? 'Check that the validator runs and that its address is right, then repeat the step.' : connectionRemedy,
+      remedy: fault === null ? 'Check that the validator runs and that its address is right, then repeat the step.' : fault.remedy,
     },
     { cause: error },
   );

@@ -1,13 +1,20 @@
-/** Why nobody was reached, where the system says more than that nobody answers: a certificate that is over, a name that leads nowhere. */
-import { say } from '../../base/sentence.ts';
+/** Why nobody was reached, where more is known than that nobody answers: a web proxy, a certificate, a name that leads nowhere. */
+import { type Sentence, say, verbatim } from '../../base/sentence.ts';
+import { WebProxyError } from './web-proxy-agent.ts';
 
 const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
+const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/;
 
-/** What to do about such a reason. */
-export const connectionRemedy = say`Check the network and the clock of this machine. A certificate that is over is renewed by the operator of the service.`;
-
-/** The reason in Node's words; null where there is none but silence. */
-export function connectionReason(error: unknown): string | null {
-  if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return null;
-  return silence.test(error.code) ? null : error.message;
+/** The reason and what to do about it; null where there is none but silence. */
+export function connectionFault(error: unknown): { readonly reason: Sentence; readonly remedy: Sentence } | null {
+  if (error instanceof WebProxyError)
+    return {
+      reason: error.reason,
+      remedy: say`Check HTTPS_PROXY and the proxy settings of this computer. To reach a host directly, name it in NO_PROXY.`,
+    };
+  if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string' || silence.test(error.code)) return null;
+  const remedy = unknownAuthority.test(error.code)
+    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add its authority to the system's certificates.`
+    : say`Check the network and the clock of this machine. A certificate that is over is renewed by the operator of the service.`;
+  return { reason: verbatim(error.message), remedy };
 }

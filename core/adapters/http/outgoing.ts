@@ -3,10 +3,12 @@
  *
  * Invariant: a network's own authority is trusted for that network's host, on that network's connections. The process never trusts it.
  */
+import { existsSync, readFileSync } from 'node:fs';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { request as httpsRequest } from 'node:https';
 import { createSecureContext, getCACertificates, type SecureContext, setDefaultCACertificates } from 'node:tls';
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
+import { WebProxyAgent } from './web-proxy-agent.ts';
 
 /** An address, and the authority of the network that it belongs to. */
 export interface Destination {
@@ -34,11 +36,11 @@ export function newAgent({ url, authority }: Destination): HttpAgent {
   const address = URL.parse(url);
   if (address?.protocol !== 'https:') return new HttpAgent(pooling);
   trustSystem();
-  if (authority?.host !== address.hostname) return new HttpsAgent(pooling);
+  if (authority?.host !== address.hostname) return new WebProxyAgent(pooling);
   const { certificate } = authority;
   const secureContext = contexts.get(certificate) ?? createSecureContext({ ca: [certificate, ...getCACertificates('default')] });
   contexts.set(certificate, secureContext);
-  return new HttpsAgent({ ...pooling, secureContext });
+  return new WebProxyAgent({ ...pooling, secureContext });
 }
 
 /** Sends a request over a shared pool, and resolves when the answer begins. It follows no redirect. */
@@ -61,5 +63,8 @@ export function send(destination: Destination, { method, headers, body, signal }
 function trustSystem(): void {
   if (trustsSystem) return;
   trustsSystem = true;
-  setDefaultCACertificates([...new Set([...getCACertificates('default'), ...getCACertificates('system')])]);
+  // Node reads this variable on Linux only. A file that is missing adds nothing, as in OpenSSL.
+  const file = process.env.SSL_CERT_FILE ?? '';
+  const named = existsSync(file) ? readFileSync(file, 'utf8').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) : null;
+  setDefaultCACertificates([...new Set([...getCACertificates('default'), ...getCACertificates('system'), ...(named ?? [])])]);
 }

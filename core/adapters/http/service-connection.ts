@@ -13,7 +13,7 @@ import type { Clock, Random } from '../../base/ports.ts';
 import { saidShape } from '../../base/said-shape.ts';
 import { english, type Sentence, say, sentenceOf, verbatim } from '../../base/sentence.ts';
 import { isAllowedUrl } from '../../sharing/network-file.ts';
-import { connectionReason, connectionRemedy } from './connection-reason.ts';
+import { connectionFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
 import { type RequestSigner, signRequest } from './request-signature.ts';
 import { tellSlowService } from './slow-services.ts';
@@ -205,16 +205,16 @@ export class ServiceConnection {
   }
 
   #unreachable(cause: unknown): AppError {
-    const reason = connectionReason(cause);
+    const fault = connectionFault(cause);
     return new AppError(
       'SERVICE_UNREACHABLE',
       {
         what:
-          reason === null
+          fault === null
             ? say`The ${this.serviceName} at ${this.#base} does not answer.`
-            : say`The ${this.serviceName} at ${this.#base} does not answer: ${verbatim(reason)}.`,
+            : say`The ${this.serviceName} at ${this.#base} does not answer: ${fault.reason}.`,
         consequence: 'The step waits; what was sent before is kept, and repeating the step does nothing twice.',
-        remedy: reason === null ? 'Check that the service runs and that this computer reaches it, then repeat the step.' : connectionRemedy,
+        remedy: fault === null ? 'Check that the service runs and that this computer reaches it, then repeat the step.' : fault.remedy,
       },
       { data: { service: english(this.serviceName), url: this.#base }, cause },
     );

@@ -1,0 +1,105 @@
+/** Which web proxy of a company leads to a host: the environment says it, or the settings of Windows, macOS or GNOME. */
+import { execFile } from 'node:child_process';
+import { BlockList, isIPv4 } from 'node:net';
+import { hostname, networkInterfaces } from 'node:os';
+import { systemClock } from '../system/system-clock.ts';
+
+interface WebProxySettings {
+  /** With or without a scheme. Empty where there is no proxy. */
+  readonly address: string;
+  /** Hosts that are reached directly: names, `*` patterns, IPv4 ranges, and `<local>` for names without a dot. */
+  readonly exceptions: readonly string[];
+}
+
+const none: WebProxySettings = { address: '', exceptions: [] };
+/** Laptops move between networks while the app runs. */
+const rereadMs = 60_000;
+const found = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim() ?? '';
+const listOf = (text = '') => text.match(/[^\s,;']+/g) ?? [];
+
+/** The command that prints a system's settings, and how to read them. */
+export const systems: Partial<Record<NodeJS.Platform, { command: [string, ...string[]]; read(text: string): WebProxySettings }>> = {
+  win32: {
+    command: [
+      `${process.env.SystemRoot}\\System32\\reg.exe`,
+      'query',
+      'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Internet Settings',
+    ],
+    read: (text) => {
+      if (!/ProxyEnable\s+REG_DWORD\s+0x1/.test(text)) return none;
+      const servers = found(/ProxyServer\s+REG_SZ(.*)/, text);
+      return {
+        address: servers.includes('=') ? found(/https=([^;]*)/, servers) : servers,
+        exceptions: listOf(found(/ProxyOverride\s+REG_SZ(.*)/, text)),
+      };
+    },
+  },
+  darwin: {
+    command: ['/usr/sbin/scutil', '--proxy'],
+    read: (text) => {
+      if (found(/HTTPSEnable : (.*)/, text) !== '1') return none;
+      const listed = listOf(found(/ExceptionsList : <array> \{([^}]*)/, text).replace(/\d+ : /g, ''));
+      const simple = /ExcludeSimpleHostnames : 1/.test(text) ? ['<local>'] : [];
+      return { address: `${found(/HTTPSProxy : (.*)/, text)}:${found(/HTTPSPort : (.*)/, text)}`, exceptions: [...listed, ...simple] };
+    },
+  },
+  linux: {
+    command: ['gsettings', 'list-recursively', 'org.gnome.system.proxy'],
+    read: (text) => {
+      const host = found(/https host '(.*)'/, text);
+      if (!/ mode 'manual'/.test(text) || host === '') return none;
+      return { address: `${host}:${found(/https port (.*)/, text)}`, exceptions: listOf(found(/ignore-hosts \[(.*)\]/, text)) };
+    },
+  },
+};
+
+let last: { readonly atMs: number; readonly settings: Promise<WebProxySettings> } | undefined;
+
+function systemSettings(): Promise<WebProxySettings> {
+  const system = systems[process.platform];
+  if (system === undefined) return Promise.resolve(none);
+  if (last === undefined || Math.abs(systemClock.nowMs() - last.atMs) > rereadMs) {
+    const [program, ...words] = system.command;
+    // A system without the program prints nothing, and has no such settings.
+    const printed = new Promise<string>((resolve) =>
+      execFile(program, words, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
+    );
+    last = { atMs: systemClock.nowMs(), settings: printed.then(system.read) };
+  }
+  return last.settings;
+}
+
+/** The address of the proxy for HTTPS to `host`, or null for a direct connection. This machine is always reached directly. */
+export async function webProxyFor(host: string): Promise<string | null> {
+  const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY } = process.env;
+  const isAmong = (exceptions: readonly string[]) => exceptions.some((exception) => matches(host, exception.toLowerCase()));
+  if (isAmong(['localhost', '127.0.0.0/8', '::1', ...listOf(no_proxy || NO_PROXY)])) return null;
+  const named = https_proxy || HTTPS_PROXY;
+  const { address, exceptions } = named ? { ...none, address: named } : await systemSettings();
+  if (address === '' || isAmong(exceptions) || isThisMachine(host)) return null;
+  return address.includes('://') ? address : `http://${address}`;
+}
+
+function isThisMachine(host: string): boolean {
+  return (
+    host === hostname().toLowerCase() ||
+    Object.values(networkInterfaces())
+      .flat()
+      .some((own) => own?.address === host)
+  );
+}
+
+function matches(host: string, exception: string): boolean {
+  if (exception === '<local>') return !/[.:]/.test(host);
+  const [, start, bits] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(exception) ?? [];
+  if (start === undefined) {
+    const parts = exception.replace(/^\./, '').split('*');
+    return new RegExp(`${isIPv4(host) ? '^' : '(?:^|\\.)'}${parts.map((part) => part.replace(/\W/g, '\\$&')).join('.*')}$`).test(host);
+  }
+  // macOS leaves zeros out: 169.254/16.
+  const first = `${start}.0.0.0`.split('.', 4).join('.');
+  if (!isIPv4(first) || !isIPv4(host)) return false;
+  const range = new BlockList();
+  range.addSubnet(first, Number(bits));
+  return range.check(host);
+}
