@@ -14,10 +14,10 @@ export const localeOf: Readonly<Record<Language, string>> = { en: 'en-GB', de: '
 
 const catalogues: Readonly<Record<Language, Readonly<Record<string, string>>>> = { en: {}, de: german };
 
-/** The language that a wish and the system's language give. */
-export function chosenLanguage(wish: 'system' | Language, systemLanguage: string): Language {
+/** The user's choice, or the first of the system's preferred languages that the app speaks. */
+export function chosenLanguage(wish: 'system' | Language, preferred: readonly string[]): Language {
   if (wish !== 'system') return wish;
-  return languageName.options.find((language) => systemLanguage.toLowerCase().startsWith(language)) ?? 'en';
+  return preferred.flatMap((tag) => languageName.safeParse(tag.toLowerCase().split(/[-_]/)[0]).data ?? [])[0] ?? 'en';
 }
 
 /** What was said, in the language. */

@@ -135,6 +135,7 @@ export const appView = z.strictObject({
   /** Whether this build fetches newer versions by itself. */
   updatesItself: z.boolean(),
   systemLanguage: line(40),
+  hasSandbox: z.boolean(),
   lock: z.enum(['unlocked', 'locked', 'first-start']),
   keychain: keychainView,
   profiles: z.array(profileView),

@@ -7,7 +7,7 @@ import os from 'node:os';
 import { build, isBuilt } from './setup/build-steps.mjs';
 import { reportPinnedCopy } from './setup/electron-runtime.mjs';
 import { SetUpError } from './setup/failure.mjs';
-import { electronExecutable, projectRoot } from './setup/places.mjs';
+import { electronExecutable, electronFolder, projectRoot } from './setup/places.mjs';
 import { electronNodeEnvironment, run } from './setup/processes.mjs';
 
 /** Opens the app with further words of the command line, and with words for Electron itself. Resolves to its exit code. */
@@ -25,6 +25,10 @@ export async function openApp(args, { electronWords = [], ...options } = {}) {
   const isRoot = process.platform === 'linux' && process.getuid() === 0;
   if (isRoot)
     console.log("Running as root, for whom Chromium's sandbox does not work: starting without it. Use an ordinary user for real data.");
+  else if (process.platform === 'linux' && !args.includes('--no-sandbox')) {
+    const { code } = await run('sh', ['scripts/check-sandbox.sh', electronFolder()]);
+    if (code !== 0) return code;
+  }
   const { ELECTRON_RUN_AS_NODE: _, ...env } = electronNodeEnvironment();
   const endCircuits = isBuilt('circuits') ? () => {} : makeCircuits();
   const { code } = await run(electronExecutable(), [...electronWords, projectRoot, ...(isRoot ? ['--no-sandbox'] : []), ...args], {

@@ -6,7 +6,7 @@ import { english, type Said } from '../../core/base/sentence.ts';
 import { chosenLanguage, inLanguage } from '../language.ts';
 import { answerOf, viewOfError } from '../link.ts';
 import type { AboutView, ErrorView } from '../views.ts';
-import { AutoLock } from './auto-lock.ts';
+import { AutoLock, hasLockedHint } from './auto-lock.ts';
 import { Backups } from './backups.ts';
 import { CallRouting, type RoutingPorts, unanswered } from './call-routing.ts';
 import { readLink } from './deep-links.ts';
@@ -53,6 +53,7 @@ export function startApp(frame: WindowFrame): RunningApp {
   const lockNow = () => void lock.lock().catch((error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`));
   new AutoLock({
     idleSeconds: () => powerMonitor.getSystemIdleTime(),
+    isScreenLocked: async () => powerMonitor.getSystemIdleState(1) === 'locked' || (await hasLockedHint()),
     minutes: () => installation.state.settings.autoLockMinutes,
     lock: lockNow,
   }).watch(powerMonitor);
@@ -96,7 +97,7 @@ function openParts(frame: WindowFrame) {
   const userData = app.getPath('userData');
   const places = userPlaces(userData);
   const { store, unreadable } = openInstallationFile(userData);
-  const language = () => chosenLanguage(installation.state.settings.language, app.getSystemLocale());
+  const language = () => chosenLanguage(installation.state.settings.language, app.getPreferredSystemLanguages());
   const words = (said: Said) => inLanguage(said, language());
   const window = new MainWindow(frame, userData, words);
   const tray = { update: (): void => undefined };
@@ -111,10 +112,7 @@ function openParts(frame: WindowFrame) {
   const { logs, log, services, tasks } = openServices(window);
   const files = new ChosenFiles();
   const networkText = (token: string) => files.text(token, readNetworkText);
-  const secretWindow = new SecretWindow(
-    () => window.window,
-    () => installation.state.settings.language,
-  );
+  const secretWindow = new SecretWindow(() => window.window, language);
   const ask: SecretWindow['ask'] = (purpose, accept) => secretWindow.ask(purpose, accept);
   const show = (about: AboutView, profile: string | null) => {
     window.show();

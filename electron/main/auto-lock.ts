@@ -1,8 +1,11 @@
 /** Locks when nobody is there: after a time without input, when the machine sleeps, when the desktop is locked. */
+import { execFile } from 'node:child_process';
 
 /** What auto-lock asks of the rest. */
 export interface AutoLockPorts {
   idleSeconds(): number;
+  /** Linux has no event for it. */
+  isScreenLocked(): Promise<boolean>;
   /** 0 never locks on idleness. */
   minutes(): number;
   lock(): void;
@@ -19,6 +22,7 @@ const lookEveryMs = 15_000;
 /** Watches, for as long as the program runs. */
 export class AutoLock {
   readonly #ports: AutoLockPorts;
+  #isScreenLocked = false;
 
   constructor(ports: AutoLockPorts) {
     this.#ports = ports;
@@ -27,7 +31,17 @@ export class AutoLock {
   watch(power: PowerEvents): void {
     power.on('suspend', () => this.#ports.lock());
     power.on('lock-screen', () => this.#ports.lock());
-    setInterval(() => this.look(), lookEveryMs).unref();
+    setInterval(() => {
+      this.look();
+      void this.lookAtScreen();
+    }, lookEveryMs).unref();
+  }
+
+  /** Locks once when the screen becomes locked. A desktop that always says "locked" must not lock its user out. */
+  async lookAtScreen(): Promise<void> {
+    const wasLocked = this.#isScreenLocked;
+    this.#isScreenLocked = await this.#ports.isScreenLocked();
+    if (this.#isScreenLocked && !wasLocked) this.#ports.lock();
   }
 
   /** Locks if the time has come. */
@@ -35,4 +49,11 @@ export class AutoLock {
     const minutes = this.#ports.minutes();
     if (minutes > 0 && this.#ports.idleSeconds() >= minutes * 60) this.#ports.lock();
   }
+}
+
+/** Whether logind marks this user's session as locked. False where there is no logind. */
+export function hasLockedHint(): Promise<boolean> {
+  if (process.platform !== 'linux') return Promise.resolve(false);
+  const words = ['show-session', 'auto', '--property=LockedHint', '--value'];
+  return new Promise((resolve) => execFile('loginctl', words, { timeout: lookEveryMs }, (_, output) => resolve(output.trim() === 'yes')));
 }

@@ -1,9 +1,11 @@
 /** What main itself answers to windows, by the area of its channels. */
+
 import { app, clipboard, nativeTheme } from 'electron';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { dataEndings } from '../../core/dataset/import/file-names.ts';
 import type { RequestOf } from '../ipc-contract.ts';
+import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView } from '../views.ts';
 import type { Backups } from './backups.ts';
 import type { MainAnswers } from './call-routing.ts';
@@ -256,7 +258,8 @@ function viewOf({ installation, lock, networks, setAside }: AnsweringParts): App
     version: app.getVersion(),
     platform: process.platform,
     updatesItself: updatesItself(),
-    systemLanguage: app.getSystemLocale(),
+    systemLanguage: chosenLanguage('system', app.getPreferredSystemLanguages()),
+    hasSandbox: !app.commandLine.hasSwitch('no-sandbox'),
     lock: lock.state,
     keychain: { mode: keychain.mode, backend, available },
     profiles: known.map(({ lastBackupAtMs: _, ...profile }) => profile),

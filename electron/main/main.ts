@@ -51,7 +51,7 @@ async function failToStart(error: unknown): Promise<void> {
   // Whoever started it in a terminal reads it there, also where there is no screen.
   process.stderr.write(`${textIn('en')}\n`);
   // The user's wish stands in a file that may be what cannot be read.
-  const language = chosenLanguage('system', app.getSystemLocale());
+  const language = chosenLanguage('system', app.getPreferredSystemLanguages());
   dialog.showErrorBox(inLanguage(say`Vouchsafe cannot start`, language), textIn(language));
   app.exit(1);
 }
@@ -60,6 +60,8 @@ function openWindows(): void {
   keepMemoryOutOfCoreFiles();
   // With --no-sandbox (root on Linux has no other way) Chromium refuses to start children that are to be sandboxed.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
+  // The appId of electron-builder.yml: Windows joins the window and its shortcut by it.
+  if (process.platform === 'win32') app.setAppUserModelId('org.vouchsafe.app');
   declareAppScheme();
   applyContentRules();
   // On Linux the package's desktop file says it already; here it would be a program of the desktop for which the start waits.

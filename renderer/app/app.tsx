@@ -27,7 +27,7 @@ export function App() {
   useTheme(settings?.theme ?? 'system');
   useEffect(() => {
     if (app.data === undefined) return;
-    void changeLanguage(chosenLanguage(app.data.settings.language, app.data.systemLanguage));
+    void changeLanguage(chosenLanguage(app.data.settings.language, [app.data.systemLanguage]));
   }, [app.data]);
   useForgetting(app.data);
   return (

@@ -1,4 +1,5 @@
 /** The frame around every screen: title bar, rail, tasks drawer, palette, and what the keyboard and the menu ask for. */
+
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { useEvent } from '../api/client.ts';
@@ -10,6 +11,7 @@ import { FailingServices } from './failing-services.tsx';
 import { Palette } from './palette.tsx';
 import { Rail } from './rail.tsx';
 import { operatorPath, pathOf, screenOf, screensFor } from './routes.tsx';
+import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
 import { useTexts } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
@@ -69,6 +71,7 @@ function Frame() {
       <TitleBar onPalette={() => setPalette(true)} onTasks={() => setDrawer(!drawer)} tasksOpen={drawer} />
       <Rail screens={available} current={current} />
       <main ref={main} tabIndex={-1} className={styles.main}>
+        <SandboxWarning />
         <FailingServices />
         <Guide>
           <div className={styles.screen}>

@@ -18,7 +18,7 @@ const applyTheme = () => {
 applyTheme();
 dark.addEventListener('change', applyTheme);
 const { purpose, language } = await opening();
-await changeLanguage(chosenLanguage(language, navigator.language));
+await changeLanguage(chosenLanguage(language, navigator.languages));
 page.render(
   <StrictMode>
     <Question purpose={purpose} />

@@ -185,7 +185,12 @@ test('it locks when nobody was there for long enough, at sleep, and when the des
   let minutes = 5;
   let locked = 0;
   const heard = new Map<string, () => void>();
-  const autoLock = new AutoLock({ idleSeconds: () => idleSeconds, minutes: () => minutes, lock: () => locked++ });
+  const autoLock = new AutoLock({
+    idleSeconds: () => idleSeconds,
+    isScreenLocked: async () => false,
+    minutes: () => minutes,
+    lock: () => locked++,
+  });
   autoLock.watch({ on: (event: string, listener: () => void) => heard.set(event, listener) });
   autoLock.look();
   idleSeconds = 299;
@@ -200,6 +205,20 @@ test('it locks when nobody was there for long enough, at sleep, and when the des
   heard.get('suspend')?.();
   heard.get('lock-screen')?.();
   expect(locked).toBe(3);
+});
+
+test('it locks each time that the screen becomes locked without an event', async () => {
+  const screen = [false, true, true, false, true];
+  const lockedAt: number[] = [];
+  let look = 0;
+  const autoLock = new AutoLock({
+    idleSeconds: () => 0,
+    isScreenLocked: async () => screen[look] === true,
+    minutes: () => 0,
+    lock: () => lockedAt.push(look),
+  });
+  for (; look < screen.length; look++) await autoLock.lookAtScreen();
+  expect(lockedAt).toEqual([1, 4]);
 });
 
 test('a key that the system lost can be left behind, and no other', async () => {

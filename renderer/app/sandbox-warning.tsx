@@ -1,0 +1,19 @@
+/** Says when the window runs without Chromium's sandbox. An AppImage turns it off in silence where the system forbids it. */
+import { useState } from 'react';
+import { Button, Notice } from '../ui/index.ts';
+import styles from './shell.module.css';
+import { useApp } from './state.tsx';
+import { useTexts } from './texts.ts';
+
+export function SandboxWarning() {
+  const t = useTexts('app');
+  const [isRead, setRead] = useState(false);
+  if (useApp().hasSandbox || isRead) return null;
+  return (
+    <div className={styles.failing}>
+      <Notice kind="warning" title={t('sandbox.title')} action={<Button onPress={() => setRead(true)}>{t('sandbox.hide')}</Button>}>
+        {t('sandbox.text')}
+      </Notice>
+    </div>
+  );
+}

@@ -1,0 +1,12 @@
+/** Which language the app speaks. */
+import { expect, test } from 'vitest';
+import { chosenLanguage } from '../../../electron/language.ts';
+
+test.each([
+  ['system', ['en-DE', 'de-DE'], 'en'],
+  ['system', ['fr-CH', 'de-CH', 'en'], 'de'],
+  ['system', [], 'en'],
+  ['de', ['en-US'], 'de'],
+] as const)('the setting %s and the languages %j give %s', (wish, preferred, language) => {
+  expect(chosenLanguage(wish, preferred)).toBe(language);
+});

@@ -1,0 +1,27 @@
+/** The check before the window opens, on systems that allow and forbid user namespaces. */
+import { spawnSync } from 'node:child_process';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { withFolder } from '../../kit/ledger-network.ts';
+
+test('names a command that helps, only where user namespaces are forbidden', () =>
+  withFolder(async (tools) => {
+    const folder = join(tools, "Ada's app");
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'chrome-sandbox'), '');
+    const tool = (name: string, text: string) => {
+      writeFileSync(join(tools, name), `#!/bin/sh\n${text}\n`);
+      chmodSync(join(tools, name), 0o755);
+    };
+    const shell = (...words: string[]) => spawnSync('sh', words, { env: { PATH: `${tools}:${process.env.PATH}` }, encoding: 'utf8' });
+    const check = () => shell('scripts/check-sandbox.sh', folder);
+    tool('unshare', 'exit 0');
+    expect(check().status).toBe(0);
+    tool('unshare', 'exit 1');
+    const { status, stderr } = check();
+    expect(status).toBe(1);
+    tool('sudo', '[ "$1" = chown ] || "$@"');
+    expect(shell('-c', stderr.slice(stderr.indexOf('sudo'))).status).toBe(0);
+    expect(check().status).toBe(0);
+  }));
