@@ -1,4 +1,5 @@
 /** What `vouchsafe network ...` does. */
+
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
@@ -12,6 +13,7 @@ import { networkFolders } from '../services/network-folders.ts';
 import { isUpgraded, upgradeNetwork } from '../services/network-upgrade.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
 import { addressArgument, argumentInvalid, parseCoins, wholeNumber } from './arguments.ts';
+import type { MetricsOptions } from './metrics-option.ts';
 import { chainIdOf } from './network-source.ts';
 import { formatSeconds, print, printError, printFields } from './output.ts';
 import { asOperator, serveUntilStopped } from './service-actions.ts';
@@ -63,17 +65,17 @@ export async function create(options: CreateOptions): Promise<void> {
 }
 
 /** Runs the services of a network that are in its folder. One of version 1 is upgraded as soon as its chain runs. */
-export async function start(options: HomeOptions): Promise<void> {
+export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
   const { home } = options;
   const lock = await lockOf(options);
   const folders = networkFolders(home, await networkShape(home));
   const validators = folders.validators.flat();
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
-  if (absent.length === all.length) return serveUntilStopped(all, lock);
+  if (absent.length === all.length) return serveUntilStopped(all, options);
   // A validator that was replaced may be gone, and on a new machine only some homes were restored.
   if (absent.length > 0) print(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
-  await serveUntilStopped(validators.filter(existsSync), lock, async () => {
+  await serveUntilStopped(validators.filter(existsSync), options, async () => {
     if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(home, lock);
     const { pkg, proxies } = networkFolders(home, await networkShape(home));
     return [pkg, ...proxies].filter(existsSync);

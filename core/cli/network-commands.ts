@@ -1,6 +1,8 @@
 /** `vouchsafe network ...`: make a network, run its services, fund accounts, look into its file. */
+
 import { Command } from 'commander';
 import { membersCommand } from './member-commands.ts';
+import { metricsOption } from './metrics-option.ts';
 
 const actions = () => import('./network-actions.ts');
 
@@ -38,6 +40,7 @@ export function networkCommand(): Command {
     .description("run the network's services (chain, PKG, proxies) until stopped")
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .addOption(metricsOption())
     .action(async (options) => (await actions()).start(options));
   network
     .command('upgrade')

@@ -1,4 +1,5 @@
 /** What `vouchsafe validator|pkg|proxy` does. */
+
 import { join } from 'node:path';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { type NetworkOperator, openNetworkOperator } from '../services/network-operator.ts';
@@ -6,6 +7,7 @@ import { type Running, readServiceDescription, startService } from '../services/
 import { createValidator, genesisAt } from '../services/validator-creation.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from './arguments.ts';
+import type { MetricsOptions } from './metrics-option.ts';
 import { networkOf } from './network-source.ts';
 import { print, printError, printFields, printLog } from './output.ts';
 import { stopSignals } from './service-processes.ts';
@@ -18,9 +20,11 @@ import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
  */
 export async function serveUntilStopped(
   homes: readonly string[],
-  lock: DocumentLock,
+  options: PassphraseOptions & MetricsOptions,
   next: () => Promise<readonly string[]> = async () => [],
 ): Promise<void> {
+  const lock = await lockOf(options);
+  const metrics = await serveMetrics(options);
   const running: Running[] = [];
   const stopped = Promise.withResolvers<void>();
   let isStopped = false;
@@ -37,18 +41,28 @@ export async function serveUntilStopped(
       if (isStopped) return;
       const log = ({ event, data }: { event: string; data?: unknown }) =>
         print(`${new Date().toISOString()} ${event} ${JSON.stringify(data ?? {})}`);
-      const service = await startService(home, lock, log, (error) => stopped.reject(error));
+      const service = await startService(home, lock, metrics?.counting(home, log) ?? log, (error) => stopped.reject(error));
       running.push(service);
+      await metrics?.add(home, service);
       print(`ready: ${service.name} at ${service.url}`);
     };
     for (const home of homes) await start(home);
     if (!isStopped) for (const home of await next()) await start(home);
     await stopped.promise;
   } finally {
+    metrics?.close();
     for (const service of running.reverse()) await service.stop();
     for (const signal of stopSignals) process.off(signal, stop);
     process.off('disconnect', stop);
   }
+}
+
+async function serveMetrics({ metrics: address }: MetricsOptions) {
+  if (address === undefined) return undefined;
+  const { Metrics } = await import('../services/metrics.ts');
+  const metrics = new Metrics();
+  print(`metrics at ${await metrics.listen(address.host, address.port)}`);
+  return metrics;
 }
 
 type PassphraseOptions = Pick<HomeOptions, 'passphraseFd'>;
@@ -161,7 +175,7 @@ async function serveKind(kind: Running['name'], homes: readonly string[], option
     if (service !== kind) throw argumentInvalid(`the folder ${home} is the home of a ${service}, not of a ${kind}`);
   }
   try {
-    await serveUntilStopped(homes, await lockOf(options));
+    await serveUntilStopped(homes, options);
   } catch (error) {
     printError(error);
     process.exitCode = 1;

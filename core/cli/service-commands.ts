@@ -1,5 +1,7 @@
 /** `vouchsafe validator|pkg|proxy`: one service each, without a display, until it is stopped; and the PKG operator's decisions. */
+
 import { Command } from 'commander';
+import { metricsOption } from './metrics-option.ts';
 
 const actions = () => import('./service-actions.ts');
 
@@ -10,6 +12,7 @@ export function serviceCommands(): Command[] {
     .enablePositionalOptions()
     .option('--home <folders...>', "the validator's home; several run in one process, which share what they verified")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .addOption(metricsOption())
     .action(async (options) => (await actions()).runValidators(options));
   validator
     .command('init')
@@ -29,12 +32,14 @@ export function serviceCommands(): Command[] {
     .description('run a semi-trusted proxy: ciphertexts, shares, fragments')
     .requiredOption('--home <folder>', "the proxy's home")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .addOption(metricsOption())
     .action(async (options) => (await actions()).runProxy(options));
   const pkg = new Command('pkg')
     .description('run the private key generator, or decide applications')
     .enablePositionalOptions()
     .option('--home <folder>', "the PKG's home")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .addOption(metricsOption())
     .action(async (options) => (await actions()).runPkg(options));
   const operator = (name: string, description: string) =>
     pkg

@@ -16,6 +16,7 @@ import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import type { CertifiedBytes } from '../../core/ledger/certified-block.ts';
 import { receiptsKey } from '../../core/ledger/ledger-store.ts';
 import { verifyBlock } from '../../core/services/block-verification.ts';
+import { Metrics } from '../../core/services/metrics.ts';
 import { type Running, startService } from '../../core/services/service-home.ts';
 import { openValidatorKeys } from '../../core/services/validator-state.ts';
 import { testWallet } from '../kit/ledger-network.ts';
@@ -121,6 +122,26 @@ describe('twelve validators', () => {
     for (const home of away) await start(home);
     expect(await sent).toBeGreaterThan(before);
     provider.destroy();
+  });
+
+  test('show height, peers, spare validators and requests as metrics', async () => {
+    const [home, neighbour] = network.homes[0] as [string, string];
+    const metrics = new Metrics();
+    const url = await metrics.listen('127.0.0.1', 0);
+    await expect(new Metrics().listen('127.0.0.1', Number(new URL(url).port))).rejects.toMatchObject({ code: 'METRICS_NOT_SERVED' });
+    await metrics.add(home, running.get(home) as Running);
+    const page = async () => (await fetch(url)).text();
+    const shows = (name: string, value: number) =>
+      expect.poll(page, { timeout: 60_000 }).toContain(`vouchsafe_${name}{home="validator-1-1"} ${value}\n`);
+    await shows('height', await transfer(0));
+    await shows('lag_blocks', 0);
+    await shows('spare_validators', 3);
+    await stop(neighbour);
+    await shows('peers', 10);
+    await shows('spare_validators', 2);
+    expect(await page()).toMatch(/requests_total\S+"200"\} [1-9].*home_bytes\S+ [1-9]/s);
+    await start(neighbour);
+    metrics.close();
   });
 
   test('keep everything over a stop of all', async () => {

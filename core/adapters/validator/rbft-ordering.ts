@@ -175,7 +175,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   const ticking = startTicking(runtime, port, () => isOver);
   return {
     isRefilling: refillTo !== null,
-    status: () => ({ ...statusOf(key, runtime, transport), lag: peers.lag }),
+    status: () => ({ ...statusOf(key, runtime, transport), lag: peers.lag, isMute: runtime.isMute || refillTo !== null }),
     stop: async () => {
       isOver = true;
       reporter.stop();
@@ -343,7 +343,7 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
   return setInterval(() => setImmediate(tick), tickMs);
 }
 
-function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): Omit<OrderingStatus, 'lag'> {
+function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): Omit<OrderingStatus, 'lag' | 'isMute'> {
   const { committee, machine, final } = runtime;
   const nameOf = (member: number | null | undefined): Hex | null =>
     member === null || member === undefined ? null : committee.nameOf(member);
@@ -354,7 +354,6 @@ function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): Omit<Or
     height: final.height,
     view: machine?.status.view ?? 0,
     isViewEntered: machine?.status.isEntered ?? false,
-    isMute: runtime.isMute,
     term: machine?.status.term ?? 0,
     leader: nameOf(machine?.status.leader),
     supervisor: nameOf(machine?.supervisor),

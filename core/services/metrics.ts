@@ -1,0 +1,145 @@
+/** Metrics of the services of this process, for Prometheus (docs/monitoring.md). They hold counts only, no names or ids of members. */
+
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { once } from 'node:events';
+import { lstat, readdir, realpath, statfs } from 'node:fs/promises';
+import { createServer, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { basename, join, resolve } from 'node:path';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
+import type { ServiceLog } from '../adapters/http/http-service.ts';
+import type { OrderingStatus } from '../adapters/validator/rbft-ordering.ts';
+import { AppError } from '../base/app-error.ts';
+import { say } from '../base/sentence.ts';
+import { resilienceOf } from '../consensus/resilience.ts';
+import { type Running, readServiceDescription } from './service-home.ts';
+
+const answersChannel = 'http.server.response.finish';
+
+/** Name, help text, and the value for a service that has one. */
+const gauges: readonly [string, string, (service: Running, home: string) => number | undefined | Promise<number | undefined>][] = [
+  ['height', 'Last final block.', ({ status }) => status?.().height],
+  ['lag_blocks', 'Blocks that another validator claims to be ahead.', ({ status }) => status?.().lag],
+  ['peers', 'Other validators that are connected.', ({ status }) => status && connectedIn(status()).length],
+  ['spare_validators', 'Validators that may still fail; -1 without a quorum.', ({ status }) => status && spareIn(status())],
+  ['stored_bytes', 'Encrypted files that a storage node holds.', async ({ storage }) => (await storage?.())?.ciphertextBytes],
+  ['home_bytes', 'Size of the home folder.', (_, home) => realpath(home).then(bytesIn)],
+  ['disk_free_bytes', 'Free room on the disk of the home.', (_, home) => statfs(home).then(({ bavail, bsize }) => bavail * bsize)],
+];
+
+export class Metrics {
+  readonly #registry = new Registry();
+  /** By their homes. */
+  readonly #services = new Map<string, Running & { readonly port: number }>();
+  readonly #requests = this.#counter('requests', 'Answered HTTP requests.', 'status');
+  readonly #events = this.#counter('log_events', 'Lines of the log.', 'event');
+  readonly #server = createServer(
+    ({ url }, response) => void (url === '/metrics' ? this.#answer(response) : response.writeHead(404).end()),
+  );
+  /** Requests at the same time share one look at the disk. */
+  #page: Promise<string> | undefined;
+
+  constructor() {
+    const services = this.#services;
+    for (const [name, help, read] of gauges)
+      new Gauge({
+        name: `vouchsafe_${name}`,
+        help,
+        labelNames: ['home'],
+        registers: [this.#registry],
+        async collect() {
+          for (const [home, service] of services) {
+            const value = await read(service, home);
+            if (value !== undefined) this.set(labelOf(home), value);
+          }
+        },
+      });
+  }
+
+  /** Gives the address of the page. @throws AppError `METRICS_NOT_SERVED` */
+  async listen(host: string, port: number): Promise<string> {
+    this.#server.maxConnections = 32;
+    await once(this.#server.listen(port, host), 'listening').catch((cause: NodeJS.ErrnoException) => {
+      throw new AppError(
+        'METRICS_NOT_SERVED',
+        {
+          what: say`Metrics cannot be served at ${[host, port].join(':')} (${String(cause.code)}).`,
+          consequence: 'Nothing was started and nothing was changed.',
+          remedy: 'Give --metrics a free port of this machine.',
+        },
+        { cause },
+      );
+    });
+    subscribe(answersChannel, this.#countAnswer);
+    return `http://${host}:${portOf(this.#server)}/metrics`;
+  }
+
+  async add(home: string, service: Running): Promise<void> {
+    const { listen } = await readServiceDescription(home);
+    this.#services.set(home, { ...service, port: listen.port || Number(new URL(service.url).port) });
+    // Prometheus sees the first error only in a series that began at zero.
+    this.#requests.inc({ ...labelOf(home), status: 500 }, 0);
+  }
+
+  /** The same log, with its lines counted. */
+  counting(home: string, log: ServiceLog): ServiceLog {
+    return (line) => {
+      this.#events.inc({ ...labelOf(home), event: line.event });
+      log(line);
+    };
+  }
+
+  close(): void {
+    unsubscribe(answersChannel, this.#countAnswer);
+    this.#server.close().closeAllConnections();
+  }
+
+  readonly #countAnswer = (message: unknown): void => {
+    const { server, response } = message as { server: Server; response: ServerResponse };
+    const port = portOf(server);
+    for (const [home, service] of this.#services)
+      if (service.port === port) this.#requests.inc({ ...labelOf(home), status: response.statusCode });
+  };
+
+  #counter(name: string, help: string, label: string): Counter<string> {
+    return new Counter({ name: `vouchsafe_${name}_total`, help, labelNames: ['home', label], registers: [this.#registry] });
+  }
+
+  async #answer(response: ServerResponse): Promise<void> {
+    this.#page ??= this.#registry.metrics();
+    try {
+      response.setHeader('content-type', this.#registry.contentType).end(await this.#page);
+    } catch (error) {
+      response.writeHead(500).end(String(error));
+    }
+    this.#page = undefined;
+  }
+}
+
+const labelOf = (home: string) => ({ home: basename(resolve(home)) });
+const portOf = (server: Server) => (server.address() as AddressInfo | null)?.port;
+
+function connectedIn({ peers, groups }: OrderingStatus) {
+  return groups.flat().filter((member) => peers.some(({ name, state }) => name === member && state === 'connected'));
+}
+
+function spareIn(status: OrderingStatus): number {
+  const able = [...connectedIn(status), ...(status.isMute ? [] : [status.key])];
+  const strengths = status.groups.map((group) => ({ members: group.length, able: group.filter((key) => able.includes(key)).length }));
+  const { makesBlocks, membersToSpare } = resilienceOf(strengths);
+  return makesBlocks ? membersToSpare : -1;
+}
+
+async function bytesIn(path: string): Promise<number> {
+  try {
+    const found = await lstat(path);
+    if (!found.isDirectory()) return found.size;
+    let bytes = 0;
+    for (const name of await readdir(path)) bytes += await bytesIn(join(path, name));
+    return bytes;
+  } catch (error) {
+    // Services delete files meanwhile, and `lost+found` is closed to them.
+    if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0;
+    throw error;
+  }
+}

@@ -1,0 +1,54 @@
+/** The metrics of the command line and the example alerts, checked by promtool. On Debian: apt-get install prometheus. */
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { startOwnProcess } from '../../core/adapters/system/own-process.ts';
+import { ready, stopService } from '../../core/cli/service-processes.ts';
+import { createNetwork } from '../../core/services/network-creation.ts';
+import { withFolder } from '../kit/ledger-network.ts';
+import { readProjectFile } from '../tidy/project.ts';
+
+const alerts = 'resources/prometheus/alerts.yml';
+
+function promtool(words: readonly string[], input = ''): void {
+  const { error, status, stderr } = spawnSync('promtool', words, { input, encoding: 'utf8' });
+  expect(error, 'This test needs promtool. On Debian: apt-get install prometheus').toBeUndefined();
+  expect(status, stderr).toBe(0);
+}
+
+test('promtool accepts the alerts and the page, which has each metric that alerts and docs name', () =>
+  withFolder(async (home) => {
+    promtool(['check', 'rules', alerts]);
+    const passphrase = 'a passphrase of this test';
+    await createNetwork({
+      home,
+      lock: { passphrase },
+      name: 'Watched',
+      chainId: 7331,
+      groups: [3, 3, 3, 3],
+      proxies: 1,
+      threshold: 1,
+      firstPort: 0,
+    });
+    const [port] = await freePorts(1);
+    const child = startOwnProcess(
+      'command-line',
+      ['network', 'start', '--home', home, '--passphrase-fd', '0', '--metrics', `${port}`],
+      'pipe',
+    );
+    child.stdin?.end(`${passphrase}\n`);
+    try {
+      await ready(child, 'network', 14);
+      const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+      promtool(['check', 'metrics'], page);
+      for (const [name] of [alerts, 'docs/monitoring.md']
+        .map(readProjectFile)
+        .join()
+        .matchAll(/vouchsafe_\w+/g))
+        expect(page).toContain(`# TYPE ${name} `);
+      expect(page).toContain('vouchsafe_stored_bytes{home="proxy-1"} 0');
+      expect(page).toContain('vouchsafe_home_bytes{home="pkg"}');
+    } finally {
+      await stopService(child);
+    }
+  }));
