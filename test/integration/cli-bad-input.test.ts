@@ -2,11 +2,13 @@
  * What the command line says to bad input and to services that are not there: the code, exit code 1, nothing lost, and the same command again
  * goes on when the cause is gone. One network; every test has homes of its own and leaves the services running.
  */
+
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { openParticipant } from '../../core/services/participant-home.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { type Service, serve, vouchsafe } from '../kit/command-line.ts';
@@ -152,8 +154,10 @@ describe('the command line', () => {
   });
 
   test('a transaction that the contract would reject is not sent; its reason is told', async () => {
-    const errors = await isRefused(`identity withdraw --to ${address} --home ${home()}`, 'CHAIN_TRANSACTION_REJECTED');
-    expect(errors).toContain('The contract would refuse withdraw: ');
+    expect(await does(`identity withdraw --to ${address} --home ${home()}`)).toContain('The market holds nothing');
+    const participant = await openParticipant({ home: home(), lock: { passphrase } });
+    const withdrawal = participant.withdraw(participant.keysOf(0).account, address).finally(() => participant.close());
+    await expect(withdrawal).rejects.toThrow('The contract would refuse withdraw: NothingToWithdraw');
     expect(await does(`identity show --home ${home()}`)).toContain(`${address}  20 coins, 0 to withdraw`);
   });
 
