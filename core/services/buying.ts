@@ -15,6 +15,7 @@ import { tradeBinding } from '../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
+import { describedHash } from '../sharing/trade/messages.ts';
 import { type BoughtWork, boughtDocument, boughtMachine, boughtWorkSchema } from '../sharing/trade/purchase-workflow.ts';
 import {
   draftRequest,
@@ -168,7 +169,7 @@ export async function advanceBuying(
   const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
   const machine = boughtMachine(tradeTools(participant, watch), {
     decided,
-    requireAgreed: () => requireAgreed(participant, work.offerId),
+    requireAgreed: () => requireAgreed(participant, work.offerId, words).then(() => describedHash(proved, words)),
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {

@@ -95,8 +95,8 @@ export async function agreedTerms({ documents }: Participant, offerId: string): 
 }
 
 /** An owner can take an offer back and make it again with other terms, so this is asked just before paying. @throws AppError `TERMS_OF_USE_NOT_AGREED` */
-export async function requireAgreed(participant: Participant, offerId: string): Promise<void> {
-  const { terms } = statedIn((await participant.trade.offerWords(BigInt(offerId))).words);
+export async function requireAgreed(participant: Participant, offerId: string, words: string): Promise<void> {
+  const { terms } = statedIn(words);
   if (terms === null) return agreeToTerms(participant, offerId, null);
   if (terms === (await agreedTerms(participant, offerId))) return;
   throw new AppError(

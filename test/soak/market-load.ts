@@ -2,6 +2,7 @@
  * Trades for the load: the real contracts, with verifying keys whose trapdoor is known, so that a proof costs the load no time.
  * One account is owner, buyer and proxy. Its nonces keep the steps in order while validators are away.
  */
+
 import { type BaseWallet, toBeHex, Wallet } from 'ethers';
 import { loadContractArtifact } from '../../core/adapters/chain/contract-artifacts.ts';
 import { deployContracts } from '../../core/adapters/chain/contract-deployment.ts';
@@ -16,7 +17,7 @@ import { parseVerifyingKey, type VerifyingKey } from '../../core/proofs/verifyin
 import type { ContractName } from '../../core/sharing/chain.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { enrolmentTypes } from '../../core/sharing/enrolment.ts';
-import { signReceipt } from '../../core/sharing/trade/messages.ts';
+import { describedHash, signReceipt } from '../../core/sharing/trade/messages.ts';
 import { dataRecordTypes, signTypedData } from '../../core/sharing/typed-data.ts';
 import { trapdoorKey, trapdoorProof } from '../contracts/trapdoor-proofs.ts';
 
@@ -89,7 +90,7 @@ function* trades(chainId: bigint, market: Hex, account: ChainAccount, datasetId:
     const receipts = [signReceipt(account, { chainId, market }, offerId, word)];
     const statement = proved(BigInt(datasetId), offerId);
     yield call('offer', [{ requestId, datasetId, grantHash: word, statement, receipts, words: '' }], PRICE / 10n);
-    yield call('buy', [offerId], PRICE);
+    yield call('buy', [offerId, describedHash(statement.answer, '')], PRICE);
     yield call('confirm', [offerId]);
     yield call('withdraw', [account.address]);
   }

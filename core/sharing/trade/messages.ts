@@ -1,9 +1,10 @@
 /** Bodies of version 2 between services and their clients, and the receipts that proxies sign for contracts (docs/trade.md). */
+import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Signature, SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { computeAddress } from 'ethers/transaction';
 import { z } from 'zod';
-import { type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
+import { concatBytes, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import type { BoxLabel } from '../../crypto/message-box.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
@@ -135,4 +136,9 @@ export function isDigestSignedBy(account: Hex, signature: Hex, digest: string): 
 
 function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHash: Hex): string {
   return TypedDataEncoder.hash(contractDomain(chainId, market, '2'), receiptTypes, { offerId: offer, grantHash });
+}
+
+/** What `buy` names, so that the buyer pays only for the offer that it read. */
+export function describedHash(answer: bigint, words: string): Hex {
+  return toHex(keccak_256(concatBytes(toBigEndian(answer, 32), utf8(words))));
 }

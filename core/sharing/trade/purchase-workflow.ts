@@ -61,8 +61,8 @@ export interface BoughtPorts {
   hasCiphertext(): boolean;
   /** Decrypts and compares with the chain; null if all is as recorded, or else what is wrong. */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
-  /** Throws unless the buyer has agreed to the terms of use that the offer has now. */
-  requireAgreed(): Promise<void>;
+  /** Throws unless the buyer has agreed to the terms of use of the offer. Gives the `describedHash` of what it agreed to. */
+  requireAgreed(): Promise<Hex>;
   /** What the user has decided: to buy, and to pay for what was received and checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
 }
@@ -115,8 +115,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await ended(work, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
-          await ports.requireAgreed();
-          await buy(tools, work, offer);
+          await buy(tools, work, offer, await ports.requireAgreed());
           return { ...work, state: 'bought' };
         },
       },
@@ -209,13 +208,13 @@ function misleading(reason: ReturnType<typeof say>): AppError {
   });
 }
 
-async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: BoughtWork, offer: TradeOffer): Promise<void> {
+async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: BoughtWork, offer: TradeOffer, described: Hex): Promise<void> {
   const request = await trade.request(offer.requestId);
   assert(request !== null, 'an offer answers a request');
   const { account } = keysOf(work.pseudonymIndex);
   const held = await trade.balanceOf(account.address);
   const value = held < request.price ? request.price - held : 0n;
-  const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId], value } as const;
+  const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId, described], value } as const;
   await outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, call, transfer.signal);
 }
 

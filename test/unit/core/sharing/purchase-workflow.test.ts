@@ -1,4 +1,5 @@
 /** A buyer whose proxies lie, sleep or have lost what they had, and whose PKG is away: it gets the data, or its money back. */
+
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -8,6 +9,7 @@ import { decapsulate, generateIdentityKey } from '../../../../core/crypto/identi
 import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '../../../../core/crypto/re-encryption.ts';
 import { encodeFragment, encodeGrant } from '../../../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../../../core/crypto/scheme-hashes.ts';
+import { describedHash } from '../../../../core/sharing/trade/messages.ts';
 import type { SaleProxy } from '../../../../core/sharing/trade/ports.ts';
 import { type BoughtPorts, type BoughtWork, boughtMachine } from '../../../../core/sharing/trade/purchase-workflow.ts';
 import { receiverOf, type TradeTools } from '../../../../core/sharing/trade/tools.ts';
@@ -101,7 +103,7 @@ async function sold(manners: readonly Manner[]) {
   const unpacked: Uint8Array[] = [];
   const ports = {
     decided: { buy: true, confirm: true },
-    requireAgreed: async () => undefined,
+    requireAgreed: async () => describedHash(1n, ''),
     hasCiphertext: () => true,
     unpack: async (_: unknown, opened: Uint8Array) => {
       unpacked.push(opened);
