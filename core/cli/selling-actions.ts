@@ -71,6 +71,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
     files,
     {
       units,
+      numeric: options.unit.map((pair) => pair.slice(0, pair.lastIndexOf('='))),
       pseudonymIndex,
       answers,
       ...(columns === null ? {} : { columns }),

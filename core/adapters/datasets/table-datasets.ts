@@ -55,6 +55,8 @@ const integerText = /^-?\d+n$/;
 export interface ImportChoices {
   /** By the names of columns; the file's own unless given. */
   readonly units: ReadonlyMap<string, string>;
+  /** Names of columns that the file must have, with numbers. */
+  readonly numeric?: readonly string[];
   /** What to record of the columns or series that an inspection lists: their places there, each with its unit. Everything unless given. */
   readonly picked?: readonly (readonly [place: number, unit: string])[];
   /** The same by name, with the units of the file. */
@@ -96,7 +98,7 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers, offset = 0 }: ImportChoices,
+    { units, numeric, fileName, picked, columns: names, answers, offset = 0 }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
     // The files are read to understand them, and again for their cells.
@@ -112,6 +114,8 @@ export class TableDatasets {
     const found = reading.series.length > 0 ? reading.series : reading.columns;
     const chosen = picked === undefined ? placesNamed(found, names) : new Map(picked);
     if (chosen !== undefined && [...chosen.keys()].some((place) => found[place] === undefined)) throw fileChanged();
+    const lacking = numeric?.find((name) => !found.some((column) => column.name === name && column.kind === 'number'));
+    if (lacking !== undefined) throw noNumberColumn(lacking);
     const withUnit = (column: ColumnRecipe, place: number) => ({
       ...column,
       unit: chosen?.get(place) ?? units.get(column.name) ?? column.unit,
@@ -361,4 +365,12 @@ function withIntegers(_: string, value: unknown): unknown {
 
 function revived(_: string, value: unknown): unknown {
   return typeof value === 'string' && integerText.test(value) ? BigInt(value.slice(0, -1)) : value;
+}
+
+function noNumberColumn(name: string): AppError {
+  return new AppError('ARGUMENT_INVALID', {
+    what: say`The file has no number column "${name}".`,
+    consequence: 'Nothing was imported.',
+    remedy: 'See its columns with `vouchsafe dataset inspect`.',
+  });
 }
