@@ -14,6 +14,7 @@ import { COLUMNS_MAX } from '../core/dataset/table/constants.ts';
 import { exportFormats } from '../core/dataset/table/exported.ts';
 import { SLOTS_MAX } from '../core/proofs/conditions/words.ts';
 import { enrolmentBatchMax } from '../core/sharing/enrolment.ts';
+import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
 import {
   aboutView,
   activityView,
@@ -48,6 +49,7 @@ import {
   offerView,
   originView,
   outboxView,
+  owedWei,
   paceView,
   pastRequestView,
   pastTradesView,
@@ -65,6 +67,7 @@ import {
   seriesView,
   serviceView,
   settingsView,
+  settlementLineView,
   statedView,
   statementView,
   statisticsView,
@@ -127,6 +130,7 @@ const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('remove'), key: id32 }),
   z.strictObject({ kind: z.literal('replace'), key: id32, by: listedValidatorView }),
 ]);
+const settledMonth = z.string().regex(monthPattern);
 const blockRef = z.strictObject({ networkId: localId, number: z.int().min(0) });
 
 /** The most days that can be chosen for a request. */
@@ -190,7 +194,7 @@ export const contract = {
 
   // Files
   /** None if the user cancels; several of data only. */
-  'file.choose': call('main', z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'backup']) }), z.array(fileView)),
+  'file.choose': call('main', z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'pem', 'backup']) }), z.array(fileView)),
   /** `path` comes from the bridge alone, which asks Electron for the path of a dropped file. */
   'file.dropped': call('main', z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Asks where to, and saves a statement of money; the path is null if the user cancels. */
@@ -357,6 +361,10 @@ export const contract = {
       name: line(networkNameMax).trim().min(1),
       proxies: z.int().min(1).max(proxiesMax),
       threshold: z.int().min(1).max(proxiesMax),
+      /** Name or address under which other computers reach this one. Without it the network serves this computer only. */
+      host: line(253).trim().min(1).exactOptional(),
+      /** A certificate for `host`. Without it the network makes its own authority. */
+      tls: z.strictObject({ certificate: token, privateKey: token }).exactOptional(),
     }),
     networkRef,
   ),
@@ -393,11 +401,29 @@ export const contract = {
       applicationId: applicationIdText,
       outcome: z.enum(['approve', 'refuse', 'revoke']),
       reason: z.string().max(500),
+      /** With an approval: sent once the member has enrolled. */
+      startingCoins: amount.exactOptional(),
     }),
     applicationView,
     false,
   ),
   'ownNetwork.fund': task('operator', z.strictObject({ networkId: localId, address, amount }), done, false),
+  'ownNetwork.file': call('main', networkRef, networkFileView),
+  'ownNetwork.settlement': call(
+    'operator',
+    networkRef,
+    z.array(z.strictObject({ month: settledMonth, isOver: z.boolean(), lines: z.array(settlementLineView) })),
+  ),
+  /** Null removes the mark. */
+  'ownNetwork.markPaid': call(
+    'operator',
+    networkRef.extend({
+      month: settledMonth,
+      applicationId: applicationIdText,
+      outside: z.strictObject({ paid: owedWei, note: line(noteLengthMax) }).nullable(),
+    }),
+    done,
+  ),
   'ownNetwork.proxies': call('operator', networkRef, z.array(proxyStorageView)),
 
   // Running a validator in a network that exists

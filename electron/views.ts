@@ -52,8 +52,8 @@ export const roleName = z.enum(['owner', 'consumer']);
 export type RoleName = z.infer<typeof roleName>;
 /** What something is about, seen from a side of the trade. Which screen shows it, only the window knows. */
 export const aboutView = z.strictObject({
-  kind: z.enum(['dataset', 'requirement', 'offer', 'received']),
-  /** That of an offer, for received data. */
+  kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership']),
+  /** That of an offer, for received data; that of the network, for an application. */
   id: line(80),
   side: roleName,
 });
@@ -191,6 +191,8 @@ export const networkFileView = z.strictObject({
   proxies: z.int(),
   threshold: z.int(),
   templates: z.array(line(80)),
+  /** Null for a network that serves one computer. */
+  reach: z.strictObject({ host: line(300), firstPort: z.int(), lastPort: z.int() }).nullable(),
 });
 
 // Datasets
@@ -579,8 +581,23 @@ export const applicationView = z.strictObject({
   contact: line(300),
   submittedAtMs: z.int(),
   pseudonyms: z.int(),
+  /** Where the member receives coins, once it has enrolled. */
+  address: address.nullable(),
 });
 export type ApplicationView = z.infer<typeof applicationView>;
+/** Negative where a member has to pay. */
+export const owedWei = z.string().regex(/^(0|-?[1-9][0-9]{0,77})$/);
+export const settlementLineView = applicationView.pick({ applicationId: true, name: true, contact: true }).extend({
+  bought: wei,
+  sold: wei,
+  deposits: owedWei,
+  owed: owedWei,
+  paid: owedWei,
+  open: owedWei,
+  note: line(200),
+  markedAtMs: z.int().nullable(),
+});
+export type SettlementLineView = z.infer<typeof settlementLineView>;
 export const blockView = z.strictObject({
   number: z.int(),
   hash: id32,

@@ -11,6 +11,7 @@ export function parseCoins(text: string): bigint | null {
 
 /** Wei as coins in decimal, without trailing zeros. */
 export function formatCoins(wei: bigint): string {
+  if (wei < 0n) return `-${formatCoins(-wei)}`;
   const fraction = (wei % weiOfCoin).toString().padStart(decimals, '0').replace(/0+$/, '');
   return `${wei / weiOfCoin}${fraction === '' ? '' : `.${fraction}`}`;
 }

@@ -12,6 +12,7 @@ import { createNetwork, networkShape } from '../services/network-creation.ts';
 import { networkFolders } from '../services/network-folders.ts';
 import { isUpgraded, upgradeNetwork } from '../services/network-upgrade.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
+import { signerCode } from '../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, parseCoins, wholeNumber } from './arguments.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 import { chainIdOf } from './network-source.ts';
@@ -138,6 +139,7 @@ export async function show(file: string): Promise<void> {
     name: content.name,
     kind: content.development ? 'DEVELOPMENT: proving keys by one party' : 'proving keys by a ceremony',
     signer,
+    code: signerCode(signer),
     chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,
     genesis: content.chain.genesisHash ?? 'an existing chain',
     market: content.contracts.tradeMarket ?? content.contracts.sharingMarket,

@@ -56,7 +56,7 @@ export function networkCommand(): Command {
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
-  network.addCommand(membersCommand());
+  network.addCommand(membersCommand()).addCommand(settlementCommand());
   network
     .command('misbehaviour')
     .description('which validators are proven to have broken the rules, as the chain has recorded it')
@@ -69,4 +69,16 @@ export function networkCommand(): Command {
     .argument('<file>', 'network file')
     .action(async (file) => (await actions()).show(file));
   return network;
+}
+
+function settlementCommand(): Command {
+  return new Command('settlement')
+    .description('show what each member bought, sold and is owed, month by month')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--month <month>', 'only this month, such as 2026-03')
+    .option('--paid <application>', 'mark that month of this member as paid outside the network')
+    .option('--note <text>', 'keep this with the mark, such as an invoice number', '')
+    .option('--unpaid <application>', 'remove the mark')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
 }

@@ -11,23 +11,24 @@ import { isDeepStrictEqual } from 'node:util';
 import { Contract, type TransactionRequest, Wallet } from 'ethers';
 import { z } from 'zod';
 import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
+import { asking } from '../adapters/chain/contract-events.ts';
 import { askValidators } from '../adapters/chain/epoch-reader.ts';
 import { ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
-import { chainFailure, sendAndWait } from '../adapters/chain/ethers-transaction-sender.ts';
+import { chainFailure, EthersTransactionSender, sendAndWait, signWith } from '../adapters/chain/ethers-transaction-sender.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../adapters/chain/misbehaviour-client.ts';
+import { paymentReader } from '../adapters/chain/trade-payments.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
 import { PkgClient } from '../adapters/http/pkg-client.ts';
-import { keySigner } from '../adapters/http/request-signature.ts';
+import { keySigner, type RequestSigner } from '../adapters/http/request-signature.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
-
+import { type InTurn, takeTurns } from '../base/in-turn.ts';
 import { saidShape } from '../base/said-shape.ts';
 import { type Sentence, say, sentenceOf } from '../base/sentence.ts';
 import { resilienceOf } from '../consensus/resilience.ts';
-
 import { requestKeyFrom } from '../crypto/request-key.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { encodeMembershipOrder, type LedgerEpoch, membershipAddress } from '../ledger/system-transactions.ts';
@@ -37,6 +38,8 @@ import type { Network } from '../sharing/network-file.ts';
 import type { ApplicationList } from '../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../sharing/trade/messages.ts';
 import { surveyNetwork } from './network-survey.ts';
+import { Settlement } from './settlement.ts';
+import { StartingCoins } from './starting-coins.ts';
 
 const JUDGEMENT_POLL_MS = 1000;
 const operatorDocument = 'operator';
@@ -56,6 +59,9 @@ type OperatorKeys = z.infer<typeof operatorSchema>;
 
 /** One application as the PKG's operator sees it. */
 export type OperatedApplication = ApplicationList['applications'][number];
+
+/** An application with the pseudonyms that were enrolled for it. */
+export type Member = OperatedApplication & { readonly addresses: readonly Hex[] };
 
 /** A block, for a reader. */
 interface BlockSummary {
@@ -77,6 +83,9 @@ export type ValidatorChange =
 
 /** The operator at work. */
 export interface NetworkOperator {
+  readonly startingCoins: StartingCoins;
+  readonly settlement: Settlement;
+  members(): Promise<Member[]>;
   /** Everyone who has applied, with real names. */
   applications(): Promise<OperatedApplication[]>;
   /** Decides for all roles that were asked for; gives the application as it is then. @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*` */
@@ -138,13 +147,10 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
   const pkg = pkgOf(network);
 
-  let last: Promise<unknown> = Promise.resolve();
-  /** One transaction of the treasury after the other: two at once would take the same nonce. */
-  const send = (request: TransactionRequest): Promise<unknown> => {
-    const sent = last.then(() => sendAndWait(provider, wallet, request, confirmations));
-    last = sent.catch(() => undefined); // whoever asked for this transaction gets its error
-    return sent;
-  };
+  // Two transactions of the treasury at once would take the same nonce.
+  const inTurn = takeTurns();
+  const send = (request: TransactionRequest): Promise<unknown> => inTurn(() => sendAndWait(provider, wallet, request, confirmations));
+  const members = () => membersAt(pkg, signer);
 
   const isRevoked = async (pseudonym: Hex): Promise<boolean> => {
     try {
@@ -173,6 +179,8 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
   };
 
   return {
+    ...booksOf(store, network, { provider, wallet, inTurn, members }),
+    members,
     applications: () => pkg.applications(signer),
     async decide(applicationId, outcome, reason) {
       const asked = await applicationOf(applicationId);
@@ -187,34 +195,64 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
       await send({ to: account, value: wei });
     },
     validators: () => askValidators(provider, network),
-    async changeValidators(change) {
-      const now = await askValidators(provider, network);
-      const { number: epoch, validators: present } = now;
-      if (isDone(present, change)) return now;
-      const validators = changedList(present, change);
-      if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
-      const fault = validatorChangeFault(present, validators);
-      if (fault !== null) throw changeRefused(fault);
-      await requireBlocksAfter(network, present, validators, change);
-      const data = toHex(encodeMembershipOrder({ genesisHash: network.chain.genesisHash as Hex, epoch, validators }));
-      try {
-        await send({ to: membershipAddress, data });
-      } catch (error) {
-        const answer = (error as { cause?: { error?: { data?: unknown } } }).cause?.error?.data;
-        const refusal = refusalShape.safeParse(answer).data;
-        throw refusal === undefined ? error : changeRefused(sentenceOf(refusal.membershipFault));
-      }
-      return askValidators(provider, network);
-    },
+    changeValidators: (change) => changeValidators(provider, network, send, change),
     misbehaviour: () => recordedMisbehaviour(provider),
     blocks: (before, count) => blocksBelow(blockProvider, before, count),
     async close() {
-      await last;
+      await inTurn(async () => undefined);
       provider.destroy();
       blockProvider.destroy();
       await store.close();
     },
   };
+}
+
+async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[]> {
+  const [applications, pseudonyms] = await Promise.all([pkg.applications(signer), pkg.pseudonyms(signer)]);
+  return applications.map((application) => ({ ...application, addresses: pseudonyms[application.applicationId] ?? [] }));
+}
+
+/** What the operator keeps about the members' money. */
+function booksOf(
+  store: HomeStore,
+  network: Network,
+  parts: { provider: ChainProvider; wallet: Wallet; inTurn: InTurn; members(): Promise<Member[]> },
+) {
+  const { provider, wallet, inTurn, members } = parts;
+  const { genesisHash, confirmations } = network.chain;
+  const documents = homeDocuments(store);
+  const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+  const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
+  const payments = paymentReader(provider, network);
+  return {
+    startingCoins: new StartingCoins({ documents, inTurn, members, sign, deliver: sender.deliver.bind(sender) }),
+    settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),
+  };
+}
+
+async function changeValidators(
+  provider: ChainProvider,
+  network: Network,
+  send: (request: TransactionRequest) => Promise<unknown>,
+  change: ValidatorChange,
+): Promise<LedgerEpoch> {
+  const now = await askValidators(provider, network);
+  const { number: epoch, validators: present } = now;
+  if (isDone(present, change)) return now;
+  const validators = changedList(present, change);
+  if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
+  const fault = validatorChangeFault(present, validators);
+  if (fault !== null) throw changeRefused(fault);
+  await requireBlocksAfter(network, present, validators, change);
+  const data = toHex(encodeMembershipOrder({ genesisHash: network.chain.genesisHash as Hex, epoch, validators }));
+  try {
+    await send({ to: membershipAddress, data });
+  } catch (error) {
+    const answer = (error as { cause?: { error?: { data?: unknown } } }).cause?.error?.data;
+    const refusal = refusalShape.safeParse(answer).data;
+    throw refusal === undefined ? error : changeRefused(sentenceOf(refusal.membershipFault));
+  }
+  return askValidators(provider, network);
 }
 
 async function blocksBelow(provider: ChainProvider, before: number | null, count: number): Promise<BlockSummary[]> {

@@ -24,6 +24,7 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
+import { takeTurns } from '../base/in-turn.ts';
 import { say } from '../base/sentence.ts';
 import {
   applicantKey,
@@ -120,6 +121,8 @@ export class Participant {
   readonly #sender: EthersTransactionSender;
   readonly #pkgClient: PkgClient;
   readonly #keys = new Map<number, PseudonymKeys>();
+  /** Two enrolments at once would take the same keys. */
+  readonly #enrolling = takeTurns();
   #identity: Identity;
   readonly #provider: ChainProvider;
   readonly #rpcUrl: string | undefined;
@@ -342,7 +345,20 @@ export class Participant {
   }
 
   /** Has a batch of fresh pseudonyms enrolled by the PKG, and records each on chain. Needs an approved application. */
-  async enrol(count = ENROLMENT_BATCH): Promise<void> {
+  enrol(count = ENROLMENT_BATCH): Promise<void> {
+    return this.#enrolling(() => this.#enrol(count));
+  }
+
+  /** Enrols the first batch, unless there are pseudonyms already. Gives whether it did. */
+  enrolFirst(): Promise<boolean> {
+    return this.#enrolling(async () => {
+      if (this.pseudonyms.length > 0) return false;
+      await this.#enrol(ENROLMENT_BATCH);
+      return true;
+    });
+  }
+
+  async #enrol(count: number): Promise<void> {
     if (count < 1 || count > enrolmentBatchMax)
       throw new AppError(
         'IDENTITY_BATCH_INVALID',

@@ -25,6 +25,7 @@ import {
   applicationRequestSchema,
   decisionRequestSchema,
   enrolmentsRequestSchema,
+  type PseudonymList,
   pkgMessagesVersion,
   type RevocationList,
 } from '../sharing/pkg-messages.ts';
@@ -73,6 +74,14 @@ export class PkgEnrolments {
     });
     app.post<ApplicationRoute>('/v1/applications/:id/decision', async (request) => this.#decide(request, request.params.id));
     app.post('/v1/enrolments', { bodyLimit: enrolmentBatchMax * 1024 }, async (request) => this.#enrol(request));
+    app.get('/v2/pseudonyms', async (request): Promise<PseudonymList> => {
+      await this.#options.requireOperator(request);
+      const listed = ({ applicationId, enrolments }: Application) => [
+        applicationId,
+        enrolments.map(({ enrolment }) => enrolment.pseudonym),
+      ];
+      return { pseudonyms: Object.fromEntries(this.#options.applications.all().map(listed)) };
+    });
     app.get('/v1/revocations', async (request) => {
       await this.#options.requireOperator(request);
       return this.#signRevocations();

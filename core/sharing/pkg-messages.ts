@@ -77,6 +77,10 @@ export const applicationListSchema = z.strictObject({
 });
 export type ApplicationList = z.infer<typeof applicationListSchema>;
 
+/** `GET /v2/pseudonyms`, for the operator: the pseudonyms of each application, in the order of their enrolment. */
+export const pseudonymListSchema = z.object({ pseudonyms: z.record(z.string(), z.array(hexOfLength(20))) });
+export type PseudonymList = z.infer<typeof pseudonymListSchema>;
+
 /** `POST /v1/enrolments`, signed by the applicant's key. */
 export const enrolmentsRequestSchema = z.strictObject({
   version,

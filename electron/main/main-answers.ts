@@ -58,6 +58,10 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
   ],
   network: [{ name: 'JSON', extensions: ['json'] }],
   validator: [{ name: 'JSON', extensions: ['json'] }],
+  pem: [
+    { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'key'] },
+    { name: '*', extensions: ['*'] },
+  ],
   backup: [{ name: 'Vouchsafe', extensions: ['vouchsafe-backup'] }],
 };
 
@@ -182,9 +186,13 @@ function fileAnswers(parts: AnsweringParts): MainAnswers {
 }
 
 function networkAnswers(parts: AnsweringParts): MainAnswers {
-  const { networks, profiles, logs, backups, dialogs } = parts;
+  const { networks, profiles, logs, backups, dialogs, files } = parts;
   return {
-    'ownNetwork.create': async (plan, context) => ({ networkId: await networks.create(plan, context) }),
+    'ownNetwork.create': async ({ tls, ...plan }, context) => {
+      const paths = tls && { tls: { certificate: files.get(tls.certificate).path, privateKey: files.get(tls.privateKey).path } };
+      return { networkId: await networks.create({ ...plan, ...paths }, context) };
+    },
+    'ownNetwork.file': async ({ networkId }) => viewOfNetworkFile(await networks.networkFile(networkId)),
     'ownNetwork.start': async ({ networkId }, context) => {
       await networks.start(networkId, context);
       return {};

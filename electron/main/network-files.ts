@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { AppError } from '../../core/base/app-error.ts';
 import { decodeText } from '../../core/base/typed-text.ts';
+import type { Network } from '../../core/sharing/network-file.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
 import { type ListedValidatorView, listedValidatorView } from '../views.ts';
 import { unreadable } from './files.ts';
@@ -51,7 +52,16 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
     proxies: network.proxies.length,
     threshold: network.threshold,
     templates: network.templates,
+    reach: reachOf(network),
   };
+}
+
+/** Where other computers reach the services; null where they serve their own computer only. */
+function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
+  const { protocol, hostname } = new URL(pkg.url);
+  if (protocol !== 'https:') return null;
+  const ports = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls].map((url) => Number(new URL(url).port || 443));
+  return { host: hostname, firstPort: Math.min(...ports), lastPort: Math.max(...ports) };
 }
 
 /** What a validator that is to join says of itself in its file's text. @throws AppError `VALIDATOR_FILE_INVALID` */

@@ -9,6 +9,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import { networkFolders } from '../../core/services/network-folders.ts';
+import type { RequestOf } from '../ipc-contract.ts';
 import { type OwnNetworkView, ownNetworkView, progressView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
@@ -53,11 +54,8 @@ export class Networks {
     });
   }
 
-  /** Makes a network and starts it. A creation that failed leaves nothing. */
-  async create(
-    plan: { readonly name: string; readonly proxies: number; readonly threshold: number },
-    context: CallContext,
-  ): Promise<string> {
+  /** Makes a network and starts it. `plan.tls` names paths. A creation that failed leaves nothing. */
+  async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, installation, places } = this.#ports;
     const id = newLocalId();
     const making = scaled(context, 0, 0.85);
@@ -110,7 +108,16 @@ export class Networks {
       tell('proxy');
     });
     if (isNew) this.#ports.onUpgraded(id);
+    this.#sendStartingCoins(id);
     if (failures.length > 0) throw failures[0];
+  }
+
+  #sendStartingCoins(id: string): void {
+    const { services } = this.#ports;
+    if (services.stateOf(`pkg-${id}`) === 'stopped') return;
+    this.operatorOf(id)
+      .then((operator) => services.call(operator, 'sendStartingCoins', {}))
+      .catch(() => undefined); // the next unlock repeats it; the state of the service explains any other failure
   }
 
   /** Gives a network of version 1 a market of version 2, while its chain runs. Gives whether it did. */
@@ -171,7 +178,10 @@ export class Networks {
   /** After an unlock: starts what ran before. What fails shows in the state of its service. */
   startWanted(): void {
     const { installation } = this.#ports;
-    if (!installation.state.settings.startNetworks) return;
+    if (!installation.state.settings.startNetworks) {
+      for (const { id } of installation.state.networks) this.#sendStartingCoins(id);
+      return;
+    }
     for (const { id, wanted } of installation.state.networks) if (wanted) this.start(id).catch(() => undefined); // each service says itself why it does not run
   }
 
@@ -276,7 +286,10 @@ export class Networks {
       belongsTo: id,
       configuration: () => ({ homes, key: this.#ports.key() }),
       peers: [],
-      onEvent: (event, value) => this.#ports.onEvent(name, event, value),
+      onEvent: (event, value) => {
+        if (event === 'pseudonyms-enrolled') this.#sendStartingCoins(id);
+        this.#ports.onEvent(name, event, value);
+      },
     });
     return [
       // A process a group: its validators share what they verified.

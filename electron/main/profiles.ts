@@ -23,8 +23,6 @@ import { whileForgetting, whileMaking } from './unfinished.ts';
 
 /** Coins that the operator of an own network gives to a new profile: a hundred, in wei. */
 const welcomeWei = (100n * 10n ** 18n).toString();
-/** Pseudonyms that a new profile gets. */
-const firstPseudonyms = 4;
 
 const phraseAnswer = z.strictObject({ phrase: z.string() });
 /** What a vault says of its person. */
@@ -312,7 +310,7 @@ export class Profiles {
       const decision = { networkId: ownNetwork, applicationId, outcome: 'approve', reason: '' };
       await services.call(operator, 'ownNetwork.decide', decision);
       tell('enrol', 0.7);
-      await services.call(vault, 'identity.enrol', { count: firstPseudonyms });
+      await services.call(vault, 'enrolFirst', {});
       tell('fund', 0.9);
       const { address: account } = summaryAnswer.parse(await services.call(vault, 'summary', {}));
       if (account !== null)

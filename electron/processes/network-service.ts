@@ -58,8 +58,9 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
           { key },
           ({ event, data }) => {
             log(`${event} ${JSON.stringify(data)}`);
-            // Whoever operates the network sees at once that somebody has applied.
-            if (event === 'application-received') main.tell('data.changed', { topics: ['operator'] });
+            if (event !== 'application-received' && event !== 'pseudonyms-enrolled') return;
+            main.tell('data.changed', { topics: ['operator'] });
+            main.tell(event, {});
           },
           (error) => void giveUp(error),
         ),

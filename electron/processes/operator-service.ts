@@ -8,26 +8,21 @@ import { z } from 'zod';
 import { readGenesisFile } from '../../core/adapters/ledger/genesis-file.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { AppError } from '../../core/base/app-error.ts';
-import type { Hex } from '../../core/base/bytes.ts';
 import { english, type Sentence } from '../../core/base/sentence.ts';
 import { paceSeries } from '../../core/ledger/pace.ts';
 import { createNetwork, ownChainId } from '../../core/services/network-creation.ts';
 import { smallestGroups } from '../../core/services/network-folders.ts';
 import { inspectNetwork, type NetworkInspection } from '../../core/services/network-inspection.ts';
-import {
-  type NetworkOperator,
-  type OperatedApplication,
-  openNetworkOperator,
-  type ValidatorChange,
-} from '../../core/services/network-operator.ts';
+import { type NetworkOperator, openNetworkOperator, type ValidatorChange } from '../../core/services/network-operator.ts';
 import { upgradeNetwork } from '../../core/services/network-upgrade.ts';
 import type { ProxyStorage } from '../../core/services/proxy.ts';
-import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { type Network, readNetworkFile } from '../../core/sharing/network-file.ts';
 import { contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
-import { type ApplicationView, type ProgressView, type ProxyStorageView, secondsMax } from '../views.ts';
+import { type ProgressView, type ProxyStorageView, secondsMax } from '../views.ts';
+import { memberHandlers } from './operator-members.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
+import { path } from './work-shapes.ts';
 
 /** Part of the making of a network that proving keys take where they are missing. */
 const provingKeysPart = 0.7;
@@ -39,7 +34,10 @@ const paceParts = 120;
 const proxyAnswerMs = 2000;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
-const createSchema = contract['ownNetwork.create'].request;
+/** Main has put paths in place of the files' tokens. */
+const createSchema = contract['ownNetwork.create'].request.extend({
+  tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
+});
 
 /** Starts it with the configuration `{home, key}`. */
 export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
@@ -64,19 +62,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
   const changed = () => main.tell('data.changed', { topics: ['operator'] });
 
-  const decide = async ({ applicationId, outcome, reason }: RequestOf<'ownNetwork.decide'>): Promise<ApplicationView> => {
-    const { operator } = await operating();
-    const application = await operator.decide(applicationId as Hex, outcome, reason);
-    changed();
-    return viewOfApplication(application);
-  };
-
-  const fund = async ({ address, amount }: RequestOf<'ownNetwork.fund'>): Promise<ResponseOf<'ownNetwork.fund'>> => {
-    const { operator } = await operating();
-    await operator.fund(address as Hex, BigInt(amount));
-    changed();
-    return {};
-  };
+  const stopping = new AbortController();
 
   const changeValidators = async (
     { change }: RequestOf<'ownNetwork.changeValidators'>,
@@ -128,12 +114,11 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       'ownNetwork.changeValidators': changeValidators,
       'ownNetwork.misbehaviour': misbehaviour,
       'ownNetwork.pace': pace,
-      'ownNetwork.applications': async () => (await (await operating()).operator.applications()).map(viewOfApplication),
-      'ownNetwork.decide': decide,
-      'ownNetwork.fund': fund,
+      ...memberHandlers({ operator: async () => (await operating()).operator, changed, log, signal: stopping.signal }),
       'ownNetwork.proxies': async () => Promise.all((await operating()).network.proxies.map(({ index }) => storageOf(peer, index))),
     },
     async stop() {
+      stopping.abort();
       const working = await opened?.catch(() => undefined); // whoever asked for it to be opened has the error
       await working?.operator.close();
     },
@@ -142,7 +127,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
 
 /** Makes the network, with progress; repeated after an interruption, it goes on. */
 async function create(home: string, key: Uint8Array, log: Surroundings['log'], value: unknown, { signal, onProgress }: CallContext) {
-  const { name, proxies, threshold } = createSchema.parse(value);
+  const { name, proxies, threshold, host, tls } = createSchema.parse(value);
   let stage: ProgressView = { step: 'network-keys', fraction: 0 };
   let begun = 0;
   const tell = (next: ProgressView) => {
@@ -159,6 +144,7 @@ async function create(home: string, key: Uint8Array, log: Surroundings['log'], v
     proxies,
     threshold,
     firstPort: 0,
+    ...(host === undefined ? {} : { reach: { host, ...(tls && { tls }) } }),
     signal,
     onStage: (step, fraction) => tell({ step: `network-${step}`, fraction: begun + (1 - begun) * fraction }),
     onProvingKeys: (text, fraction) => {
@@ -212,12 +198,6 @@ function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]
 }
 
 const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
-
-function viewOfApplication(application: OperatedApplication): ApplicationView {
-  const { applicationId, state, roles, name, contact, submittedAtMs, pseudonyms } = application;
-  const named = Object.entries(entityRoles).filter(([, bit]) => (roles & bit) !== 0);
-  return { applicationId, state, roles: named.map(([role]) => role), name, contact, submittedAtMs, pseudonyms };
-}
 
 async function networkFileText(home: string): Promise<string> {
   try {

@@ -21,6 +21,7 @@ import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../
 import type { CallContext, Handlers, Link } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
+import { awaitAdmission, enrolFirst } from './vault-admission.ts';
 import { tradeAnswers } from './vault-answers.ts';
 import { catalogueAnswers } from './vault-catalogue.ts';
 import type { Topic, Vault } from './vault-context.ts';
@@ -167,11 +168,13 @@ async function serve(
   // Settles what a crash left, before anything uses the files.
   await participant.tables;
   agenda.begin();
+  awaitAdmission(vault, main, log, closing.signal).catch(fault);
   const watched = await openWatched(vault, main, fault);
 
   return {
     handlers: {
       ...handlersOf(vault, watched),
+      enrolFirst: () => enrolFirst(vault),
       phrase: () => ({ phrase: participant.phrase }),
       summary: () => ({
         address: participant.pseudonyms[0]?.address ?? null,

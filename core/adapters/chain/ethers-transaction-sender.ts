@@ -189,16 +189,20 @@ export async function sendAndWait(
   confirmations: number,
 ): Promise<TransactionReceipt> {
   try {
-    const raw = (await wallet.signTransaction(await wallet.populateTransaction(request))) as Hex;
-    const { hash, nonce } = Transaction.from(raw);
-    const transaction = { raw, hash: hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
-    const receipt = await finalReceipt(provider, transaction, confirmations);
+    const receipt = await finalReceipt(provider, await signWith(wallet, request), confirmations);
     if (receipt?.status === 1) return receipt;
     throw rejected('the transaction', receipt === null ? 'its nonce was used by another one' : 'it was reverted', undefined);
   } catch (error) {
     if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error);
     throw chainFailure(error);
   }
+}
+
+/** Signs a transaction with the wallet's next nonce, and sends nothing. */
+export async function signWith(wallet: Wallet, request: TransactionRequest): Promise<SignedTransaction> {
+  const raw = (await wallet.signTransaction(await wallet.populateTransaction(request))) as Hex;
+  const { hash, nonce } = Transaction.from(raw);
+  return { raw, hash: hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
 }
 
 /** Waits until a transaction that a node signed itself is in a block; asks again and again, for the reason given at {@link finalReceipt}. */

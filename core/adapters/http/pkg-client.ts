@@ -25,8 +25,10 @@ import {
   identityKeyAnswerSchema,
   identityKeyLabel,
   type PkgInfo,
+  type PseudonymList,
   pkgInfoSchema,
   pkgMessagesVersion,
+  pseudonymListSchema,
   type RevocationList,
   revocationListSchema,
 } from '../../sharing/pkg-messages.ts';
@@ -104,6 +106,12 @@ export class PkgClient {
       },
       applicationStatusSchema,
     );
+  }
+
+  /** For the operator: the pseudonyms of each member, by the id of its application. */
+  async pseudonyms(operator: RequestSigner): Promise<PseudonymList['pseudonyms']> {
+    const request = { method: 'GET', path: '/v2/pseudonyms', signer: operator, answerBytesMax: 32 << 20 };
+    return (await this.#connection.requestJson(request, pseudonymListSchema)).pseudonyms;
   }
 
   /** For the operator: the PKG's signed revocations of all pseudonyms of revoked persons, to bring to the chain. */

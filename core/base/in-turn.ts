@@ -1,0 +1,14 @@
+/** Steps that must not overlap. */
+
+/** Runs a step after all earlier ones have ended. */
+export type InTurn = <Result>(step: () => Promise<Result>) => Promise<Result>;
+
+/** A new, empty queue. */
+export function takeTurns(): InTurn {
+  let last: Promise<unknown> = Promise.resolve();
+  return (step) => {
+    const result = last.then(step);
+    last = result.catch(() => undefined); // the caller of that step gets its error
+    return result;
+  };
+}

@@ -1,0 +1,75 @@
+/**
+ * The coins that the operator promises with an approval. They are sent once the member has enrolled, which may be days later.
+ *
+ * Invariant: a transfer is stored before it is sent, so a crash never pays a member twice.
+ */
+import { z } from 'zod';
+import type { Hex } from '../base/bytes.ts';
+import type { InTurn } from '../base/in-turn.ts';
+import type { SignedTransaction, TransactionSender } from '../sharing/chain.ts';
+import type { Documents } from '../sharing/documents.ts';
+import { hexOfLength, hexUpTo } from '../sharing/enrolment.ts';
+import type { ApplicationState } from '../sharing/pkg-messages.ts';
+
+const prefix = 'starting-coins-';
+const promiseSchema = z.strictObject({
+  version: z.literal(1),
+  wei: z.string().regex(/^\d+$/),
+  transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0) }).nullable(),
+  isSent: z.boolean(),
+});
+
+interface StartingCoinsPorts {
+  readonly documents: Documents;
+  /** The queue of all transactions of the treasury. */
+  readonly inTurn: InTurn;
+  readonly deliver: TransactionSender['deliver'];
+  sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
+  members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
+}
+
+export class StartingCoins {
+  readonly #ports: StartingCoinsPorts;
+
+  constructor(ports: StartingCoinsPorts) {
+    this.#ports = ports;
+  }
+
+  /** Notes the amount, before the member is approved. It changes nothing once a transfer was signed. */
+  async promise(applicationId: Hex, wei: bigint): Promise<void> {
+    const { documents } = this.#ports;
+    const name = documentOf(applicationId);
+    if ((await documents.load(name, promiseSchema))?.transfer) return;
+    await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
+  }
+
+  /** Pays each approved member who has enrolled. Gives how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */
+  async send(signal: AbortSignal): Promise<number> {
+    const { members, inTurn } = this.#ports;
+    let paid = 0;
+    for (const {
+      applicationId,
+      state,
+      addresses: [address],
+    } of await members())
+      if (state === 'approved' && address !== undefined && (await inTurn(() => this.#pay(documentOf(applicationId), address, signal))))
+        paid++;
+    return paid;
+  }
+
+  async #pay(name: string, address: Hex, signal: AbortSignal): Promise<boolean> {
+    const { documents, sign, deliver } = this.#ports;
+    const promised = await documents.load(name, promiseSchema);
+    if (promised === undefined || promised.isSent) return false;
+    const transfer = promised.transfer ?? (await sign(address, BigInt(promised.wei)));
+    await documents.save(name, promiseSchema, { ...promised, transfer });
+    const isSent = (await deliver(transfer, signal)).kind === 'final';
+    await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
+    // After a crash another transaction may have taken the nonce of the stored transfer.
+    return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
+  }
+}
+
+function documentOf(applicationId: Hex): string {
+  return `${prefix}${applicationId.slice(2)}`;
+}

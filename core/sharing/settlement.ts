@@ -1,0 +1,110 @@
+/**
+ * Monthly statements of a network with its own chain: what each member bought, sold and is owed.
+ *
+ * Invariant: what the members are owed in one month adds up to zero. Coins of the treasury are no part of it.
+ */
+import type { Hex } from '../base/bytes.ts';
+
+/** A calendar month in UTC, such as 2026-03. */
+export const monthPattern = /^\d{4}-(?:0[1-9]|1[0-2])$/;
+export const noteLengthMax = 200;
+
+/** Coins that changed hands when a trade ended: a price, or a deposit that an owner lost. */
+export interface TradePayment {
+  readonly kind: 'price' | 'deposit';
+  readonly from: Hex;
+  readonly to: Hex;
+  readonly wei: bigint;
+  readonly atSeconds: number;
+}
+
+export interface SettledMember {
+  readonly applicationId: Hex;
+  readonly name: string;
+  readonly contact: string;
+  readonly addresses: readonly Hex[];
+}
+
+/** The operator's mark of what was paid outside the network for one member and month. */
+export interface PaidMark {
+  readonly month: string;
+  readonly applicationId: Hex;
+  /** In wei. Positive if the member received it, negative if the member paid it. */
+  readonly paid: string;
+  readonly note: string;
+  readonly atMs: number;
+}
+
+/** One member in one month. Amounts are in wei, and negative where the member has to pay. */
+export interface SettlementLine extends Omit<SettledMember, 'addresses'> {
+  readonly bought: bigint;
+  readonly sold: bigint;
+  /** Deposits won, less deposits lost. */
+  readonly deposits: bigint;
+  readonly owed: bigint;
+  readonly paid: bigint;
+  readonly open: bigint;
+  readonly note: string;
+  readonly markedAtMs: number | null;
+}
+
+export interface MonthlyStatement {
+  readonly month: string;
+  /** Whether the month has ended. Until then more trades can come in. */
+  readonly isOver: boolean;
+  readonly lines: readonly SettlementLine[];
+}
+
+/** The statements of all months with trades, the newest first. */
+export function monthlyStatements(
+  payments: readonly TradePayment[],
+  members: readonly SettledMember[],
+  marks: readonly PaidMark[],
+  nowMs: number,
+): MonthlyStatement[] {
+  const holders = new Map(members.flatMap((member) => member.addresses.map((address) => [address, member] as const)));
+  // A PKG that was restored from an old backup does not know every pseudonym. Its trades still count, under its address.
+  for (const address of payments.flatMap(({ from, to }) => [from, to]))
+    if (!holders.has(address))
+      holders.set(address, { applicationId: address.slice(0, 34) as Hex, name: address, contact: '', addresses: [address] });
+  return [...Map.groupBy(payments, ({ atSeconds }) => monthOf(atSeconds * 1000))]
+    .map(([month, ofMonth]) => {
+      const traders = new Set(ofMonth.flatMap(({ from, to }) => [holders.get(from), holders.get(to)] as SettledMember[]));
+      const markOf = (member: SettledMember) => marks.find((mark) => mark.month === month && mark.applicationId === member.applicationId);
+      const lines = [...traders].map((member) => lineOf(member, ofMonth, markOf(member)));
+      return { month, isOver: month < monthOf(nowMs), lines: lines.sort((one, other) => one.name.localeCompare(other.name)) };
+    })
+    .sort((one, other) => other.month.localeCompare(one.month));
+}
+
+function lineOf(
+  { applicationId, name, contact, addresses }: SettledMember,
+  payments: readonly TradePayment[],
+  mark?: PaidMark,
+): SettlementLine {
+  const own = new Set(addresses);
+  const sum = (kind: TradePayment['kind'], side: 'from' | 'to') =>
+    payments.reduce((total, payment) => (payment.kind === kind && own.has(payment[side]) ? total + payment.wei : total), 0n);
+  const bought = sum('price', 'from');
+  const sold = sum('price', 'to');
+  const deposits = sum('deposit', 'to') - sum('deposit', 'from');
+  const owed = sold - bought + deposits;
+  const paid = BigInt(mark?.paid ?? 0);
+  return {
+    applicationId,
+    name,
+    contact,
+    bought,
+    sold,
+    deposits,
+    owed,
+    paid,
+    open: owed - paid,
+    note: mark?.note ?? '',
+    markedAtMs: mark?.atMs ?? null,
+  };
+}
+
+function monthOf(ms: number): string {
+  return new Date(ms).toISOString().slice(0, 7);
+}

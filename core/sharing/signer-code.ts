@@ -1,0 +1,9 @@
+/** The short form of a network's signer, for people to compare on the phone. */
+
+/** The first 80 bits of the key, in groups of four digits. A forger would have to try about 2^80 keys. */
+export function signerCode(signer: string): string {
+  return signer
+    .slice(2, 22)
+    .toUpperCase()
+    .replaceAll(/(.{4})(?=.)/g, '$1-');
+}

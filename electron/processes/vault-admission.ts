@@ -1,0 +1,45 @@
+/** Waits for the operator's decision, enrols after an approval, and tells the user. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { isAppError } from '../../core/base/app-error.ts';
+import { say } from '../../core/base/sentence.ts';
+import type { Link } from '../link.ts';
+import type { Vault } from './vault-context.ts';
+import type { Notice } from './vault-notices.ts';
+
+const LOOK_MS = 5_000;
+/** A refusal can still become an approval, but it rarely does. */
+const LOOK_REFUSED_MS = 60_000;
+
+/** Enrols the first pseudonyms of an approved profile. Gives whether it had none. */
+export async function enrolFirst({ participant, changed }: Vault): Promise<boolean> {
+  const isNew = await participant.enrolFirst();
+  changed('identity', 'people');
+  return isNew;
+}
+
+/** Runs until the profile has pseudonyms or `signal` aborts. */
+export async function awaitAdmission(vault: Vault, main: Link, log: (line: string) => void, signal: AbortSignal): Promise<void> {
+  const { participant } = vault;
+  const approved: Notice = {
+    about: { kind: 'membership', id: '', side: 'owner' },
+    title: say`You are a member`,
+    body: say`The operator of ${participant.network.name} has approved you. You can trade now.`,
+  };
+  let known = 'pending';
+  let lastFailure = '';
+  while (participant.pseudonyms.length === 0) {
+    try {
+      await delay(known === 'pending' || known === 'approved' ? LOOK_MS : LOOK_REFUSED_MS, undefined, { signal });
+      if (participant.applied.applicationId === null) continue;
+      const { state } = await participant.application();
+      if (state !== known) vault.changed('identity');
+      known = state;
+      if (state === 'approved' && (await enrolFirst(vault))) main.tell('notice', approved);
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!isAppError(error)) throw error;
+      if (error.code !== lastFailure) log(`the enrolment waits: ${error.code} ${error.text.what}`);
+      lastFailure = error.code;
+    }
+  }
+}
