@@ -118,8 +118,8 @@ function openParts(frame: WindowFrame) {
     window.show();
     window.tell('app.show', { about, profile });
   };
-  const openNotice = (profile: string, about: AboutView) => {
-    if (installation.state.activeProfile !== profile) installation.update({ activeProfile: profile });
+  const openNotice = (profile: string | null, about: AboutView) => {
+    if (profile !== null && installation.state.activeProfile !== profile) installation.update({ activeProfile: profile });
     show(about, profile);
   };
   const onEvent = eventsOfServices({

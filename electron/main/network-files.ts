@@ -71,7 +71,7 @@ export function viewOfValidatorFile(text: string): ListedValidatorView {
   throw new AppError('VALIDATOR_FILE_INVALID', {
     what: 'This is not the file of a validator: it does not say its keys and where it listens.',
     consequence: 'Nothing was changed.',
-    remedy: 'Ask whoever runs the validator for its validator.json. Vouchsafe saves it under Network, Run a validator.',
+    remedy: 'Ask whoever runs the validator for its validator.json. Vouchsafe saves it under Advanced, Run a validator.',
   });
 }
 

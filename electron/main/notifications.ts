@@ -18,15 +18,15 @@ export interface NoticePorts {
   /** Whether they are wanted now: switched on, and the user does not look at the window. */
   isWanted(): boolean;
   /** Opens what a notice of a profile speaks of. */
-  open(profile: string, about: AboutView): void;
+  open(profile: string | null, about: AboutView): void;
 }
 
 /** Shown notices stay referenced until they are gone, or their clicks would be lost. */
 const shown = new Set<Notification>();
 const shownMax = 20;
 
-/** Shows a notice of a profile's vault; what is malformed is left out. */
-export function showNotice(ports: NoticePorts, profile: string, value: unknown): void {
+/** Shows a notice of a profile's vault, or the operator's if `profile` is null; what is malformed is left out. */
+export function showNotice(ports: NoticePorts, profile: string | null, value: unknown): void {
   const notice = noticeShape.safeParse(value).data;
   if (notice === undefined || !ports.isWanted() || !Notification.isSupported() || shown.size >= shownMax) return;
   const notification = new Notification({ title: ports.words(notice.title), body: ports.words(notice.body) });

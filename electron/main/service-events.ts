@@ -1,5 +1,5 @@
 /** What services tell main without being asked: their work, what a person should notice, and which data has changed. */
-import type { Said } from '../../core/base/sentence.ts';
+import { type Said, say } from '../../core/base/sentence.ts';
 import { events } from '../ipc-contract.ts';
 import type { AboutView } from '../views.ts';
 import type { Installation } from './installation.ts';
@@ -18,7 +18,7 @@ interface Listeners {
   readonly tasks: Tasks;
   readonly window: MainWindow;
   words(said: Said): string;
-  openNotice(profile: string, about: AboutView): void;
+  openNotice(profile: string | null, about: AboutView): void;
   /** Closes a profile's vault and opens it again. */
   reopen(profile: string): Promise<void>;
 }
@@ -26,6 +26,16 @@ interface Listeners {
 /** Passes events on to whom they concern. */
 export function eventsOfServices({ installation, services, tasks, window, words, openNotice, reopen }: Listeners) {
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
+  const tellOperator = (pkg: string): void => {
+    const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
+    if (network === undefined) return;
+    // It names nobody: a locked screen shows notices too.
+    showNotice(notices, null, {
+      about: { kind: 'application', id: network.id, side: 'owner' },
+      title: say`Somebody wants to join`,
+      body: say`An application to ${network.name} waits for your decision.`,
+    });
+  };
   return (service: string, event: string, value: unknown): void => {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
@@ -34,6 +44,7 @@ export function eventsOfServices({ installation, services, tasks, window, words,
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
+    if (event === 'application-received') tellOperator(service);
     if (event !== 'changed' && event !== 'data.changed') return;
     const told = topicsEvent.safeParse(value).data;
     if (told !== undefined && (profile === undefined || profile === installation.state.activeProfile)) window.tell('data.changed', told);

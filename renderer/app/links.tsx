@@ -35,7 +35,9 @@ export function Links({
   const [next, setNext] = useState<{ readonly route: string; readonly profile: string } | null>(null);
   useEvent('app.show', ({ about, profile }) => {
     const route = routeOf(about);
-    if (profile === null) setAsked({ route, invitation: null });
+    // An application is the operator's, and no link from outside can name one.
+    if (about.kind === 'application') navigate(route);
+    else if (profile === null) setAsked({ route, invitation: null });
     else setNext({ route, profile });
   });
   useEffect(() => {

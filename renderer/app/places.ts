@@ -11,6 +11,10 @@ export function routeOf({ kind, id, side }: AboutView): string {
     case 'offer':
       // A consumer sees an offer among those for its requirement.
       return side === 'owner' ? `/grants/${id}` : `/requirements/offers/${id}`;
+    case 'application':
+      return `/network/${id}/members`;
+    case 'membership':
+      return '/';
     case 'received':
       return `/received/${id}`;
   }

@@ -61,9 +61,6 @@ export const screens: readonly Screen[] = [
   ...screen('storage', 'operate', Server),
   ...screen('settlement', 'operate', Scale),
   ...screen('advanced', 'operate', Wrench),
-  ...screen('network', 'operate', Network),
-  ...screen('pkg', 'operate', BadgeCheck),
-  ...screen('proxy', 'operate', Server),
   ...screen('settings', 'bottom', Settings),
 ];
 

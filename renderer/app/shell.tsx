@@ -4,6 +4,7 @@ import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { useEvent } from '../api/client.ts';
 import { Guide } from '../features/home/checklist.tsx';
+import { OperatorLink } from '../features/network/operator-link.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, Skeleton } from '../ui/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
@@ -81,6 +82,7 @@ function Frame() {
                   <Route path="/welcome">
                     <FirstStart />
                   </Route>
+                  <Route path={/^\/(?:network|pkg|proxy)(?:\/|$)/} component={OperatorLink} />
                   {available.map(({ name, path: base, Content }) => (
                     <Route key={name} path={base === '/' ? '/' : `${base}/*?`}>
                       <Content />

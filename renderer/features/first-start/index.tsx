@@ -42,10 +42,11 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   const isTaken = way !== null;
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
   const back = () => setWay(null);
-  const finish = () => {
-    navigate('/');
+  const finishAt = (to = '/') => {
+    navigate(to);
     onWay?.(false);
   };
+  const finish = () => finishAt();
   const isFirst = app.profiles.length === 0 && app.networks.length === 0;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: while a network is made nothing in it takes the focus, and the keyboard must scroll it
@@ -100,7 +101,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
             ) : (
               <>
                 {way === 'sample' && <TrySample onDone={finish} />}
-                {way === 'run' && <RunNetwork onDone={finish} />}
+                {way === 'run' && <RunNetwork onDone={finishAt} />}
                 {way === 'join' && <JoinNetwork onDone={finish} />}
                 {way === 'restore' && <RestoreProfile onDone={finish} />}
               </>

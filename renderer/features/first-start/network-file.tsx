@@ -1,10 +1,13 @@
 /** A network's file: chosen, its signature checked, and what it says shown before anybody relies on it. */
+
 import { useState } from 'react';
+import { signerCode } from '../../../core/sharing/signer-code.ts';
 import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Badge, Button, Card, Copyable, DropZone, KeyValueList, Notice, Query, Row, Stack } from '../../ui/index.ts';
+import { Button, Card, Copyable, DropZone, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
+import { Disclosure } from '../requirements/disclosure.tsx';
 
 export interface NetworkFileProps {
   readonly onAccept: (token: string) => void;
@@ -27,16 +30,28 @@ function Contents({ file, onAccept, onOther }: NetworkFileProps & { readonly fil
       <Query result={contents}>
         {(network) => (
           <>
-            <Card title={network.name} actions={network.development && <Badge tone="warning">{t('join.development')}</Badge>}>
-              <KeyValueList
-                items={[
-                  { label: t('join.file'), value: file.name },
-                  { label: t('join.signer'), value: <Copyable text={network.signer} />, help: t('join.signer.help') },
-                  { label: t('join.chain'), value: `${network.chainId}${network.ownChain ? ` (${t('join.own-chain')})` : ''}` },
-                  { label: t('join.pkg'), value: network.pkgUrl },
-                  { label: t('join.proxies'), value: t('join.proxies.value', { threshold: network.threshold, proxies: network.proxies }) },
-                ]}
-              />
+            <Card title={network.name}>
+              <Stack gap={3}>
+                <Text>{t('join.signer.help')}</Text>
+                <Text size="large" mono strong>
+                  {signerCode(network.signer)}
+                </Text>
+                <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: network.reach.host })}</Text>
+                <Disclosure title={t('details')}>
+                  <KeyValueList
+                    items={[
+                      { label: t('join.file'), value: file.name },
+                      { label: t('join.signer'), value: <Copyable text={network.signer} /> },
+                      { label: t('join.chain'), value: `${network.chainId}${network.ownChain ? ` (${t('join.own-chain')})` : ''}` },
+                      { label: t('join.pkg'), value: network.pkgUrl },
+                      {
+                        label: t('join.proxies'),
+                        value: t('join.proxies.value', { threshold: network.threshold, proxies: network.proxies }),
+                      },
+                    ]}
+                  />
+                </Disclosure>
+              </Stack>
             </Card>
             {isOther(invitation, network) && (
               <Notice kind="danger" title={t('join.other-signer')}>

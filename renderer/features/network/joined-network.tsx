@@ -6,7 +6,6 @@ import { localDuration } from '../../model/figures.ts';
 import { Badge, Button, Copyable, Count, KeyValueList, Notice, Query, Row, Section, Stack, StateBadge, Time } from '../../ui/index.ts';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { type NetworkProblem, networkProblems } from './network-health.ts';
-import { Ordering } from './ordering.tsx';
 
 /** The status, with what is wrong and what that means. */
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
@@ -27,10 +26,14 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
             <Problem key={problem} problem={problem} status={network} />
           ))}
           {network.development && <Notice kind="info">{t('developmentText')}</Notice>}
-          <Status network={network} />
           <Proxies network={network} />
-          {isOwn && <Ordering />}
-          <Contracts contracts={network.contracts} />
+          <Disclosure title={t('details')}>
+            <Stack gap={6}>
+              <Status network={network} />
+              {isOwn && <Notice title={t('ordering')}>{t('orderingText')}</Notice>}
+              <Contracts contracts={network.contracts} />
+            </Stack>
+          </Disclosure>
         </Stack>
       )}
     </Query>

@@ -1,25 +1,45 @@
 /** Which of the own networks an operator's screen is about; and what it shows where there is none, or it does not run. */
+
 import { Network, Play } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useSyncExternalStore } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, LinkButton, Select, Stack, TaskProgress } from '../../ui/index.ts';
 
+let chosenId = '';
+const watchers = new Set<() => void>();
+
+function watch(watcher: () => void): () => void {
+  watchers.add(watcher);
+  return () => watchers.delete(watcher);
+}
+
+/** Chooses the network of all the operator's screens. Until then it is the newest. */
+export function chooseNetwork(id: string): void {
+  chosenId = id;
+  for (const watcher of watchers) watcher();
+}
+
+/** Whether any of its services answer. */
+export function isUp(network: OwnNetworkView | null): boolean {
+  return network !== null && network.state !== 'stopped';
+}
+
 /** The chosen network, and the field that chooses where there are several. */
 export function useOwnNetwork(): { readonly network: OwnNetworkView | null; readonly choice: ReactNode } {
   const t = useTexts('network');
   const { networks } = useApp();
-  const [chosen, setChosen] = useState('');
-  const network = networks.find(({ id }) => id === chosen) ?? networks.find(({ state }) => state === 'running') ?? networks[0] ?? null;
+  const chosen = useSyncExternalStore(watch, () => chosenId);
+  const network = networks.find(({ id }) => id === chosen) ?? networks.at(-1) ?? null;
   const choice =
     networks.length > 1 && network !== null ? (
       <Select
         label={t('chooseNetwork')}
         hideLabel
         value={network.id}
-        onChange={setChosen}
+        onChange={chooseNetwork}
         options={networks.map(({ id, name }) => ({ id, label: name }))}
       />
     ) : null;
@@ -32,7 +52,7 @@ export function WhileRunning({
   children,
 }: {
   readonly network: OwnNetworkView | null;
-  readonly children: (networkId: string) => ReactNode;
+  readonly children: (network: OwnNetworkView) => ReactNode;
 }) {
   const t = useTexts('network');
   const starting = useTask('ownNetwork.start');
@@ -43,13 +63,13 @@ export function WhileRunning({
         title={t('noneTitle')}
         text={t('noneText')}
         action={
-          <LinkButton to="/network" kind="primary">
+          <LinkButton to="/advanced/new" kind="primary">
             {t('toNetworks')}
           </LinkButton>
         }
       />
     );
-  if (network.state === 'running' || network.state === 'partly-running') return <>{children(network.id)}</>;
+  if (isUp(network) && !starting.running) return <>{children(network)}</>;
   return (
     <Stack gap={4}>
       <EmptyState
@@ -57,12 +77,7 @@ export function WhileRunning({
         title={t('stoppedTitle', { name: network.name })}
         text={t('stoppedText')}
         action={
-          <Button
-            kind="primary"
-            icon={<Play />}
-            busy={starting.running || network.state === 'starting'}
-            onPress={() => starting.start({ networkId: network.id })}
-          >
+          <Button kind="primary" icon={<Play />} busy={starting.running} onPress={() => starting.start({ networkId: network.id })}>
             {t('start')}
           </Button>
         }

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { ActivityView, NetworkStatusView, ProxyStorageView } from '../../../../electron/views.ts';
 import { accountIn, activityEntries, activityKind, activityText } from '../../../../renderer/features/activity/activity-entries.ts';
 import { networkProblems } from '../../../../renderer/features/network/network-health.ts';
-import { isNearlyFull, storageShares } from '../../../../renderer/features/proxy/storage-shares.ts';
 import { seriesFacts } from '../../../../renderer/features/received/series-facts.ts';
+import { isNearlyFull, storageShares } from '../../../../renderer/features/storage/storage-shares.ts';
 
 describe('activity', () => {
   const event = (name: string, blockNumber: number, change: Partial<ActivityView> = {}): ActivityView => ({

@@ -1,0 +1,62 @@
+/** Coins for an address: the operator of a network of one's own gives who joins something to begin with. */
+
+import { useState } from 'react';
+import { typedHex } from '../../../core/base/typed-text.ts';
+import { useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, formatCoins, Row, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import styles from '../network/network.module.css';
+import { decimalMarkOf, readCoins } from '../requirements/decimal-input.ts';
+
+/** The form. */
+export function Funding({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('network');
+  const language = useLanguage();
+  const funding = useTask('ownNetwork.fund');
+  const [address, setAddress] = useState('');
+  const [typed, setTyped] = useState('10');
+  const to = typedHex(address, 20);
+  const amount = readCoins(typed, decimalMarkOf(language));
+  const isAmount = amount !== null && amount > 0n;
+  const pay = async () => {
+    if (to === null || !isAmount) return;
+    await funding.run({ networkId, address: to, amount: amount.toString() });
+    toast({ kind: 'success', text: t('funded', { amount: formatCoins(amount.toString(), language) }) });
+    setAddress('');
+  };
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        pay().catch(() => undefined); // the task holds the error, and TaskProgress shows it
+      }}
+    >
+      <Stack gap={4}>
+        <Text tone="quiet">{t('fundLead')}</Text>
+        <div className={styles.funding}>
+          <TextField
+            label={t('fundAddress')}
+            value={address}
+            onChange={setAddress}
+            mono
+            placeholder="0x…"
+            problem={address !== '' && to === null ? t('problem.address') : null}
+          />
+          <TextField
+            label={t('fundAmount')}
+            value={typed}
+            onChange={setTyped}
+            suffix={t('coins')}
+            problem={isAmount ? null : t('problem.amount')}
+          />
+        </div>
+        <Row gap={2} wrap>
+          <Button kind="primary" type="submit" isDisabled={to === null || !isAmount} busy={funding.running}>
+            {t('fundSend')}
+          </Button>
+        </Row>
+        <TaskProgress task={funding} />
+      </Stack>
+    </form>
+  );
+}

@@ -1,0 +1,58 @@
+/** What an operator rarely needs: blocks, pace, services with their logs, coins for any address, more validators and networks. */
+
+import type { ReactNode } from 'react';
+import { useLocation, useRoute } from 'wouter';
+import { useTexts } from '../../app/texts.ts';
+import { Page, PageHeader, Stack, Tabs } from '../../ui/index.ts';
+import { RunNetwork } from '../first-start/run-network.tsx';
+import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { BlockPage } from './block.tsx';
+import { Blocks } from './blocks.tsx';
+import { Funding } from './funding.tsx';
+import { JoinedValidators } from './joined-validators.tsx';
+import { Logs } from './logs.tsx';
+import { Pace } from './pace.tsx';
+import { Services } from './services.tsx';
+
+/** The screen. */
+export default function Advanced() {
+  const t = useTexts('network');
+  const { network, choice } = useOwnNetwork();
+  const [, navigate] = useLocation();
+  const [, place] = useRoute<{ view: string; block?: string }>('/advanced/:view/:block?');
+  const networkId = network?.id ?? '';
+  const running = (content: ReactNode) => (
+    <WhileRunning key={networkId} network={network}>
+      {() => content}
+    </WhileRunning>
+  );
+  const blocks = /^\d{1,15}$/.test(place?.block ?? '') ? (
+    <BlockPage networkId={networkId} number={Number(place?.block)} />
+  ) : (
+    <Blocks networkId={networkId} />
+  );
+  const services = (
+    <Stack gap={8}>
+      <Services networkId={networkId} />
+      <Logs networkId={networkId} />
+    </Stack>
+  );
+  const ofNetwork = [
+    { id: 'blocks', label: t('blocks'), content: running(blocks) },
+    { id: 'pace', label: t('pace'), content: running(<Pace networkId={networkId} />) },
+    { id: 'services', label: t('services'), content: services },
+    { id: 'coins', label: t('fund'), content: running(<Funding networkId={networkId} />) },
+  ];
+  const tabs = [
+    ...(network === null ? [] : ofNetwork),
+    { id: 'validator', label: t('newValidator'), content: <JoinedValidators /> },
+    { id: 'new', label: t('new'), content: <RunNetwork onDone={(to = '/') => navigate(to)} /> },
+  ];
+  const selected = (tabs.find(({ id }) => id === place?.view) ?? tabs[0])?.id ?? '';
+  return (
+    <Page>
+      <PageHeader title={t('advanced')} actions={choice} />
+      <Tabs label={t('advanced')} selected={selected} onSelect={(view) => navigate(`/advanced/${view}`)} tabs={tabs} />
+    </Page>
+  );
+}

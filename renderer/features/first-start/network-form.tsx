@@ -1,0 +1,154 @@
+/** What a new network is to be: its name, who uses it, and under "More options" its storage nodes and certificate. */
+
+import { Laptop, Users } from 'lucide-react';
+import { type SubmitEvent, useState } from 'react';
+import { networkNameMax, proxiesMax } from '../../../core/base/limits.ts';
+import type { RequestOf } from '../../../electron/ipc-contract.ts';
+import type { FileView } from '../../../electron/views.ts';
+import { useAction } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  Card,
+  Checkbox,
+  ErrorPanel,
+  Notice,
+  NumberField,
+  RadioCards,
+  Row,
+  Stack,
+  Text,
+  TextField,
+  toastError,
+} from '../../ui/index.ts';
+import { Disclosure } from '../requirements/disclosure.tsx';
+import styles from './first-start.module.css';
+
+export interface NetworkDraft {
+  readonly name: string;
+  readonly users: 'local' | 'others';
+  readonly host: string;
+  readonly proxies: number;
+  readonly threshold: number;
+  /** Null if the network makes its own authority. */
+  readonly tls: { readonly certificate?: FileView; readonly privateKey?: FileView } | null;
+}
+
+interface DraftProps {
+  readonly draft: NetworkDraft;
+  readonly onChange: (change: Partial<NetworkDraft>) => void;
+}
+
+/** The request, or the name of the field that is not ready. */
+function planOf({ name, users, host, proxies, threshold, tls }: NetworkDraft): RequestOf<'ownNetwork.create'> | keyof NetworkDraft {
+  if (name.trim() === '') return 'name';
+  if (!(2 * threshold - 1 <= proxies)) return 'threshold';
+  const plan = { name, proxies, threshold };
+  if (users === 'local') return plan;
+  if (/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0)?$/i.test(host.trim())) return 'host';
+  if (tls === null) return { ...plan, host };
+  return tls.certificate && tls.privateKey
+    ? { ...plan, host, tls: { certificate: tls.certificate.token, privateKey: tls.privateKey.token } }
+    : 'tls';
+}
+
+/** The form. */
+export function NetworkForm({
+  draft,
+  onChange,
+  error,
+  onSubmit,
+}: DraftProps & { readonly error: Error | null; readonly onSubmit: (plan: RequestOf<'ownNetwork.create'>) => void }) {
+  const t = useTexts('first-start');
+  const [pressed, setPressed] = useState(false);
+  const plan = planOf(draft);
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    setPressed(true);
+    if (typeof plan !== 'string') onSubmit(plan);
+  };
+  return (
+    <form onSubmit={submit} className={styles.form}>
+      <ErrorPanel error={error} />
+      <Card>
+        <Stack gap={5}>
+          <TextField
+            label={t('network.name')}
+            value={draft.name}
+            onChange={(name) => onChange({ name })}
+            isRequired
+            maxLength={networkNameMax}
+          />
+          <RadioCards
+            label={t('network.users')}
+            value={draft.users}
+            onChange={(users) => onChange({ users })}
+            columns={2}
+            options={[
+              { id: 'local', title: t('network.local'), detail: t('network.local.text'), icon: <Laptop /> },
+              { id: 'others', title: t('network.others'), detail: t('network.others.text'), icon: <Users /> },
+            ]}
+          />
+          {draft.users === 'others' && (
+            <TextField
+              label={t('network.host')}
+              value={draft.host}
+              onChange={(host) => onChange({ host })}
+              help={t('network.host.help')}
+              isRequired
+              maxLength={253}
+            />
+          )}
+          <MoreOptions draft={draft} onChange={onChange} />
+        </Stack>
+      </Card>
+      <Notice title={t('network.development')}>{t('network.development.text')}</Notice>
+      {pressed && typeof plan === 'string' && <Notice kind="danger">{t(`network.${plan}.problem`)}</Notice>}
+      <div className={styles.end}>
+        <Button kind="primary" type="submit">
+          {t('network.make')}
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+function MoreOptions({ draft, onChange }: DraftProps) {
+  const t = useTexts('first-start');
+  const choosing = useAction('file.choose');
+  const { tls, users } = draft;
+  const choose = (part: 'certificate' | 'privateKey') =>
+    choosing.run({ kind: 'pem' }).then(([file]) => file && onChange({ tls: { ...tls, [part]: file } }), toastError);
+  return (
+    <Disclosure title={t('network.more')}>
+      <Stack gap={4}>
+        <div className={styles.pair}>
+          {(['proxies', 'threshold'] as const).map((field) => (
+            <NumberField
+              key={field}
+              label={t(`network.${field}`)}
+              value={draft[field]}
+              onChange={(value) => onChange({ [field]: value })}
+              min={1}
+              max={proxiesMax}
+              help={t(`network.${field}.help`)}
+            />
+          ))}
+        </div>
+        {users === 'others' && (
+          <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
+            {t('network.tls')}
+          </Checkbox>
+        )}
+        {users === 'others' &&
+          tls !== null &&
+          (['certificate', 'privateKey'] as const).map((part) => (
+            <Row key={part} wrap>
+              <Button onPress={() => void choose(part)}>{t(`network.${part}`)}</Button>
+              <Text tone="quiet">{tls[part]?.name}</Text>
+            </Row>
+          ))}
+      </Stack>
+    </Disclosure>
+  );
+}

@@ -1,0 +1,180 @@
+/** One application: who applies and for what, and the decision with what follows from it. */
+
+import { Ban } from 'lucide-react';
+import { type SubmitEvent, useState } from 'react';
+import type { ApplicationView } from '../../../electron/views.ts';
+import { useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  Copyable,
+  Count,
+  DetailPane,
+  Dialog,
+  formatCoins,
+  KeyValueList,
+  Menu,
+  Notice,
+  Row,
+  Stack,
+  TaskProgress,
+  TextField,
+  Time,
+  toast,
+} from '../../ui/index.ts';
+import { decimalMarkOf, readCoins } from '../requirements/decimal-input.ts';
+import { Disclosure } from '../requirements/disclosure.tsx';
+import { MemberState, Roles } from './roles.tsx';
+
+/** A million coins: a slip of the finger cannot empty the treasury. */
+const weiMax = 10n ** 24n;
+
+type Outcome = 'approve' | 'refuse' | 'revoke';
+
+interface DetailProps {
+  readonly networkId: string;
+  readonly application: ApplicationView;
+  readonly onClose: () => void;
+}
+
+/** The detail beside the list. */
+export function ApplicationDetail({ networkId, application, onClose }: DetailProps) {
+  const t = useTexts('members');
+  const language = useLanguage();
+  const { applicationId, name, contact, roles, state, submittedAtMs, pseudonyms, address } = application;
+  const [asked, setAsked] = useState<'refuse' | 'revoke' | null>(null);
+  const deciding = useTask('ownNetwork.decide');
+  const funding = useTask('ownNetwork.fund');
+  const decide = (outcome: Outcome, reason: string, startingCoins = '0') => {
+    setAsked(null);
+    deciding.run({ networkId, applicationId, outcome, reason, startingCoins }).then(
+      () => toast({ kind: 'success', text: t(`decided.${outcome}`, { name }) }),
+      () => undefined, // TaskProgress shows the error
+    );
+  };
+  const send = (to: string, amount: string) =>
+    funding.run({ networkId, address: to, amount }).then(
+      () => toast({ kind: 'success', text: t('sent', { name, amount: formatCoins(amount, language) }) }),
+      () => undefined, // TaskProgress shows the error
+    );
+  const ending = state === 'pending' ? 'refuse' : state === 'approved' ? 'revoke' : null;
+  const menu = ending && (
+    <Menu
+      label={t('actions')}
+      items={[
+        { id: ending, label: t(ending), icon: <Ban />, danger: true, isDisabled: deciding.running, onAction: () => setAsked(ending) },
+      ]}
+    />
+  );
+  return (
+    <DetailPane title={name} badge={<MemberState state={state} />} actions={menu} onClose={onClose}>
+      <Stack gap={6}>
+        <Notice kind={state === 'pending' ? 'warning' : 'info'}>
+          {t(state === 'approved' && address === null ? 'awaitedText' : `${state}Text`)}
+        </Notice>
+        <KeyValueList
+          items={[
+            { label: t('contact'), value: contact },
+            { label: t('roles'), value: <Roles roles={roles} /> },
+            { label: t('submitted'), value: <Time ms={submittedAtMs} /> },
+          ]}
+        />
+        {(state === 'pending' || state === 'refused') && (
+          <CoinsForm step="approve" busy={deciding.running} onSubmit={(wei) => decide('approve', '', wei)} />
+        )}
+        {state === 'approved' && address !== null && (
+          <Disclosure title={t('send.title')}>
+            <CoinsForm step="send" busy={funding.running} onSubmit={(wei) => void send(address, wei)} />
+          </Disclosure>
+        )}
+        <TaskProgress task={deciding} />
+        <TaskProgress task={funding} />
+        <Disclosure title={t('details')}>
+          <KeyValueList
+            items={[
+              { label: t('pseudonyms'), value: <Count value={pseudonyms} /> },
+              { label: t('application'), value: <Copyable text={applicationId} label={t('application')} /> },
+            ]}
+          />
+        </Disclosure>
+      </Stack>
+      {asked !== null && (
+        <Decision outcome={asked} name={name} onClose={() => setAsked(null)} onDecide={(reason) => decide(asked, reason)} />
+      )}
+    </DetailPane>
+  );
+}
+
+/** An amount from the treasury and the step that gives it. An approval may give none. */
+function CoinsForm({
+  step,
+  busy,
+  onSubmit,
+}: {
+  readonly step: 'approve' | 'send';
+  readonly busy: boolean;
+  readonly onSubmit: (wei: string) => void;
+}) {
+  const t = useTexts('members');
+  const [typed, setTyped] = useState('100');
+  const wei = readCoins(typed, decimalMarkOf(useLanguage()));
+  const isValid = wei !== null && wei <= weiMax && (wei > 0n || step === 'approve');
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    if (isValid && !busy) onSubmit(String(wei));
+  };
+  return (
+    <form onSubmit={submit}>
+      <Stack gap={3}>
+        <TextField
+          label={t(`${step}.coins`)}
+          value={typed}
+          onChange={setTyped}
+          help={t(`${step}.help`)}
+          problem={isValid ? null : t('noAmount')}
+        />
+        <Row>
+          <Button kind="primary" type="submit" isDisabled={!isValid} busy={busy}>
+            {t(step)}
+          </Button>
+        </Row>
+      </Stack>
+    </form>
+  );
+}
+
+function Decision({
+  outcome,
+  name,
+  onClose,
+  onDecide,
+}: {
+  readonly outcome: 'refuse' | 'revoke';
+  readonly name: string;
+  readonly onClose: () => void;
+  readonly onDecide: (reason: string) => void;
+}) {
+  const t = useTexts('members');
+  const [reason, setReason] = useState('');
+  return (
+    <Dialog
+      isOpen
+      onClose={onClose}
+      size="small"
+      title={t(`ask.${outcome}`, { name })}
+      footer={
+        <>
+          <Button onPress={onClose}>{t('cancel')}</Button>
+          <Button kind="danger" onPress={() => onDecide(reason.trim())}>
+            {t(outcome)}
+          </Button>
+        </>
+      }
+    >
+      <Stack gap={4}>
+        <p>{t(`ask.${outcome}.text`)}</p>
+        <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reasonHelp')} />
+      </Stack>
+    </Dialog>
+  );
+}

@@ -1,0 +1,41 @@
+/** The first line of an operator's screen: whether the network works, and how many more of its parts may fail. */
+
+import type { ReactNode } from 'react';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
+import { operatorHealth } from './network-health.ts';
+
+const kinds = { working: 'success', weakened: 'warning', down: 'danger' } as const;
+/** Nobody tells a window that a validator has failed. */
+const often = { everyMs: 3_000 };
+
+/** The notice. `children` add to its sentences. */
+export function Health({
+  network: { id: networkId, threshold, state },
+  children,
+}: {
+  readonly network: OwnNetworkView;
+  readonly children?: ReactNode;
+}) {
+  const t = useTexts('network');
+  const validators = useCall('ownNetwork.validators', { networkId }, often);
+  const storage = useCall('ownNetwork.proxies', { networkId }, often);
+  const services = useCall('app.services', {});
+  const error = validators.error ?? storage.error ?? services.error;
+  if (error !== null) return <ErrorPanel error={error} compact />;
+  if (validators.data === undefined || storage.data === undefined || services.data === undefined) return <Skeleton lines={2} />;
+  const pkgRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
+  const { standing, storageToSpare } = operatorHealth(validators.data, storage.data, threshold, pkgRuns);
+  const { makesBlocks, membersToSpare } = validators.data.resilience;
+  if (standing === 'down' && state === 'starting') return <Notice title={t('health.starting')} />;
+  return (
+    <Notice kind={kinds[standing]} title={t(`health.${standing}`)}>
+      {!pkgRuns && <p>{t('health.noPkg')}</p>}
+      <p>{makesBlocks ? t('spareMembers', { count: membersToSpare }) : t('health.noBlocks')}</p>
+      {children}
+      <p>{storageToSpare < 0 ? t('health.noStorage') : t('spareStorage', { count: storageToSpare })}</p>
+    </Notice>
+  );
+}

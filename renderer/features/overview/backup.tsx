@@ -1,0 +1,50 @@
+/** The backup of a whole network. */
+
+import { Archive } from 'lucide-react';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, formatBytes, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+
+/** Saves the whole network to one file. Until that was done once, the screen says what could be lost. */
+export function Backup({
+  network: { id: networkId, lastBackupAtMs },
+  kind,
+}: {
+  readonly network: OwnNetworkView;
+  readonly kind: 'primary' | 'secondary';
+}) {
+  const t = useTexts('network');
+  const language = useLanguage();
+  const saving = useTask('ownNetwork.saveBackup');
+  const save = () => {
+    saving.run({ networkId }).then(
+      ({ saved, bytes }) => {
+        if (saved) toast({ text: t('backupSaved', { size: formatBytes(bytes, language) }), kind: 'success' });
+      },
+      () => undefined, // The error is in `saving.error`, which the progress below shows.
+    );
+  };
+  const button = (
+    <Button kind={kind} icon={<Archive />} busy={saving.running} onPress={save}>
+      {t('backup')}
+    </Button>
+  );
+  return (
+    <Stack gap={4}>
+      {lastBackupAtMs === null ? (
+        <Notice kind="warning" title={t('backupNever')} action={button}>
+          {t('backupNeverText')}
+        </Notice>
+      ) : (
+        <Row gap={2} wrap>
+          {button}
+          <Text as="span" tone="quiet" size="small">
+            {t('backupLast', { time: formatTime(lastBackupAtMs, language) })}
+          </Text>
+        </Row>
+      )}
+      <TaskProgress task={saving} title={t('backup')} />
+    </Stack>
+  );
+}

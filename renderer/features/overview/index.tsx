@@ -1,0 +1,108 @@
+/** The operator's first screen: whether the network works, what needs a decision, and its figures. */
+
+import { Play } from 'lucide-react';
+import type { ReactNode } from 'react';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, LinkButton, Notice, Page, PageHeader, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { Invite } from '../members/invite.tsx';
+import { Health } from '../network/health.tsx';
+import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { monthName } from '../settlement/statement.ts';
+import { Backup } from './backup.tsx';
+import { Figures } from './figures.tsx';
+import { PowerMenu } from './power-menu.tsx';
+
+/** The screen. */
+export default function Overview() {
+  const t = useTexts('overview');
+  const { network, choice } = useOwnNetwork();
+  if (network !== null) return <NetworkOverview key={network.id} network={network} choice={choice} />;
+  return (
+    <Page>
+      <PageHeader title={t('title')} />
+      <WhileRunning network={null}>{() => null}</WhileRunning>
+    </Page>
+  );
+}
+
+function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView; readonly choice: ReactNode }) {
+  const t = useTexts('overview');
+  const language = useLanguage();
+  const { id: networkId, state } = network;
+  const starting = useTask('ownNetwork.start');
+  const whenUp = { enabled: isUp(network) && state !== 'starting' };
+  const reach = useCall('ownNetwork.file', { networkId }).data?.reach;
+  const members = useCall('ownNetwork.applications', { networkId }, whenUp).data;
+  const months = useCall('ownNetwork.settlement', { networkId }, whenUp).data;
+  const services = useCall('app.services', {}).data ?? [];
+  const failing = services.filter((service) => service.belongsTo === networkId && service.state === 'failing');
+  const pending = members?.filter((member) => member.state === 'pending').length ?? 0;
+  const unsettled = months?.findLast(({ isOver, lines }) => isOver && lines.some(({ open }) => open !== '0'))?.month;
+  const due = { start: state !== 'running', review: pending > 0, settle: unsettled, invite: reach, backup: true };
+  const next = Object.entries(due).find(([, isDue]) => isDue)?.[0];
+  const kindOf = (step: keyof typeof due) => (step === next ? 'primary' : 'secondary');
+  return (
+    <Page>
+      <PageHeader
+        title={t('title')}
+        lead={reach === undefined ? network.name : t(reach === null ? 'local' : 'shared', { name: network.name, host: reach?.host })}
+        actions={
+          <>
+            {choice}
+            {state === 'partly-running' && (
+              <Button kind="primary" icon={<Play />} busy={starting.running} onPress={() => starting.start({ networkId })}>
+                {t('startAll')}
+              </Button>
+            )}
+            <Invite networkId={networkId} kind={kindOf('invite')} />
+            <PowerMenu network={network} />
+          </>
+        }
+      />
+      <Stack gap={4}>
+        <WhileRunning network={network}>
+          {() => (
+            <>
+              <Health network={network} />
+              {failing.map(({ id, error }) => (
+                <ErrorPanel key={id} error={error} compact />
+              ))}
+              <TaskProgress task={starting} />
+              <Figures networkId={networkId} members={members} months={months} />
+              {pending > 0 && (
+                <Notice
+                  kind="warning"
+                  title={t('pending', { count: pending })}
+                  action={
+                    <LinkButton to="/members" kind={kindOf('review')}>
+                      {t('review')}
+                    </LinkButton>
+                  }
+                />
+              )}
+              {unsettled !== undefined && (
+                <Notice
+                  kind="warning"
+                  title={t('unsettled', { month: monthName(unsettled, language) })}
+                  action={
+                    <LinkButton to={`/settlement/${unsettled}`} kind={kindOf('settle')}>
+                      {t('settle')}
+                    </LinkButton>
+                  }
+                />
+              )}
+            </>
+          )}
+        </WhileRunning>
+        <Backup network={network} kind={kindOf('backup')} />
+        {network.development && (
+          <Text size="small" tone="quiet">
+            {t('development')}
+          </Text>
+        )}
+      </Stack>
+    </Page>
+  );
+}

@@ -1,0 +1,60 @@
+/** The dangerous steps of a network: to stop it, and to remove it once it is stopped. */
+
+import { Square, Trash2 } from 'lucide-react';
+import { useState } from 'react';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useTask } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
+import { useTexts } from '../../app/texts.ts';
+import { ConfirmDialog, Menu } from '../../ui/index.ts';
+
+/** The menu with its questions. */
+export function PowerMenu({ network: { id: networkId, state } }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('network');
+  const { profiles } = useApp();
+  const stopping = useTask('ownNetwork.stop');
+  const removing = useTask('ownNetwork.remove');
+  const [asked, setAsked] = useState<'stop' | 'remove' | null>(null);
+  const close = () => setAsked(null);
+  const isStopped = state === 'stopped';
+  const names = profiles.filter((profile) => profile.networkId === networkId).map(({ name }) => name);
+  return (
+    <>
+      <Menu
+        label={t('actions')}
+        items={[
+          { id: 'stop', label: t('stop'), icon: <Square />, danger: true, isDisabled: isStopped, onAction: () => setAsked('stop') },
+          {
+            id: 'remove',
+            label: t('removeNetwork'),
+            ...(isStopped ? {} : { detail: t('stopFirst') }),
+            icon: <Trash2 />,
+            danger: true,
+            isDisabled: !isStopped,
+            onAction: () => setAsked('remove'),
+          },
+        ]}
+      />
+      <ConfirmDialog
+        isOpen={asked === 'stop'}
+        onClose={close}
+        title={t('stopTitle')}
+        confirmLabel={t('stop')}
+        onConfirm={() => stopping.run({ networkId })}
+      >
+        {t('stopText')}
+      </ConfirmDialog>
+      <ConfirmDialog
+        isOpen={asked === 'remove'}
+        onClose={close}
+        title={t('removeNetworkTitle')}
+        confirmLabel={t('removeNetwork')}
+        danger
+        onConfirm={() => removing.run({ networkId })}
+      >
+        <p>{t('removeNetworkText')}</p>
+        {names.length > 0 && <p>{t('removeNetworkProfiles', { names: names.join(', ') })}</p>}
+      </ConfirmDialog>
+    </>
+  );
+}

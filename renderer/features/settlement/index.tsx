@@ -1,0 +1,128 @@
+/** Month by month: what each member bought, sold and is owed, and what was paid outside the network. */
+
+import { Scale } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import { useLocation, useRoute } from 'wouter';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Amount,
+  DataTable,
+  EmptyState,
+  LinkButton,
+  ListHeader,
+  ListPane,
+  matches,
+  Page,
+  PageHeader,
+  Query,
+  Row,
+  SaveStatement,
+  SplitView,
+  TitleCell,
+} from '../../ui/index.ts';
+import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { LineDetail, LineState, Result } from './line-detail.tsx';
+import { type Month, monthName, statementOf } from './statement.ts';
+
+interface NetworkProps {
+  readonly network: OwnNetworkView;
+  readonly choice: ReactNode;
+}
+
+/** The screen. */
+export default function Settlement() {
+  const { network, choice } = useOwnNetwork();
+  return <WhileRunning network={network}>{(running) => <Months key={running.id} network={running} choice={choice} />}</WhileRunning>;
+}
+
+function Months({ network, choice }: NetworkProps) {
+  const t = useTexts('settlement');
+  const months = useCall('ownNetwork.settlement', { networkId: network.id }, { everyMs: 15_000 });
+  const [, place] = useRoute('/settlement/:month');
+  const all = months.data ?? [];
+  const shown = all.find(({ month }) => month === place?.month) ?? all[0];
+  if (shown !== undefined && months.error === null) return <Statement {...{ network, choice, all, shown }} />;
+  return (
+    <Page>
+      <PageHeader title={t('title')} lead={t('lead')} actions={choice} />
+      <Query result={months}>
+        {() => (
+          <EmptyState
+            icon={<Scale />}
+            title={t('emptyTitle')}
+            text={t('emptyText')}
+            action={
+              <LinkButton to="/members" kind="primary">
+                {t('toMembers')}
+              </LinkButton>
+            }
+          />
+        )}
+      </Query>
+    </Page>
+  );
+}
+
+function Statement({ network, choice, all, shown }: NetworkProps & { readonly all: readonly Month[]; readonly shown: Month }) {
+  const t = useTexts('settlement');
+  const language = useLanguage();
+  const [, navigate] = useLocation();
+  const [query, setQuery] = useState('');
+  const [selected, setSelected] = useState<string | null>(null);
+  const open = shown.lines.find(({ applicationId }) => applicationId === selected);
+  const close = () => setSelected(null);
+  const options = all.map(({ month }) => ({ id: month, label: monthName(month, language) }));
+  const header = (
+    <ListHeader
+      title={t('title')}
+      lead={shown.isOver ? t('lead') : `${t('lead')} ${t('running')}`}
+      action={
+        open === undefined && (
+          <Row wrap>
+            {choice}
+            <SaveStatement statement={statementOf(shown, network.name, t)} kind="primary" />
+          </Row>
+        )
+      }
+      search={{ label: t('search'), value: query, onChange: setQuery }}
+      filter={{ label: t('month'), value: shown.month, onChange: (month) => navigate(`/settlement/${month}`), options }}
+    />
+  );
+  const figure = { width: '1fr', align: 'end', secondary: true } as const;
+  return (
+    <SplitView
+      detailLabel={open?.name ?? t('member')}
+      onClose={close}
+      detail={open && <LineDetail key={`${shown.month} ${selected}`} networkId={network.id} month={shown} line={open} onClose={close} />}
+      list={
+        <ListPane header={header}>
+          <DataTable
+            label={t('title')}
+            rows={shown.lines.filter(({ name, contact, note }) => matches(query, name, contact, note))}
+            rowKey={({ applicationId }) => applicationId}
+            selected={selected}
+            onOpen={({ applicationId }) => setSelected(applicationId)}
+            empty={<EmptyState icon={<Scale />} title={t('noMatchTitle')} text={t('noMatchText')} />}
+            columns={[
+              {
+                id: 'member',
+                header: t('member'),
+                width: '2fr',
+                cell: ({ name, owed }) => (
+                  <TitleCell title={name}>
+                    <Result wei={owed} />
+                  </TitleCell>
+                ),
+              },
+              { id: 'bought', header: t('bought'), ...figure, cell: ({ bought }) => <Amount wei={bought} /> },
+              { id: 'sold', header: t('sold'), ...figure, cell: ({ sold }) => <Amount wei={sold} /> },
+              { id: 'state', header: t('state'), width: '8rem', cell: (line) => <LineState line={line} isDue={shown.isOver} /> },
+            ]}
+          />
+        </ListPane>
+      }
+    />
+  );
+}

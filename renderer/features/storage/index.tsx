@@ -1,0 +1,145 @@
+/** What the proxies of an own network keep: ciphertexts, uploads, headers and shares of grants, and how much room there is. */
+
+import { RotateCw } from 'lucide-react';
+import type { OwnNetworkView, ProxyStorageView } from '../../../electron/views.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  Card,
+  Copyable,
+  Count,
+  ErrorPanel,
+  formatBytes,
+  formatTime,
+  KeyValueList,
+  Notice,
+  Page,
+  PageHeader,
+  Row,
+  Stack,
+  StateBadge,
+  Text,
+} from '../../ui/index.ts';
+import { Health } from '../network/health.tsx';
+import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { Disclosure } from '../requirements/disclosure.tsx';
+import styles from './storage.module.css';
+import { isNearlyFull, storageShares } from './storage-shares.ts';
+
+/** The screen. */
+export default function ProxyStorage() {
+  const t = useTexts('storage');
+  const { network, choice } = useOwnNetwork();
+  return (
+    <Page>
+      <PageHeader title={t('title')} lead={t('lead')} actions={choice} />
+      <WhileRunning network={network}>{(running) => <Nodes network={running} />}</WhileRunning>
+    </Page>
+  );
+}
+
+function Nodes({ network }: { readonly network: OwnNetworkView }) {
+  const nodes = useCall('ownNetwork.proxies', { networkId: network.id });
+  return (
+    <Stack gap={4}>
+      <Health network={network} />
+      <div className={styles.nodes}>
+        {nodes.data?.map((storage) =>
+          storage.reachable ? (
+            <Storage key={storage.index} storage={storage} />
+          ) : (
+            <Silent key={storage.index} networkId={network.id} index={storage.index} />
+          ),
+        )}
+      </div>
+    </Stack>
+  );
+}
+
+function Silent({ networkId, index }: { readonly networkId: string; readonly index: number }) {
+  const t = useTexts('storage');
+  const restarting = useAction('app.restartService');
+  return (
+    <Card title={t('proxy', { index })} actions={<StateBadge state="unreachable" />}>
+      <Stack gap={3}>
+        <Text>{t('unreachableText')}</Text>
+        <Row>
+          <Button icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${networkId}-${index}` })}>
+            {t('restart')}
+          </Button>
+        </Row>
+        <ErrorPanel error={restarting.error} compact />
+      </Stack>
+    </Card>
+  );
+}
+
+function Storage({ storage }: { readonly storage: ProxyStorageView }) {
+  const t = useTexts('storage');
+  const { index, ciphertexts, uploads, headers, grants } = storage;
+  const language = useLanguage();
+  return (
+    <Card title={t('proxy', { index })} actions={<StateBadge state="running" />}>
+      <Stack gap={4}>
+        {isNearlyFull(storage) && (
+          <Notice kind="warning" title={t('fullTitle')}>
+            {t('fullText')}
+          </Notice>
+        )}
+        <Space storage={storage} />
+        <Disclosure title={t('details')}>
+          <Stack gap={3}>
+            <KeyValueList
+              items={Object.entries({ ciphertexts, uploads, headers, grants: grants.length }).map(([part, count]) => ({
+                label: t(part),
+                value: <Count value={count} />,
+                help: t(`${part}Help`),
+              }))}
+            />
+            <ul className={styles.grants}>
+              {grants.map(({ offerId, state, liveUntil }) => (
+                <li key={offerId} className={styles.grant}>
+                  <span>
+                    {t('offer')} <Copyable text={offerId} label={t('offer')} />
+                  </span>
+                  <StateBadge state={state} />
+                  {liveUntil !== null && (
+                    <Text as="span" size="small" tone="quiet">
+                      {t('liveUntil', { time: formatTime(liveUntil * 1000, language) })}
+                    </Text>
+                  )}
+                </li>
+              ))}
+            </ul>
+          </Stack>
+        </Disclosure>
+      </Stack>
+    </Card>
+  );
+}
+
+/** Used and free room as a bar, with its figures beside it. */
+function Space({ storage }: { readonly storage: ProxyStorageView }) {
+  const t = useTexts('storage');
+  const language = useLanguage();
+  const shares = storageShares(storage).filter(({ part, bytes }) => part !== 'uploads' || bytes > 0);
+  const figures = shares.map(({ part, bytes }) => t('share', { part: t(`part.${part}`), size: formatBytes(bytes, language) }));
+  return (
+    <Stack gap={2}>
+      <div role="img" aria-label={figures.join(', ')} className={styles.bar}>
+        {shares.map(({ part, share }) => (
+          <span key={part} className={styles[part]} style={{ flexGrow: share }} />
+        ))}
+      </div>
+      <ul className={styles.legend}>
+        {shares.map(({ part }, position) => (
+          <li key={part} className={styles.key}>
+            <span className={styles[part]} aria-hidden />
+            {figures[position]}
+          </li>
+        ))}
+      </ul>
+    </Stack>
+  );
+}

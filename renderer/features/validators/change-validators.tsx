@@ -1,0 +1,174 @@
+/** One change of a network's validators: what follows from it, who comes, and its way until it is final. */
+import { useState } from 'react';
+import type { RequestOf } from '../../../electron/ipc-contract.ts';
+import type { JoinedValidatorView, ListedValidatorView, ValidatorsView } from '../../../electron/views.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  Copyable,
+  Dialog,
+  DropZone,
+  ErrorPanel,
+  KeyValueList,
+  RadioCards,
+  Stack,
+  shortHex,
+  TaskProgress,
+  Text,
+  toast,
+} from '../../ui/index.ts';
+import { useMemberName } from './member-name.ts';
+
+/** What the operator wants to change. */
+export type WantedChange =
+  | { readonly kind: 'add'; readonly group: number }
+  | { readonly kind: 'replace'; readonly key: string }
+  | { readonly kind: 'remove'; readonly key: string };
+
+export interface ChangeValidatorsProps {
+  readonly networkId: string;
+  readonly seen: ValidatorsView;
+  readonly change: WantedChange;
+  readonly onClose: () => void;
+}
+
+/** The dialog. */
+export function ChangeValidators({ networkId, seen, change, onClose }: ChangeValidatorsProps) {
+  const t = useTexts('network');
+  const nameOf = useMemberName(seen.groups);
+  const joining = useTask('validator.join');
+  const following = useTask('validator.follow');
+  const changing = useTask('ownNetwork.changeValidators');
+  const validators = useCall('validator.list', {});
+  const [wanted, setWanted] = useState<string | null>(null);
+  const [inFile, setInFile] = useState<ListedValidatorView | null>(null);
+  const members = new Set(seen.groups.flat().map(({ key }) => key));
+  const waiting = (validators.data ?? []).filter((validator) => validator.networkId === networkId && !members.has(validator.listed.key));
+  // One that was made for it comes first.
+  const chosen = wanted ?? waiting.find(({ standing }) => standing !== null)?.id ?? 'new';
+  const comer = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
+  const isMember = comer !== null && members.has(comer.key) && !(change.kind === 'replace' && change.key === comer.key);
+  const busy = joining.running || following.running || changing.running;
+  const isReady = change.kind === 'remove' || chosen === 'new' || (comer !== null && !isMember);
+
+  const listed = async (): Promise<ListedValidatorView> => {
+    if (chosen === 'file' && inFile !== null) return inFile;
+    const host = (await call('ownNetwork.file', { networkId })).reach?.host ?? '127.0.0.1';
+    const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
+    // If it is not taken in now, it is there for the next attempt.
+    setWanted(made.validatorId);
+    // From the change on its group counts it: it should be able to vote.
+    await following.run({ validatorId: made.validatorId, height: seen.height });
+    return made.listed;
+  };
+  const requestOf = async (): Promise<RequestOf<'ownNetwork.changeValidators'>['change']> => {
+    if (change.kind === 'remove') return { kind: 'remove', key: change.key };
+    if (change.kind === 'replace') return { kind: 'replace', key: change.key, by: await listed() };
+    return { kind: 'add', group: change.group, validator: await listed() };
+  };
+  const perform = async () => {
+    const { blockNumber } = await changing.run({ networkId, change: await requestOf() });
+    toast({ kind: 'success', text: t('validatorsChanged', { block: blockNumber }) });
+    onClose();
+  };
+
+  const group = change.kind === 'add' ? change.group : seen.groups.findIndex((all) => all.some(({ key }) => key === change.key));
+  const size = (seen.groups[group]?.length ?? 0) + { add: 1, replace: 0, remove: -1 }[change.kind];
+  const values = {
+    member: change.kind === 'add' ? '' : nameOf(change.key),
+    group: group + 1,
+    members: size,
+    majority: Math.floor(size / 2) + 1,
+  };
+  return (
+    <Dialog
+      isOpen
+      onClose={onClose}
+      isDismissable={!busy}
+      title={t(`${change.kind}Title`, values)}
+      footer={
+        <>
+          <Button onPress={onClose}>{t(busy ? 'changeGoesOn' : 'changeNothing')}</Button>
+          <Button
+            kind={change.kind === 'remove' ? 'danger' : 'primary'}
+            busy={busy}
+            isDisabled={!isReady}
+            onPress={() => {
+              perform().catch(() => undefined); // the tasks hold the error, and TaskProgress shows it
+            }}
+          >
+            {t(`${change.kind}Member`, values)}
+          </Button>
+        </>
+      }
+    >
+      <Stack gap={4}>
+        <p>{t(`${change.kind}Text`, values)}</p>
+        {change.kind !== 'remove' && (
+          <Comer waiting={waiting} chosen={chosen} onChoose={setWanted} inFile={inFile} onFile={setInFile} isDisabled={busy} />
+        )}
+        {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(comer.key) })}</Text>}
+        <TaskProgress task={joining} />
+        <TaskProgress task={following} />
+        <TaskProgress task={changing} />
+      </Stack>
+    </Dialog>
+  );
+}
+
+interface ComerProps {
+  /** Those that run here, follow this network and are no members. */
+  readonly waiting: readonly JoinedValidatorView[];
+  readonly chosen: string;
+  readonly onChoose: (id: string) => void;
+  readonly inFile: ListedValidatorView | null;
+  readonly onFile: (validator: ListedValidatorView | null) => void;
+  readonly isDisabled: boolean;
+}
+
+function Comer({ waiting, chosen, onChoose, inFile, onFile, isDisabled }: ComerProps) {
+  const t = useTexts('network');
+  const reading = useAction('file.readValidator');
+  return (
+    <>
+      <RadioCards
+        label={t('comer')}
+        value={chosen}
+        onChange={onChoose}
+        options={[
+          ...waiting.map(({ id, listed, standing }) => ({
+            id,
+            title: t('comerHere', { key: shortHex(listed.key) }),
+            detail: standing === null ? t('comerSilent') : t('follows', { block: standing.height }),
+            isDisabled,
+          })),
+          { id: 'new', title: t('comerNew'), detail: t('comerNewText'), isDisabled },
+          { id: 'file', title: t('comerFile'), detail: t('comerFileText'), isDisabled },
+        ]}
+      />
+      {chosen === 'file' && (
+        <>
+          <DropZone
+            kind="validator"
+            compact
+            title={t('comerDrop')}
+            onFile={({ token }) => {
+              onFile(null);
+              reading.run({ file: token }).then(onFile, () => undefined); // the action holds the error, and the panel below shows it
+            }}
+          />
+          <ErrorPanel error={reading.error} compact />
+          {inFile !== null && (
+            <KeyValueList
+              items={[
+                { label: t('key'), value: <Copyable text={inFile.key} label={t('key')} /> },
+                { label: t('listensAt'), value: `${inFile.host}:${inFile.port}` },
+              ]}
+            />
+          )}
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,23 @@
+/** The validators of a network that runs here. */
+
+import { useTexts } from '../../app/texts.ts';
+import { Page, PageHeader } from '../../ui/index.ts';
+import { JoinedValidators } from '../advanced/joined-validators.tsx';
+import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { Validators } from './validators.tsx';
+
+/** The screen. Without a network, it shows the validators that this computer runs for others. */
+export default function ValidatorsScreen() {
+  const t = useTexts('network');
+  const { network, choice } = useOwnNetwork();
+  return (
+    <Page>
+      <PageHeader title={t('validators')} lead={t('validatorsLead')} actions={choice} />
+      {network === null ? (
+        <JoinedValidators />
+      ) : (
+        <WhileRunning network={network}>{(running) => <Validators key={running.id} network={running} />}</WhileRunning>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,119 @@
+/** One validator of an own network: where it stands, with whom it is connected, what is wrong, and how another takes its place. */
+import { ArrowLeftRight, UserMinus } from 'lucide-react';
+import type { MemberView, ValidatorsView } from '../../../electron/views.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Button, Copyable, Count, Dialog, ErrorPanel, KeyValueList, Notice, Row, Stack, StateBadge, Text } from '../../ui/index.ts';
+import styles from '../network/network.module.css';
+import { ShortTable } from '../network/short-table.tsx';
+import type { WantedChange } from './change-validators.tsx';
+import { useMemberName } from './member-name.ts';
+
+export interface MemberProps {
+  readonly member: MemberView;
+  readonly seen: ValidatorsView;
+  readonly onChange: (change: WantedChange) => void;
+  readonly onClose: () => void;
+}
+
+type Peer = MemberView['peers'][number];
+
+/** The dialog. */
+export function Member({ member, seen, onChange, onClose }: MemberProps) {
+  const t = useTexts('network');
+  const language = useLanguage();
+  const inWords = useSaid();
+  const number = (value: number | null) => (value === null ? t('unknownNow') : <Count value={value} />);
+  const nameOf = useMemberName(seen.groups);
+  const total = (count: (peer: Peer) => number) => member.peers.reduce((sum, peer) => sum + count(peer), 0);
+  const faults = member.peers.filter(({ fault }) => fault !== null);
+  const ahead = member.clockAheadSeconds;
+  return (
+    <Dialog isOpen onClose={onClose} title={nameOf(member.key)} size="large">
+      <Stack gap={5}>
+        {ahead !== null && (
+          <Notice kind="warning" title={t(ahead > 0 ? 'memberClockAhead' : 'memberClockBehind')}>
+            {t('memberClockText', { difference: localDuration(Math.abs(ahead) * 1000, language) })}
+          </Notice>
+        )}
+        {member.state !== 'running' && member.state !== 'unreachable' && <Notice kind="warning">{t(`memberState.${member.state}`)}</Notice>}
+        {member.state === 'unreachable' && member.fault === null && <Notice kind="warning">{t('memberState.unreachable')}</Notice>}
+        {member.state === 'unreachable' && <ErrorPanel error={member.fault} compact />}
+        <KeyValueList
+          columns={2}
+          items={[
+            { label: t('state'), value: <StateBadge state={member.state} /> },
+            { label: t('role'), value: member.role === null ? t('unknownNow') : t(`role.${member.role}`) },
+            { label: t('key'), value: <Copyable text={member.key} label={t('key')} /> },
+            { label: t('answersAt'), value: member.url === null ? t('unknownNow') : member.url },
+            { label: t('height'), value: number(member.height) },
+            { label: t('lag'), value: number(member.lag) },
+            { label: t('view'), value: number(member.view) },
+            { label: t('term'), value: number(member.term) },
+            { label: t('messagesDropped'), value: number(total(({ dropped }) => dropped)), help: t('messagesDroppedHelp') },
+            { label: t('messagesRefused'), value: number(total(({ refused }) => refused)), help: t('messagesRefusedHelp') },
+            { label: t('strangers'), value: number(member.strangersRefused), help: t('strangersHelp') },
+          ]}
+        />
+        <Changes member={member} seen={seen} onChange={onChange} />
+        {member.peers.length > 0 && (
+          <ShortTable
+            label={t('connections')}
+            rows={member.peers}
+            rowKey={({ key }) => key}
+            columns={[
+              { id: 'peer', header: t('member'), width: '1fr', cell: ({ key }: Peer) => nameOf(key) },
+              {
+                id: 'state',
+                header: t('state'),
+                width: '8.5rem',
+                cell: ({ isConnected }: Peer) => <StateBadge state={isConnected ? 'reachable' : 'unreachable'} />,
+              },
+              ...(['received', 'sent', 'dropped', 'refused'] as const).map((counter) => ({
+                id: counter,
+                header: t(`messages.${counter}`),
+                width: '6rem',
+                align: 'end' as const,
+                secondary: true,
+                cell: (peer: Peer) => <Count value={peer[counter]} />,
+              })),
+            ]}
+          />
+        )}
+        {faults.length > 0 && (
+          <ul className={styles.checks}>
+            {faults.map(({ key, fault }) => (
+              <li key={key}>
+                <Text as="span" strong>
+                  {nameOf(key)}:
+                </Text>{' '}
+                {fault === null ? '' : `${inWords(fault.what)} ${inWords(fault.consequence)} ${inWords(fault.remedy)}`}
+              </li>
+            ))}
+          </ul>
+        )}
+      </Stack>
+    </Dialog>
+  );
+}
+
+function Changes({ member: { key }, seen, onChange }: Omit<MemberProps, 'onClose'>) {
+  const t = useTexts('network');
+  const size = seen.groups.find((members) => members.some((member) => member.key === key))?.length ?? 0;
+  const mayLeave = size > seen.groupMembersMin;
+  return (
+    <Stack gap={2}>
+      <Row gap={2} wrap>
+        <Button icon={<ArrowLeftRight />} onPress={() => onChange({ kind: 'replace', key })}>
+          {t('replaceMember')}
+        </Button>
+        {mayLeave && (
+          <Button icon={<UserMinus />} onPress={() => onChange({ kind: 'remove', key })}>
+            {t('removeMember')}
+          </Button>
+        )}
+      </Row>
+      {!mayLeave && <Text tone="quiet">{t('onlyReplaced', { least: seen.groupMembersMin })}</Text>}
+    </Stack>
+  );
+}

@@ -1,0 +1,88 @@
+/** Which validators are proven to have broken the rules, as the chain has recorded it, and what to do about them. */
+import { useLocation } from 'wouter';
+import type { MisbehaviourView, ValidatorsView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Count, Notice, Query, Section, Stack, Text } from '../../ui/index.ts';
+import { ShortTable } from '../network/short-table.tsx';
+import { useMemberName } from './member-name.ts';
+
+export interface MisbehaviourProps {
+  readonly networkId: string;
+  readonly groups: ValidatorsView['groups'];
+  readonly onReplace: (key: string) => void;
+}
+
+/** The records, the newest first; a remark for each of them that is still a member. */
+export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps) {
+  const t = useTexts('network');
+  const nameOf = useMemberName(groups);
+  const [, navigate] = useLocation();
+  const records = useCall('ownNetwork.misbehaviour', { networkId }, { everyMs: 10_000 });
+  const members = new Set(groups.flat().map(({ key }) => key));
+  return (
+    <Section title={t('misbehaviour')} lead={t('misbehaviourLead')}>
+      <Query result={records}>
+        {(found) => {
+          if (found.length === 0) return <Text tone="quiet">{t('misbehaviourNone')}</Text>;
+          const present = [...new Set(found.map(({ accused }) => accused))].filter((key) => members.has(key));
+          return (
+            <Stack gap={4}>
+              {present.map((key) => (
+                <Notice
+                  key={key}
+                  kind="danger"
+                  title={t('brokeRules', { member: nameOf(key) })}
+                  action={
+                    <Button size="small" onPress={() => onReplace(key)}>
+                      {t('replaceMember')}
+                    </Button>
+                  }
+                >
+                  {t('brokeRulesText')}
+                </Notice>
+              ))}
+              {present.length === 0 && <Text tone="quiet">{t('misbehaviourGone')}</Text>}
+              <ShortTable
+                label={t('misbehaviour')}
+                rows={found.toReversed()}
+                rowKey={({ transactionHash }) => transactionHash}
+                onOpen={({ blockNumber }) => navigate(`/advanced/blocks/${blockNumber}`)}
+                columns={[
+                  {
+                    id: 'who',
+                    header: t('member'),
+                    width: '1fr',
+                    cell: ({ accused }: MisbehaviourView) =>
+                      members.has(accused) ? nameOf(accused) : t('formerMember', { key: nameOf(accused) }),
+                  },
+                  {
+                    id: 'what',
+                    header: t('misbehaviourKind'),
+                    width: '1fr',
+                    cell: ({ kind }: MisbehaviourView) => t(`misbehaviour.${kind}`),
+                  },
+                  {
+                    id: 'height',
+                    header: t('misbehaviourHeight'),
+                    width: '6rem',
+                    align: 'end',
+                    secondary: true,
+                    cell: ({ height }: MisbehaviourView) => <Count value={height} />,
+                  },
+                  {
+                    id: 'block',
+                    header: t('misbehaviourBlock'),
+                    width: '8rem',
+                    align: 'end',
+                    cell: ({ blockNumber }: MisbehaviourView) => <Count value={blockNumber} />,
+                  },
+                ]}
+              />
+            </Stack>
+          );
+        }}
+      </Query>
+    </Section>
+  );
+}

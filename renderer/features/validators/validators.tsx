@@ -1,0 +1,242 @@
+/** The validators of an own network by group: who leads, who lags, who is not there; what the network can still bear; who broke the rules; changing them; a group's start and stop. */
+
+import { Play, Square, UserPlus } from 'lucide-react';
+import { useState } from 'react';
+import type { MemberView, OwnNetworkView, ServiceView, ValidatorsView } from '../../../electron/views.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import {
+  Badge,
+  Button,
+  ConfirmDialog,
+  Count,
+  ErrorPanel,
+  KeyValueList,
+  Menu,
+  Query,
+  Row,
+  Section,
+  Stack,
+  StateBadge,
+  TaskProgress,
+  Text,
+} from '../../ui/index.ts';
+import { Health } from '../network/health.tsx';
+import styles from '../network/network.module.css';
+import { ShortTable } from '../network/short-table.tsx';
+import { Disclosure } from '../requirements/disclosure.tsx';
+import { ChangeValidators, type WantedChange } from './change-validators.tsx';
+import { Member } from './member.tsx';
+import { Misbehaviour } from './misbehaviour.tsx';
+
+/** The view. */
+export function Validators({ network }: { readonly network: OwnNetworkView }) {
+  const networkId = network.id;
+  const t = useTexts('network');
+  const validators = useCall('ownNetwork.validators', { networkId }, { everyMs: 2_000 });
+  const services = useCall('app.services', {});
+  const [change, setChange] = useState<WantedChange | null>(null);
+  const serviceOf = (group: number) => services.data?.find(({ id }) => id === `validator-${networkId}-${group + 1}`);
+  return (
+    <Query result={validators}>
+      {(seen) => (
+        <Stack gap={8}>
+          <Health network={network}>
+            {seen.resilience.makesBlocks && <p>{t('spareGroups', { count: seen.resilience.groupsToSpare })}</p>}
+          </Health>
+          <Misbehaviour networkId={networkId} groups={seen.groups} onReplace={(key) => setChange({ kind: 'replace', key })} />
+          <Section
+            title={t('groups')}
+            lead={t('voting', { voting: seen.resilience.groupsThatVote, groups: seen.groups.length, quorum: seen.resilience.quorum })}
+          >
+            <Stack gap={6}>
+              {seen.groups.map((members, group) => (
+                // biome-ignore lint/suspicious/noArrayIndexKey: a group is its number.
+                <Group key={group} {...{ networkId, group, members, seen }} service={serviceOf(group)} onChange={setChange} />
+              ))}
+            </Stack>
+          </Section>
+          <Details seen={seen} />
+          {change !== null && <ChangeValidators networkId={networkId} seen={seen} change={change} onClose={() => setChange(null)} />}
+        </Stack>
+      )}
+    </Query>
+  );
+}
+
+function Details({ seen }: { readonly seen: ValidatorsView }) {
+  const t = useTexts('network');
+  const { lyingGroupsMax, liarsThatFork } = seen.resilience;
+  return (
+    <Disclosure title={t('details')}>
+      <Stack gap={4}>
+        <KeyValueList
+          items={[
+            { label: t('height'), value: <Count value={seen.height} />, help: t('heightHelp') },
+            { label: t('proposing'), value: t('groupName', { group: seen.primary + 1 }), help: t('proposingHelp', { view: seen.view }) },
+            { label: t('epoch'), value: <Count value={seen.epoch} />, help: t('epochHelp') },
+          ]}
+        />
+        <Text tone="quiet">{t('lies', { count: lyingGroupsMax, liars: liarsThatFork })}</Text>
+        <Text tone="quiet">{t('oneMachine')}</Text>
+      </Stack>
+    </Disclosure>
+  );
+}
+
+interface GroupProps {
+  readonly networkId: string;
+  readonly group: number;
+  readonly members: readonly MemberView[];
+  readonly seen: ValidatorsView;
+  /** Its process; none while it is stopped. */
+  readonly service: ServiceView | undefined;
+  readonly onChange: (change: WantedChange) => void;
+}
+
+function Group({ networkId, group, members, seen, service, onChange }: GroupProps) {
+  const t = useTexts('network');
+  const [opened, setOpened] = useState<string | null>(null);
+  const resilience = seen.resilience.groups[group];
+  const name = t('groupName', { group: group + 1 });
+  const isStopped = service === undefined;
+  const member = members.findIndex(({ key }) => key === opened);
+  return (
+    <section aria-label={name} className={styles.group}>
+      <div className={styles.serviceLine}>
+        <h3 className={styles.groupName}>{name}</h3>
+        {group === seen.primary && <Badge>{t('proposes')}</Badge>}
+        {resilience !== undefined && (
+          <Badge tone={resilience.canVote ? 'neutral' : 'danger'}>{t(resilience.canVote ? 'canVote' : 'cannotVote')}</Badge>
+        )}
+        {service !== undefined && service.state !== 'running' && <StateBadge state={service.state} />}
+        <Text as="span" size="small" tone="quiet">
+          {resilience?.canVote
+            ? t('groupSpare', { count: resilience.membersToSpare, majority: resilience.majority, members: members.length })
+            : t('groupNeeds', { majority: resilience?.majority ?? 0, members: members.length })}
+        </Text>
+        <GroupPower {...{ networkId, group, members, seen, service, onChange }} />
+      </div>
+      <ErrorPanel error={service?.error} compact />
+      <ShortTable
+        label={t('membersOf', { group: name })}
+        rows={members}
+        rowKey={({ key }) => key}
+        onOpen={({ key }) => setOpened(key)}
+        selected={opened}
+        columns={[
+          {
+            id: 'member',
+            header: t('member'),
+            width: '1fr',
+            cell: (row: MemberView) => t('memberName', { member: members.indexOf(row) + 1 }),
+          },
+          {
+            id: 'role',
+            header: t('role'),
+            width: '6rem',
+            cell: ({ role }: MemberView) => (role === null ? '–' : t(`role.${role}`)),
+          },
+          {
+            id: 'state',
+            header: t('state'),
+            width: '9.5rem',
+            cell: ({ state }: MemberView) => <StateBadge state={isStopped && state === 'unreachable' ? 'stopped' : state} />,
+          },
+          {
+            id: 'height',
+            header: t('blockNumber'),
+            width: '4rem',
+            align: 'end',
+            secondary: true,
+            cell: ({ height }: MemberView) => (height === null ? '–' : <Count value={height} />),
+          },
+          {
+            id: 'lag',
+            header: t('lag'),
+            width: '5rem',
+            align: 'end',
+            secondary: true,
+            cell: ({ lag }: MemberView) => (lag === null ? '–' : <Count value={lag} />),
+          },
+          {
+            id: 'peers',
+            header: t('connected'),
+            width: '5.5rem',
+            align: 'end',
+            secondary: true,
+            cell: ({ peers, state }: MemberView) =>
+              state === 'unreachable'
+                ? '–'
+                : t('ofMembers', { signed: peers.filter(({ isConnected }) => isConnected).length, members: peers.length }),
+          },
+        ]}
+      />
+      {member >= 0 && (
+        <Member
+          member={members[member] as MemberView}
+          seen={seen}
+          onChange={(change) => {
+            setOpened(null);
+            onChange(change);
+          }}
+          onClose={() => setOpened(null)}
+        />
+      )}
+    </section>
+  );
+}
+
+function GroupPower({ networkId, group, seen, service, members, onChange }: GroupProps) {
+  const t = useTexts('network');
+  const starting = useTask('ownNetwork.startGroup');
+  const stopping = useTask('ownNetwork.stopGroup');
+  const [isAsking, setAsking] = useState(false);
+  const { groupsToSpare, groups, makesBlocks } = seen.resilience;
+  const endsBlocks = makesBlocks && groupsToSpare === 0 && groups[group]?.canVote === true;
+  const isStopped = service === undefined || service.state === 'stopped' || service.state === 'failing';
+  const number = group + 1;
+  return (
+    <div className={styles.groupPower}>
+      <Row gap={2} wrap>
+        {isStopped && (
+          <Button size="small" icon={<Play />} busy={starting.running} onPress={() => starting.start({ networkId, group })}>
+            {t('startGroup', { group: number })}
+          </Button>
+        )}
+        <Menu
+          label={t('groupActions', { group: number })}
+          items={[
+            {
+              id: 'add',
+              label: t('addMember', { group: number }),
+              icon: <UserPlus />,
+              isDisabled: members.length >= seen.groupMembersMax,
+              onAction: () => onChange({ kind: 'add', group }),
+            },
+            {
+              id: 'stop',
+              label: t('stopGroup', { group: number }),
+              icon: <Square />,
+              danger: true,
+              isDisabled: isStopped || stopping.running,
+              onAction: () => setAsking(true),
+            },
+          ]}
+        />
+      </Row>
+      <TaskProgress task={starting} />
+      <TaskProgress task={stopping} />
+      <ConfirmDialog
+        isOpen={isAsking}
+        onClose={() => setAsking(false)}
+        title={t('stopGroupTitle', { group: number })}
+        confirmLabel={t('stopGroup', { group: number })}
+        danger={endsBlocks}
+        onConfirm={() => stopping.start({ networkId, group })}
+      >
+        {t(endsBlocks ? 'stopGroupEnds' : 'stopGroupText')}
+      </ConfirmDialog>
+    </div>
+  );
+}
