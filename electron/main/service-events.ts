@@ -30,7 +30,8 @@ export function eventsOfServices({ installation, services, tasks, window, words,
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
     if (network === undefined) return;
     // It names nobody: a locked screen shows notices too.
-    showNotice(notices, null, {
+    // It is shown even if the window has the focus, because a trader's screens do not show applications.
+    showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
       title: say`Somebody wants to join`,
       body: say`An application to ${network.name} waits for your decision.`,

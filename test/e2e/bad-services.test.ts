@@ -11,6 +11,7 @@ import { alertOf } from './alert.ts';
 import { launch, picture, type RunningApp } from './app.ts';
 import { killAtEachStart, pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
 import { type Sample, trySample } from './sample-trade.ts';
 import { heightOf, rpcPortOf } from './validators.ts';
 
@@ -78,10 +79,11 @@ describe('a service that ends at each start', () => {
     const { window } = running;
     const id = `proxy-${network}-1`;
     await killAtEachStart(running, id);
-    await open('Network');
+    await handsAt(window).become('Operator');
     await window.getByText('SERVICE_FAILING').first().waitFor();
+    await window.getByText('If one more storage node fails, nobody can make an offer.').waitFor();
     await picture(running.app, 'proxy-failing');
-    await window.getByRole('button', { name: 'Start', exact: true }).click();
+    await window.getByRole('button', { name: 'Start all parts' }).click();
     await until(
       'the proxy',
       () => stateOf(id),
@@ -115,7 +117,7 @@ describe('a damaged state', () => {
     // After the first damage, a validator copies its ledger again by itself.
     mkdirSync(`${ledger}-damaged`);
     const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
-    await open('Network');
+    await handsAt(window).become('Operator');
     await window.getByRole('button', { name: 'Start', exact: true }).click();
     // A group's process is a while in starting where the machine has much to do.
     expect(await alertOf(window, 'LEDGER_STORE_CORRUPT', 300_000)).toMatch(/ledger|chain/);
@@ -131,7 +133,7 @@ describe('a damaged state', () => {
     const { online, blockNumber } = await ask(window, 'network.status', {});
     expect(online).toBe(true);
     heal();
-    await window.getByRole('button', { name: 'Start', exact: true }).click();
+    await window.getByRole('button', { name: 'Start all parts' }).click();
     await until(
       'the group',
       () => stateOf(group),
@@ -147,6 +149,7 @@ describe('a damaged state', () => {
   test("a person's identity: that profile says so, the others work, and the good file brings it back", async () => {
     const { window, app } = running;
     const id = `vault-${sample.owner}`;
+    await handsAt(window).become('Ada');
     await ask(window, 'lock.lock', {});
     const heal = damage(join(running.userData, 'profiles', sample.owner, 'identity.sealed'));
     await window.getByRole('button', { name: 'Unlock' }).click();
@@ -220,10 +223,12 @@ describe('a clock that is an hour off', () => {
   test('a chain that is an hour ahead is seen, said, and no hindrance once it is right', async () => {
     const { window, app } = running;
     await chainAt(3_600_000);
-    await open('Network');
-    await window.getByRole('tab', { name: /Ada/ }).click();
+    await window
+      .getByRole('banner')
+      .getByRole('button', { name: /^Sample network/ })
+      .click();
     await window.getByRole('button', { name: 'Look again' }).click();
-    const title = window.getByText('The clock of this machine is behind');
+    const title = window.getByText('The clock of this computer is behind');
     await title.waitFor();
     const { clockAheadSeconds } = await ask(window, 'network.status', {});
     expect(Math.abs((clockAheadSeconds ?? Number.NaN) + 3600)).toBeLessThan(120);

@@ -13,6 +13,11 @@ export function handsAt(window: Page) {
     open: (screen: string) => window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click(),
     /** Opens the entry of a list whose words match. */
     choose: (entry: RegExp) => window.getByRole('row', { name: entry }).click(),
+    /** Opens a menu and chooses one of its entries. */
+    async pick(menu: string, entry: string): Promise<void> {
+      await button(menu).first().click();
+      await window.getByRole('menuitem', { name: new RegExp(`^${entry}`) }).click();
+    },
     /** Presses the button in the question that is open. */
     agree: (name: string) =>
       window.getByRole('alertdialog').or(window.getByRole('dialog')).getByRole('button', { name, exact: true }).click(),

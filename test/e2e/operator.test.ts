@@ -51,24 +51,52 @@ describe('an operator', () => {
     await ask(running.window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
   }
 
+  test('has screens of its own, and is told that other computers cannot join the sample', async () => {
+    const { window } = running;
+    await hands.become('Operator');
+    await says(window, 'Network is working');
+    await says(window, 'One more storage node may fail.');
+    await hands.press('Invite');
+    await says(window, 'Other computers cannot join this network');
+    expect(await lookAt(running, 'operator-invite-local')).toEqual([]);
+    await window.keyboard.press('Escape');
+    await hands.open('Settlement');
+    await says(window, 'Nothing to settle yet');
+    await goTo('/proxy');
+    await says(window, 'Storage node 4');
+    expect(await lookAt(running, 'operator-storage-empty')).toEqual([]);
+  });
+
+  test('sends coins to a member by name', async () => {
+    const { window } = running;
+    await goTo('/pkg');
+    await hands.choose(/Ada/);
+    await window.getByText('Send more coins').click();
+    await hands.type({ Coins: '25' });
+    await hands.press('Send coins');
+    await says(window, 'You have sent 25 coins to Ada.');
+    const balance = async () => (await ask(window, 'identity.get', {})).pseudonyms[0]?.balance;
+    await expect.poll(balance, { timeout: 60_000 }).toBe(String(125n * 10n ** 18n));
+  });
+
   test('sees who leads each group and what the network can bear', async () => {
     const { window } = running;
-    await goTo('/network');
-    await says(window, 'The network makes blocks');
-    await says(window, '3 more members may fail, wherever they are.');
+    await goTo('/validators');
+    await says(window, 'Network is working');
+    await says(window, '3 more validators may fail.');
     for (const group of [1, 2, 3, 4]) {
-      const members = window.getByRole('grid', { name: `Members of Group ${group}`, exact: true });
+      const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
       await members.getByText('Leader', { exact: true }).waitFor({ timeout: 60_000 });
       expect(await members.getByRole('row').count()).toBe(4);
     }
-    expect(await lookAt(running, 'operator-overview')).toEqual([]);
+    expect(await lookAt(running, 'operator-groups')).toEqual([]);
     await window
-      .getByRole('grid', { name: 'Members of Group 2', exact: true })
-      .getByRole('row', { name: /^Member 1/ })
+      .getByRole('grid', { name: 'Validators of Group 2', exact: true })
+      .getByRole('row', { name: /^Validator 1/ })
       .click();
-    await window.getByRole('dialog', { name: 'Group 2, Member 1' }).waitFor();
+    await window.getByRole('dialog', { name: 'Group 2, Validator 1' }).waitFor();
     // Of three.
-    await says(window, 'A group has at least 3 members. This one can be replaced, but not removed.');
+    await says(window, 'A group has at least 3 validators. This one can be replaced, but not removed.');
     expect(await window.getByRole('button', { name: 'Remove', exact: true }).count()).toBe(0);
     expect(await lookAt(running, 'operator-member')).toEqual([]);
     await window.keyboard.press('Escape');
@@ -76,32 +104,32 @@ describe('an operator', () => {
 
   test('stops a group and sees the others go on, stops another and is told that nothing does, and starts both again', async () => {
     const { window } = running;
-    await goTo('/network');
-    await hands.press('Stop group 2');
+    await goTo('/validators');
+    await hands.pick('Actions for group 2', 'Stop group 2');
     await says(window, 'The other groups go on. When it is started again it catches up with their blocks. Nothing is lost.');
     await hands.agree('Stop group 2');
-    await says(window, 'The network makes blocks, though not all of it is there');
+    await says(window, 'Network is working, but parts of it are down');
     await says(window, 'No other whole group may fail.');
     await giveCoins();
     expect(await lookAt(running, 'operator-without-a-group')).toEqual([]);
-    await hands.press('Stop group 3');
+    await hands.pick('Actions for group 3', 'Stop group 3');
     await window.getByText('Without it too few groups can vote', { exact: false }).waitFor();
     await hands.agree('Stop group 3');
-    await says(window, 'The network makes no blocks');
+    await says(window, 'Network is not working');
     await says(window, '2 of 4 groups can vote; 3 are needed.');
-    await window.getByRole('banner').getByText('no blocks', { exact: true }).waitFor({ timeout: 60_000 });
+    expect(await ask(window, 'network.status', {})).toMatchObject({ makesBlocks: false });
     expect(await lookAt(running, 'operator-no-blocks')).toEqual([]);
     const late = giveCoins();
     await hands.press('Start group 3');
     // What was handed in meanwhile becomes final.
     await late;
     await hands.press('Start group 2');
-    await says(window, 'The network makes blocks');
+    await says(window, 'Network is working');
   });
 
   test('is told when something else has the port of a group, and starts it when the port is free', async () => {
     const { window } = running;
-    await goTo('/network');
+    await goTo('/validators');
     const { groups } = await ask(window, 'ownNetwork.validators', { networkId });
     const port = Number(new URL(groups[3]?.[0]?.url ?? '').port);
     await ask(window, 'ownNetwork.stopGroup', { networkId, group: 3 });
@@ -116,7 +144,7 @@ describe('an operator', () => {
     expect(await lookAt(running, 'operator-port-taken')).toEqual([]);
     await new Promise((resolve) => other.close(resolve));
     await hands.press('Start group 4');
-    await says(window, 'The network makes blocks');
+    await says(window, 'Network is working');
     expect(await window.getByText('LEDGER_PORT_TAKEN').count()).toBe(0);
   });
 
@@ -132,7 +160,7 @@ describe('an operator', () => {
     await says(window, 'It is final: 3 of 4 groups signed it');
     await says(window, 'Coins sent');
     await hands.press('Check it');
-    await says(window, '6 signatures hold, each of another member of the block’s epoch, as it follows from the genesis document.');
+    await says(window, '6 signatures hold, each of another validator of the block’s epoch, as it follows from the genesis document.');
     expect(await lookAt(running, 'operator-block')).toEqual([]);
     await goTo(`/network/${networkId}/blocks/0`);
     await window.getByText('This is where the chain begins', { exact: false }).waitFor();
@@ -170,9 +198,8 @@ describe('an operator', () => {
     const network = join(running.userData, 'networks', networkId);
     const place = { home: join(newFolder(), 'liar'), lock: { key: new Uint8Array(32).fill(9) } };
     await createValidator({ ...place, genesis: await genesisAt(network), host: '127.0.0.1', port: 0, rpcPort: 0 });
-    await goTo('/network');
-    await says(window, 'Nothing was recorded. If a validator signs what contradicts itself, it stands here.');
-    await hands.press('Add a member to group 4');
+    await goTo('/validators');
+    await hands.pick('Actions for group 4', 'Add a validator to group 4');
     await window.getByText('One that somebody else runs', { exact: true }).click();
     await willChoose(app, join(network, 'network.json'));
     await hands.press('Choose a file');
@@ -181,14 +208,14 @@ describe('an operator', () => {
     await hands.press('Choose a file');
     await says(window, 'Listens at');
     expect(await lookAt(running, 'operator-add-member')).toEqual([]);
-    await hands.agree('Add a member to group 4');
+    await hands.agree('Add a validator to group 4');
     await window.getByText(/^The validators are changed/).waitFor({ timeout: 60_000 });
 
     const store = await HomeStore.open(place.home, place.lock);
     const keys = await openValidatorKeys(homeDocuments(store), place.home);
     await store.close();
     await voteTwice(readNetworkFile(readFileSync(join(network, 'network.json'), 'utf8')).network, keys);
-    await says(window, 'Group 4, Member 4 broke the rules');
+    await says(window, 'Group 4, Validator 4 broke the rules');
     await window.getByRole('region', { name: 'Broken rules', exact: true }).scrollIntoViewIfNeeded();
     expect(await lookAt(running, 'operator-misbehaviour')).toEqual([]);
     await says(window, 'Voted for two blocks in one round');
@@ -196,15 +223,15 @@ describe('an operator', () => {
     await says(window, 'Misbehaviour of a validator recorded');
     await window.getByRole('button', { name: /^Records of misbehaviour/ }).waitFor();
 
-    await goTo('/network');
+    await goTo('/validators');
     await hands.press('Replace');
     await window
-      .getByText(/, on this machine$/)
+      .getByText(/, on this computer$/)
       .first()
       .click();
     expect(await lookAt(running, 'operator-replace-member')).toEqual([]);
     await hands.agree('Replace');
-    await says(window, 'None of them is a member any more: nothing needs to be done.');
+    await says(window, 'All of them have been removed. You need not do anything.');
     await goTo('/network/validators');
     await window.getByText(/^It votes in group 4/).waitFor({ timeout: 60_000 });
   });
@@ -212,13 +239,13 @@ describe('an operator', () => {
   test('lets a member go where its group has more than it must, and puts a new one in the place of another', async () => {
     const { window } = running;
     const open = async (group: number, member: number) => {
-      const members = window.getByRole('grid', { name: `Members of Group ${group}`, exact: true });
-      await members.getByRole('row', { name: new RegExp(`^Member ${member}`) }).click();
+      const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
+      await members.getByRole('row', { name: new RegExp(`^Validator ${member}`) }).click();
     };
-    await goTo('/network');
+    await goTo('/validators');
     await open(4, 4);
     await hands.press('Remove');
-    await says(window, 'Remove Group 4, Member 4?');
+    await says(window, 'Remove Group 4, Validator 4?');
     expect(await lookAt(running, 'operator-remove-member')).toEqual([]);
     await hands.agree('Remove');
     await until(
@@ -230,7 +257,7 @@ describe('an operator', () => {
     await settled(window);
     await open(1, 1);
     await hands.press('Replace');
-    await window.getByText('A new one on this machine', { exact: true }).click();
+    await window.getByText('A new one on this computer', { exact: true }).click();
     await hands.agree('Replace');
     const after = await until(
       'the next epoch',

@@ -98,7 +98,7 @@ describe('before and over the screens', () => {
       await press('Back');
       await window.getByRole('button', { name: /^Restore/ }).click();
       await look('first-start-restore');
-      await window.getByText('The phrase of 24 words').click();
+      await window.getByText('The recovery phrase', { exact: true }).click();
       await look('first-start-restore-phrase');
       await press('Back');
       await window.getByRole('button', { name: /^Try with sample data/ }).click();
@@ -157,11 +157,11 @@ describe('before and over the screens', () => {
       await press('Remove');
       await lookAndCancel('ask-remove-passphrase');
       await goTo('/network');
-      await press('Stop');
+      await hands.pick('Actions for this network', 'Stop');
       await lookAndCancel('ask-stop-network');
       await goTo('/pkg');
       await window.getByRole('row', { name: /Carl/ }).first().click();
-      await press('Revoke');
+      await hands.pick('Actions for this member', 'Revoke');
       await lookAndCancel('ask-revoke');
       await goTo('/datasets');
       await window.getByRole('row', { name: /Machine temperature/ }).click();
@@ -204,7 +204,7 @@ describe('before and over the screens', () => {
       await goTo('/');
       await goTo('/welcome');
       await window.getByRole('button', { name: /^Restore/ }).click();
-      await window.getByText('The phrase of 24 words').click();
+      await window.getByText('The recovery phrase', { exact: true }).click();
       await willChoose(app, networkFile);
       await press('Choose a file');
       await press('Join this network');

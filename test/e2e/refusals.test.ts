@@ -91,10 +91,13 @@ describe('what is refused', () => {
   test('an address with a typing error gets no coins', async () => {
     const { window } = running;
     const hands = handsAt(window);
-    await hands.open('Network');
+    await hands.become('Operator');
+    await hands.open('Advanced');
+    await window.getByRole('tab', { name: 'Coins' }).click();
     await hands.type({ Address: '0x12', Amount: '1' });
     await window.getByText('0x and 40', { exact: false }).first().waitFor();
-    expect(await hands.button('Give coins').isDisabled()).toBe(true);
+    expect(await hands.button('Send coins').isDisabled()).toBe(true);
+    await hands.become('Carl');
   });
 
   test('received data that somebody changed on the disk is not shown as good', async () => {
@@ -112,12 +115,14 @@ describe('what is refused', () => {
   test('a revoked person is told so, and begins nothing more', async () => {
     const { window } = running;
     const hands = handsAt(window);
-    await hands.open('PKG');
+    await hands.become('Operator');
+    await hands.open('Members');
     await hands.choose(/Carl/);
-    await hands.press('Revoke');
+    await hands.pick('Actions for this member', 'Revoke');
     await hands.agree('Revoke');
-    await window.getByText('Its pseudonyms can begin nothing new', { exact: false }).waitFor({ timeout: PATIENCE_MS });
+    await window.getByText('This member cannot begin new trades', { exact: false }).waitFor({ timeout: PATIENCE_MS });
     await expect(publishRequirement(window, sample)).rejects.toThrow('IDENTITY_NOT_LIVE');
+    await hands.become('Carl');
     await hands.open('Settings');
     await hands.press('Identity and coins');
     await window.getByText('The operator revoked this identity', { exact: false }).waitFor();

@@ -68,13 +68,13 @@ test('a sample whose app is ended among its people leaves nothing at the next st
 
 test('a network is removed with the profiles on it, and the first start is back', async () => {
   const { window } = running;
-  const { press, open, agree } = handsAt(window);
+  const { press, become, pick, agree } = handsAt(window);
   await press('Set it up');
   await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
-  await open('Network');
-  await press('Stop');
+  await become('Operator');
+  await pick('Actions for this network', 'Stop');
   await agree('Stop');
-  await press('Remove it for good');
+  await pick('Actions for this network', 'Remove it for good');
   await window.getByText('These profiles go with it, and their data: Carl, Ada.').waitFor();
   expect(await lookAt(running, 'ask-remove-network')).toEqual([]);
   await agree('Remove it for good');

@@ -146,7 +146,7 @@ describe('a profile and its way back', () => {
     window.setDefaultTimeout(120_000);
     await window.getByRole('button', { name: /^Restore/ }).click();
     await window.getByRole('button', { name: 'Continue' }).click();
-    await window.getByText('The phrase of 24 words').click();
+    await window.getByText('The recovery phrase', { exact: true }).click();
     await willChoose(app, networkFile);
     await window.getByRole('button', { name: 'Choose a file' }).click();
     await window.getByRole('button', { name: 'Join this network' }).click();

@@ -40,15 +40,18 @@ const screens: readonly Screen[] = [
   { name: 'received-data', route: '/received/:offerId', as: 'consumer' },
   { name: 'activity', route: '/activity', as: 'consumer' },
   { name: 'people', route: '/people', as: 'consumer' },
-  { name: 'network', route: '/network', as: 'operator' },
-  { name: 'network-blocks', route: '/network/:network/blocks', as: 'operator' },
-  { name: 'network-block', route: '/network/:network/blocks/:newest', as: 'operator' },
-  { name: 'network-pace', route: '/network/:network/pace', as: 'operator' },
-  { name: 'network-services', route: '/network/:network/services', as: 'operator' },
-  { name: 'network-joined', route: '/network/joined', as: 'operator' },
-  { name: 'network-new', route: '/network/new', as: 'operator' },
-  { name: 'pkg', route: '/pkg', as: 'operator' },
-  { name: 'proxy', route: '/proxy', as: 'operator' },
+  { name: 'operator-overview', route: '/overview', as: 'operator' },
+  { name: 'operator-members', route: '/members', as: 'operator' },
+  { name: 'operator-validators', route: '/validators', as: 'operator' },
+  { name: 'operator-storage', route: '/storage', as: 'operator' },
+  { name: 'operator-settlement', route: '/settlement', as: 'operator' },
+  { name: 'operator-blocks', route: '/advanced/blocks', as: 'operator' },
+  { name: 'operator-block', route: '/advanced/blocks/:newest', as: 'operator' },
+  { name: 'operator-pace', route: '/advanced/pace', as: 'operator' },
+  { name: 'operator-services', route: '/advanced/services', as: 'operator' },
+  { name: 'operator-coins', route: '/advanced/coins', as: 'operator' },
+  { name: 'operator-new-network', route: '/advanced/new', as: 'operator' },
+  { name: 'joined-network', route: '/settings/network', as: 'owner' },
   { name: 'settings', route: '/settings', as: 'owner' },
   { name: 'settings-profile', route: '/settings/profile', as: 'owner' },
   { name: 'settings-identity', route: '/settings/identity', as: 'owner' },
@@ -69,7 +72,7 @@ describe('every screen', () => {
     const { requestId, datasetId, offerId } = await tradeSample(window, sample);
     const network = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     const [newest] = await ask(window, 'ownNetwork.blocks', { networkId: network, before: null });
-    ids = { requestId, datasetId, offerId, network, newest: String(newest?.number) };
+    ids = { requestId, datasetId, offerId, newest: String(newest?.number) };
   }, PATIENCE_MS);
   afterAll(() => running.close());
 

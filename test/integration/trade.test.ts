@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
-import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { ChainProvider, providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../../core/adapters/chain/ethers-trade.ts';
+import { paymentReader } from '../../core/adapters/chain/trade-payments.ts';
 import { payloadOf } from '../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
@@ -244,6 +245,11 @@ describe('a sale', () => {
       await expect.poll(states, { timeout: 300_000 }).toEqual(['paid', 'at-fault']);
     });
     expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: PRICE + DEPOSIT });
+    const provider = providerOf(owner.network);
+    const payments = await paymentReader(provider, owner.network)().finally(() => provider.destroy());
+    const [seller, payer] = [owner, buyer].map((person) => person.keysOf(0).account.address);
+    expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'price', from: payer, to: seller, wei: PRICE }));
+    expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'deposit', from: seller, to: payer, wei: DEPOSIT }));
     expect((await advanceBuying(buyer, good, all)).state).toBe('ended');
   });
 

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
+import { paymentReader } from '../../core/adapters/chain/trade-payments.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
 import type { Participant } from '../../core/services/participant.ts';
@@ -64,6 +66,9 @@ test('trades that had begun end, and the old market pays out', async () => {
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
   await owner.withdraw(account, account.address);
   expect(await owner.credit(account.address)).toBe(0n);
+  const provider = providerOf(owner.network);
+  const payments = await paymentReader(provider, owner.network)().finally(() => provider.destroy());
+  expect(payments).toMatchObject(new Array(4).fill({ from: buyer.keysOf(0).account.address, to: account.address, wei: PRICE }));
 });
 
 test('data of version 1 is sold by the rules of today', async () => {

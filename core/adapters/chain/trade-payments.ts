@@ -1,5 +1,5 @@
 /** Who paid whom in the trades that have ended, read from the events of a network's markets. */
-import { Contract, type JsonRpcProvider, type Result } from 'ethers';
+import { Contract, type Result } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { noContract } from '../../sharing/chain.ts';
@@ -9,11 +9,12 @@ import { depositOf, saleStates } from '../../sharing/trade/market.ts';
 import { BlockClock } from './block-clock.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
 
 type PaymentInBlock = Omit<TradePayment, 'atSeconds'> & { readonly blockNumber: number };
 
 /** A reader of all payments so far. It throws `CHAIN_UNREACHABLE`. */
-export function paymentReader(provider: JsonRpcProvider, { markets, contracts, chain }: Network): () => Promise<TradePayment[]> {
+export function paymentReader(provider: ChainProvider, { markets, contracts, chain }: Network): () => Promise<TradePayment[]> {
   const clock = new BlockClock(provider);
   const events = async (name: 'tradeMarket' | 'sharingMarket', address: Hex, wanted: readonly string[]) => {
     if (address === noContract) return [];

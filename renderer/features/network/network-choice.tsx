@@ -6,7 +6,7 @@ import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, EmptyState, LinkButton, Select, Stack, TaskProgress } from '../../ui/index.ts';
+import { Button, EmptyState, LinkButton, Select, Stack, TaskProgress, toastError } from '../../ui/index.ts';
 
 let chosenId = '';
 const watchers = new Set<() => void>();
@@ -77,7 +77,12 @@ export function WhileRunning({
         title={t('stoppedTitle', { name: network.name })}
         text={t('stoppedText')}
         action={
-          <Button kind="primary" icon={<Play />} busy={starting.running} onPress={() => starting.start({ networkId: network.id })}>
+          <Button
+            kind="primary"
+            icon={<Play />}
+            busy={starting.running}
+            onPress={() => void starting.run({ networkId: network.id }).catch(toastError)}
+          >
             {t('start')}
           </Button>
         }

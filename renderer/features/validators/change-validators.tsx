@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { JoinedValidatorView, ListedValidatorView, ValidatorsView } from '../../../electron/views.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { call, useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,

@@ -20,11 +20,11 @@ export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps
   const [, navigate] = useLocation();
   const records = useCall('ownNetwork.misbehaviour', { networkId }, { everyMs: 10_000 });
   const members = new Set(groups.flat().map(({ key }) => key));
+  if (records.isPending || records.data?.length === 0) return null;
   return (
     <Section title={t('misbehaviour')} lead={t('misbehaviourLead')}>
       <Query result={records}>
         {(found) => {
-          if (found.length === 0) return <Text tone="quiet">{t('misbehaviourNone')}</Text>;
           const present = [...new Set(found.map(({ accused }) => accused))].filter((key) => members.has(key));
           return (
             <Stack gap={4}>

@@ -155,6 +155,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.application(stranger, applicationId))).toBe('PKG_APPLICATION_UNKNOWN');
     expect(await codeOf(client.applications(stranger))).toBe('PKG_NOT_OPERATOR');
     expect(await codeOf(client.revocations(stranger))).toBe('PKG_NOT_OPERATOR');
+    expect(await codeOf(client.pseudonyms(stranger))).toBe('PKG_NOT_OPERATOR');
     expect(await codeOf(client.decide(stranger, applicationId, { outcome: 'approve', roles: 31, reason: '' }))).toBe('PKG_NOT_OPERATOR');
     expect(await codeOf(client.enrol(stranger, applicationId, [{ keys: freshPseudonym(), roles: 1 }]))).toBe('PKG_APPLICATION_UNKNOWN');
     expect(JSON.stringify(world.events)).not.toContain('Lovelace');

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { ActivityView, NetworkStatusView, ProxyStorageView } from '../../../../electron/views.ts';
 import { accountIn, activityEntries, activityKind, activityText } from '../../../../renderer/features/activity/activity-entries.ts';
 import { networkProblems } from '../../../../renderer/features/network/network-health.ts';
+import { operatorPlace } from '../../../../renderer/features/network/operator-paths.ts';
 import { seriesFacts } from '../../../../renderer/features/received/series-facts.ts';
 import { isNearlyFull, storageShares } from '../../../../renderer/features/storage/storage-shares.ts';
 
@@ -138,4 +139,14 @@ describe('a series', () => {
     const series = { column, axis: 'row' as const, at: [0], minimum: [null], maximum: [null] };
     expect(seriesFacts(series)).toEqual({ least: null, greatest: null, from: null, to: null });
   });
+});
+
+test.each([
+  ['/network', { to: '/overview' }],
+  ['/network/abc', { to: '/overview', networkId: 'abc' }],
+  ['/network/abc/blocks/7', { to: '/advanced/blocks/7', networkId: 'abc' }],
+  ['/network/joined', { to: '/settings/network' }],
+  ['/pkg', { to: '/members' }],
+])('the path %s leads to its screen', (path, place) => {
+  expect(operatorPlace(path)).toEqual(place);
 });

@@ -1,0 +1,176 @@
+/** An operator makes a network for others. A buyer joins from another installation over 127.0.0.2 and buys. The operator settles the month. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readNetworkFile } from '../../core/sharing/network-file.ts';
+import { launch, newFolder, type RunningApp } from './app.ts';
+import { ask } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { paid } from './sample-trade.ts';
+import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
+import { givePassphrase } from './secret-window.ts';
+import { importFewRows, offered, record, requireFewRows } from './small-trade.ts';
+import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
+
+const patience = { timeout: 280_000, interval: 1_000 };
+const folder = newFolder();
+const networkFile = join(folder, 'network.json');
+let operator: RunningApp;
+let buyer: RunningApp;
+let code: string;
+
+async function start(): Promise<RunningApp> {
+  const running = await launch();
+  running.window.setDefaultTimeout(60_000);
+  await ask(running.window, 'lock.begin', { withPassphrase: false });
+  return running;
+}
+const says = ({ window }: RunningApp, words: string | RegExp) => window.getByText(words, { exact: true }).first().waitFor(patience);
+const looksRight = async (running: RunningApp, name: string) => expect.soft(await lookAt(running, name)).toEqual([]);
+const identity = () => ask(buyer.window, 'identity.get', {});
+const balance = async () => (await identity()).pseudonyms[0]?.balance;
+const coins = (count: bigint) => String(count * 10n ** 18n);
+
+async function setUpProfile(running: RunningApp, name: string, company: string): Promise<void> {
+  const { type, press } = handsAt(running.window);
+  await type({ 'Name on this computer': name, 'Your real name': company, 'How to reach you': `${name.toLowerCase()}@example.org` });
+  await press('Set up the profile');
+  await confirmNewPhrase(running.app);
+  await says(running, `Hello, ${name}`);
+}
+
+beforeAll(async () => {
+  operator = await start();
+  buyer = await start();
+});
+afterAll(() => Promise.all([operator.close(), buyer.close()]));
+
+test('the operator makes a network for people on other computers', async () => {
+  const { window } = operator;
+  const { type, press } = handsAt(window);
+  await window.getByRole('button', { name: /^Run a network here/ }).click();
+  await window.getByText('People on other computers').click();
+  await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': 'not a name' });
+  await press('Make the network');
+  await window.getByText('NETWORK_PLAN_INVALID').waitFor();
+  await type({ 'Name or address of this computer': '127.0.0.2' });
+  await looksRight(operator, 'joining-new-network');
+  await press('Make the network');
+  await says(operator, 'Valley Works is running');
+  await setUpProfile(operator, 'Ada', 'Ada Pumps Ltd');
+});
+
+test('the invitation has the file with the authority, a message and a code', async () => {
+  const { app, window } = operator;
+  const { become, press } = handsAt(window);
+  await become('Operator');
+  await says(operator, 'Network is working');
+  await press('Invite');
+  await willSaveTo(app, networkFile);
+  await press('Save the network file');
+  await says(operator, `Saved as ${networkFile}`);
+  await press('Copy the message');
+  await says(operator, 'Copied');
+  const { network, signer } = readNetworkFile(readFileSync(networkFile, 'utf8'));
+  expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toContain(`vouchsafe://network?signer=${signer}`);
+  expect(network.authority?.host).toBe('127.0.0.2');
+  await expect(fetch(`${network.pkg.url}/v1/info`)).rejects.toMatchObject({ cause: { message: expect.stringMatching(/certificate/) } });
+  code = await window.getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){4}$/).innerText();
+  await looksRight(operator, 'joining-invite');
+  await window.keyboard.press('Escape');
+});
+
+test('the buyer compares the code and applies, which notifies the operator', async () => {
+  // Notifications belong to the desktop, so the test takes its place.
+  const shown = await operator.app.evaluateHandle(({ Notification }) => {
+    const notices: InstanceType<typeof Notification>[] = [];
+    Notification.isSupported = () => true;
+    Notification.prototype.show = function show() {
+      notices.push(this);
+    };
+    return notices;
+  });
+  const { app, window } = buyer;
+  const { press } = handsAt(window);
+  await window.getByRole('button', { name: /^Join a network/ }).click();
+  await willChoose(app, networkFile);
+  await press('Choose a file');
+  await says(buyer, code);
+  await looksRight(buyer, 'joining-code');
+  await press('Join this network');
+  for (const role of ['I need data', 'I have data to share']) await window.getByText(role).click();
+  await setUpProfile(buyer, 'Carl', 'Carl Analytics GmbH');
+  await looksRight(buyer, 'joining-waits');
+  await says(operator, 'One application waits for you');
+  await looksRight(operator, 'joining-overview');
+  expect(await shown.evaluate((notices) => notices.at(-1)?.body)).toBe('An application to Valley Works waits for your decision.');
+  await shown.evaluate((notices) => notices.at(-1)?.emit('click'));
+  await says(operator, 'Carl Analytics GmbH');
+});
+
+test('enrolment and starting coins follow the approval, even if each program is locked for a while', async () => {
+  const { open, choose, type, press } = handsAt(operator.window);
+  await ask(buyer.window, 'lock.lock', {});
+  await open('Members');
+  await choose(/Carl Analytics/);
+  await type({ 'Starting coins': '40' });
+  await looksRight(operator, 'joining-application');
+  await press('Approve');
+  await says(operator, 'Carl Analytics GmbH is approved.');
+  await ask(operator.window, 'lock.lock', {});
+  await ask(buyer.window, 'lock.unlock', {});
+  await expect.poll(async () => (await identity()).pseudonyms.length, patience).toBe(4);
+  expect(await balance()).toBe('0');
+  await ask(operator.window, 'lock.unlock', {});
+  await expect.poll(balance, patience).toBe(coins(40n));
+});
+
+test('the buyer buys data from the other installation', async () => {
+  const requestId = await requireFewRows(buyer.window);
+  const datasetId = await importFewRows(operator, 'Pump 7');
+  await record(operator.window, datasetId);
+  const { offerId } = await ask(operator.window, 'offer.make', { requestId, datasetId, columns: null });
+  await offered(operator.window, offerId);
+  await ask(buyer.window, 'purchase.accept', { offerId });
+  await paid(buyer.window, offerId);
+  await expect.poll(balance, patience).toBe(coins(35n));
+});
+
+test('the operator sees who owes what, marks a payment and saves the statement', async () => {
+  const { app, window } = operator;
+  const { become, open, choose, type, press, pick } = handsAt(window);
+  await become('Operator');
+  await open('Settlement');
+  await window.getByRole('row', { name: /Ada Pumps Ltd Is owed 5 coins/ }).waitFor();
+  await looksRight(operator, 'joining-settlement');
+  await choose(/Carl Analytics GmbH Owes 5 coins/);
+  await type({ Note: 'Invoice 17' });
+  await looksRight(operator, 'joining-mark');
+  await press('Mark as paid');
+  await says(operator, /^You marked 5 coins as paid/);
+  const path = join(folder, 'statement.csv');
+  await willSaveTo(app, path);
+  await pick('Save statement', 'CSV');
+  await window.getByText(path).waitFor();
+  expect(readFileSync(path, 'utf8')).toContain('Carl Analytics GmbH,carl@example.org,5,0,0,-5,-5,0,Invoice 17');
+});
+
+test('a backup brings back the certificates and the marks in a new installation', async () => {
+  const backup = join(folder, 'network.vouchsafe-backup');
+  const passphrase = 'seven pumps hum in the valley tonight';
+  const { open, press } = handsAt(operator.window);
+  await open('Overview');
+  await willSaveTo(operator.app, backup);
+  await press('Back up network…');
+  await choosePassphrase(operator.app, passphrase);
+  await says(operator, /^The last backup is from/);
+  await operator.close();
+  operator = await start();
+  const { token } = await chooseFile(operator.app, operator.window, 'backup', backup);
+  await Promise.all([ask(operator.window, 'backup.restore', { file: token }), givePassphrase(operator.app, passphrase)]);
+  await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
+  await handsAt(operator.window).open('Settlement');
+  await operator.window.getByRole('row', { name: /Carl Analytics GmbH.*Settled/ }).waitFor();
+  await expect.poll(balance, patience).toBe(coins(35n));
+});
