@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../services/backup.ts';
 import { restoreHome } from '../services/restore.ts';
-import { print, printFields } from './output.ts';
+import { addResult, print, printFields, tell } from './output.ts';
 import { command as commandLine, shellWord } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom } from './unlock.ts';
 
@@ -43,6 +43,7 @@ export async function save(file: string, options: HomeOptions & BackupOptions & 
   const store = await openForBackup(options.home, await lockOf(options));
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
   const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
+  addResult({ file, ...summaryView(summary), bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });
   print(`Try it before you need it: vouchsafe backup check ${shellWord(file)}`);
 }
@@ -50,6 +51,7 @@ export async function save(file: string, options: HomeOptions & BackupOptions & 
 /** Rehearses a restoration. */
 export async function check(file: string, options: BackupOptions): Promise<void> {
   const summary = await rehearseBackup(file, await readPassphrase(backupSecret(options, 'Passphrase of the backup: ')));
+  addResult({ file, ...summaryView(summary) });
   printFields({ saved: new Date(summary.createdAtMs).toISOString(), bytes: summary.bytes, ...contentsOf(summary) });
   print('The backup is whole: it can be restored.');
 }
@@ -58,18 +60,24 @@ export async function check(file: string, options: BackupOptions): Promise<void>
 export async function restore(file: string, options: HomeOptions & BackupOptions): Promise<void> {
   const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
   const summary = await restoreBackup(file, passphrase, options.home, await newLockOf(options, 'New passphrase for the home: '));
+  addResult({ file, home: options.home, ...summaryView(summary) });
   printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
-  print(kinds[summary.kind].next(options.home));
+  tell(kinds[summary.kind].next(options.home));
 }
 
 /** Rebuilds the history of a home from its phrase. */
 export async function restoreIdentity(options: HomeOptions): Promise<void> {
   const { participant, report } = await restoreHome({ home: options.home, lock: await lockOf(options) });
   await participant.close();
+  addResult({ restored: report.restored, missing: report.missing });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (was here)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
   if (participant.pseudonyms.length === 0)
     print(`The chain knows no pseudonym of these words. To have some enrolled: ${commandLine('identity enrol', options.home)}`);
+}
+
+function summaryView({ kind, createdAtMs, bytes, documents, datasets, received, ciphertexts }: BackupSummary) {
+  return { kind, savedAt: new Date(createdAtMs).toISOString(), bytes, documents, datasets, received, ciphertexts };
 }
 
 function contentsOf({ kind, documents, datasets, received, ciphertexts }: BackupSummary): Record<string, string | number> {

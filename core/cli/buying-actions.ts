@@ -17,7 +17,8 @@ import { numberSlot, requirementOfDocument, timeSlot } from '../version-1/requir
 import { askingOthers } from './answers.ts';
 import { argumentInvalid, hexArgument, id32, jsonFile, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
-import { formatSeconds, print } from './output.ts';
+import { errorView, isoTime, offerView, purchaseView } from './json-views.ts';
+import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
 import { requirementLines, stateWords, turnWords, unanswered } from './trade-words.ts';
@@ -72,7 +73,7 @@ export async function publish(participant: Participant, options: PublishOptions)
   const given = Object.entries(withoutEffect).flatMap(([name, [flag, value]]) =>
     options[name as keyof typeof withoutEffect] === value ? [] : [flag],
   );
-  if (given.length > 0) print(`${given.join(', ')}: without effect. Every decimal place counts, and the market knows deposit and times.`);
+  if (given.length > 0) tell(`${given.join(', ')}: without effect. Every decimal place counts, and the market knows deposit and times.`);
   const requirement = checked({ ...(await requirementAsked(options)), ...(options.title ? { title: options.title } : {}) });
   const pseudonym = ownPseudonym(participant, options.pseudonym);
   const price = parseCoins(options.price);
@@ -86,17 +87,19 @@ export async function publish(participant: Participant, options: PublishOptions)
     everyReading: true,
   };
   const { requestId } = await askFor(participant, requirement, terms, pseudonym);
+  addResult({ requestId });
   print(`requirement ${requestId}`);
   const { address } = participant.keysOf(pseudonym).account;
   if ((await participant.market.balance(address)) + (await participant.trade.balanceOf(address)) < price)
-    print(`Nothing is locked yet, but your account holds less than the price: you need ${formatCoins(price)} coins to buy.`);
-  print(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
+    tell(`Nothing is locked yet, but your account holds less than the price: you need ${formatCoins(price)} coins to buy.`);
+  tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
   await goOnPublishing(participant, requestId, options.home);
 }
 
 /** Goes on with a publication. */
 export async function goOnPublishing(participant: Participant, requestId: string, home: string): Promise<void> {
-  const work = await publishRequest(participant, id32(requestId, 'requirement'), { onState: print });
+  const work = await publishRequest(participant, id32(requestId, 'requirement'), { onState: tell });
+  addResult({ requestId: work.requestId, state: work.state, block: work.state === 'published' ? work.publishedInBlock : null });
   if (work.state !== 'published') return;
   print(
     `Open since block ${work.publishedInBlock}. The owners' turn; look for offers with: ${command(`requirement offers ${requestId}`, home)}`,
@@ -106,6 +109,7 @@ export async function goOnPublishing(participant: Participant, requestId: string
 /** Shows the requests of a home. */
 export async function list(participant: Participant, home: string): Promise<void> {
   const all = await requests(participant);
+  addEntries(all.map((work) => ({ requestId: work.requestId, state: work.state, requirement: requirementOf(work) })));
   if (all.length === 0)
     print(`No requirement yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
   for (const work of all) {
@@ -118,18 +122,30 @@ export async function list(participant: Participant, home: string): Promise<void
 export async function listOpen(participant: Participant, home: string): Promise<void> {
   const { trade } = participant;
   const now = await trade.timeSeconds();
+  addEntries([]);
   let shown = 0;
   const requestIds = await trade.requestIds();
   await askingOthers(async (ask) => {
     for (const requestId of requestIds) {
       const found = await ask(() => requestNamed(participant, requestId));
       if (found instanceof AppError) {
+        addEntries([{ requestId, error: errorView(found) }]);
         print(`${requestId}  What it asks is not known. ${found.text.what}`);
         shown++;
         continue;
       }
       const { request, requirement } = found;
       if (request.deadline < now) continue;
+      addEntries([
+        {
+          requestId,
+          buyer: request.buyer,
+          price: formatCoins(request.price),
+          deadline: isoTime(request.deadline),
+          exclusiveUntil: request.exclusiveUntil === 0n ? null : isoTime(request.exclusiveUntil),
+          requirement,
+        },
+      ]);
       const exclusive = request.exclusiveUntil === 0n ? '' : `, for one buyer alone until ${formatSeconds(request.exclusiveUntil)}`;
       print(`${requestId}  ${formatCoins(request.price)} coins, until ${formatSeconds(request.deadline)}${exclusive}`);
       for (const line of requirementLines(requirement)) print(`  ${line}`);
@@ -143,11 +159,13 @@ export async function listOpen(participant: Participant, home: string): Promise<
 /** Shows the offers for a request. */
 export async function listOffers(participant: Participant, requestId: string, home: string): Promise<void> {
   const found = await offersFor(participant, id32(requestId, 'requirement'));
+  addEntries([]);
   if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
   for (const offer of found) {
     print(`${offer.offerId}  ${stateWords[offer.state]}, by ${offer.owner}`);
     if (offer.answer === null) {
+      addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null }]);
       print('  The owner describes other columns than those that were proved: leave it alone.');
       continue;
     }
@@ -155,6 +173,8 @@ export async function listOffers(participant: Participant, requestId: string, ho
       print(`  ${title}${unit === '' ? '' : `, in steps of ${stepOf(decimals)} ${unit}`}${rounded ? ', ROUNDED to that' : ''}`);
     if (offer.extent !== null) print(`  Stated by the owner, not proved: ${extentWords(offer.extent)}`);
     const { paid, atFault } = await pastTrades(participant.trade, { owner: offer.owner });
+    const columns = offer.answer.columns.map(({ title, unit, decimals, rounded }) => ({ title, unit, decimals, rounded }));
+    addEntries([{ ...offerView(offer.offerId, offer), columns, extent: offer.extent, terms: offer.terms, sales: { paid, atFault } }]);
     print(`  Sales under this pseudonym: ${paid} paid, ${atFault} not as recorded`);
     print(`  ${termsWords(offer.terms, home)}`);
     if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
@@ -175,11 +195,12 @@ export async function goOn(
 ): Promise<void> {
   const offerId = offerIdArgument(offer);
   if (terms !== undefined) await agreeToTerms(participant, String(offerId), hexArgument(terms, 32, 'the hash of terms of use'));
-  const work = await advanceBuying(participant, offerId, decided, { onState: print }).catch((error: unknown) => {
+  const work = await advanceBuying(participant, offerId, decided, { onState: tell }).catch((error: unknown) => {
     if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
-      print(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
+      tell(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
     throw error;
   });
+  addResult(purchaseView(work));
   print(await nextStep(participant, work, home));
 }
 
@@ -200,11 +221,13 @@ async function nextStep({ trade }: Participant, work: BoughtWork, home: string):
 /** Shows the purchases of a home. */
 export async function listBought(participant: Participant, home: string): Promise<void> {
   const all = await boughtOffers(participant);
+  addEntries([]);
   if (all.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
   await askingOthers(async (ask) => {
     for (const work of all) {
       print(`${work.offerId}  ${work.state}  dataset ${work.datasetId}`);
       const next = await ask(() => nextStep(participant, work, home));
+      addEntries([{ ...purchaseView(work), ...(next instanceof AppError ? { error: errorView(next) } : {}) }]);
       print(`  ${next instanceof AppError ? unanswered(next) : next}`);
     }
   });
@@ -213,6 +236,7 @@ export async function listBought(participant: Participant, home: string): Promis
 /** Copies the received file. */
 export async function save(participant: Participant, offerId: string, file: string): Promise<void> {
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
+  addResult({ file, name, bytes, sha256: sha256.slice(2) });
   print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
   await saveNote(participant, offerId, file);
 }
@@ -223,5 +247,6 @@ export async function saveNote(participant: Participant, offerId: string, file: 
     spoken: english,
     conditions: ({ requirement: { version, slots } }) => requirementLines({ version, slots, keywords: [] }).join('; '),
   });
+  addResult({ origin: path });
   print(`Its origin and terms of use are in ${path}`);
 }

@@ -11,18 +11,18 @@ import { attachTerms, termsOfDataset, termsText } from '../services/terms-of-use
 import type { Listing } from '../sharing/trade/catalogue.ts';
 import { licenceOf } from '../sharing/trade/terms-of-use.ts';
 import { argumentInvalid, hexArgument, id32 } from './arguments.ts';
-import { print } from './output.ts';
+import { addEntries, addResult, print, tell } from './output.ts';
 import { trading } from './trade-words.ts';
 import { command } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
-export async function list(words: readonly string[], options: HomeOptions & { readonly json?: boolean }): Promise<void> {
+export async function list(words: readonly string[], options: HomeOptions): Promise<void> {
   await trading(options, async (participant) => {
     const found = (await readCatalogue(participant)).filter(({ title, keywords, columns }) => {
       const text = [title, ...keywords, ...columns.map((column) => `${column.title} ${column.unit}`)].join(' ').toLowerCase();
       return words.every((word) => text.includes(word.toLowerCase()));
     });
-    if (options.json) return print(JSON.stringify(found, null, 2));
+    addEntries(found);
     if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
     for (const listed of found) {
       print(`${listed.datasetId}  by ${listed.owner}`);
@@ -35,6 +35,7 @@ export async function add(dataset: string, options: HomeOptions & { readonly tit
   const { title, keyword: keywords } = options;
   await trading(options, async (participant) => {
     const listing = await listDataset(participant, id32(dataset, 'dataset'), { keywords, ...(title === undefined ? {} : { title }) });
+    addResult({ ...listing, datasetId: id32(dataset, 'dataset') });
     print('All members now see:');
     printListing(listing, options.home);
   });
@@ -42,6 +43,7 @@ export async function add(dataset: string, options: HomeOptions & { readonly tit
 
 export async function remove(dataset: string, options: HomeOptions): Promise<void> {
   await trading(options, (participant) => unlistDataset(participant, id32(dataset, 'dataset')));
+  addResult({ datasetId: id32(dataset, 'dataset'), removed: true });
   print('The entry was taken back. Your offers stay.');
 }
 
@@ -53,8 +55,10 @@ export async function setTerms(
   if ((licence ?? file ?? none) === undefined) throw argumentInvalid('name the terms with --licence NAME, --file FILE or --none');
   const own = file === undefined ? null : await textFile(file, verbatim('the terms of use'));
   await trading(options, async (participant) => {
-    print(termsWords(await attachTerms(participant, id32(dataset, 'dataset'), licence === undefined ? own : licences[licence]), home));
-    print('Offers that you have made keep their terms. If the dataset is in the catalogue, add it again.');
+    const terms = await attachTerms(participant, id32(dataset, 'dataset'), licence === undefined ? own : licences[licence]);
+    addResult({ terms });
+    print(termsWords(terms, home));
+    tell('Offers that you have made keep their terms. If the dataset is in the catalogue, add it again.');
   });
 }
 
@@ -63,7 +67,9 @@ export async function showTerms(typed: string, options: HomeOptions): Promise<vo
   await trading(options, async (participant) => {
     const isOwn = (await datasets(participant)).some(({ datasetId }) => datasetId === id);
     const hash = isOwn ? await termsOfDataset(participant, id) : id;
-    print(hash === null ? termsWords(null, options.home) : await termsText(participant, hash));
+    const text = hash === null ? null : await termsText(participant, hash);
+    addResult({ terms: hash, text });
+    print(text ?? termsWords(null, options.home));
   });
 }
 

@@ -9,7 +9,6 @@ export function catalogueCommands(): Command[] {
   const catalogue = new Command('catalogue').description('see which datasets owners have listed, and list your own');
   homeCommand(catalogue, 'list', 'the datasets that owners have listed')
     .argument('[words...]', 'only entries with all of these words')
-    .option('--json', 'print the entries as JSON')
     .action(async (words, options) => (await actions()).list(words, options));
   homeCommand(catalogue, 'add', 'show all members the title, columns, period, rows, keywords and terms of a recorded dataset')
     .argument('<dataset>', 'id of the dataset')

@@ -1,12 +1,14 @@
 /** The command line: every role and every step on its own, and the whole story as one command. */
-import { Command } from 'commander';
+import { Command, CommanderError } from 'commander';
 import { english } from '../base/sentence.ts';
 import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
 import { catalogueCommands } from './catalogue-commands.ts';
+import { completionCommand } from './completion.ts';
 import { consumerCommands } from './consumer-commands.ts';
 import { demoCommand } from './demo-command.ts';
+import { errorView } from './json-views.ts';
 import { networkCommand } from './network-commands.ts';
-import { printError, watchOutput } from './output.ts';
+import { addResult, chooseJson, fail, finishOutput, watchOutput } from './output.ts';
 import { ownerCommands } from './owner-commands.ts';
 import { personCommands } from './person-commands.ts';
 import { serviceCommands } from './service-commands.ts';
@@ -28,11 +30,22 @@ export function commandLine(): Command {
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
   program.commands.find((command) => command.name() === 'identity')?.addCommand(identityRestoreCommand());
-  program.hook('preAction', async () => {
+  program.addCommand(completionCommand(program));
+  addSharedRules(program);
+  program.hook('preAction', async (_, command) => {
+    if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../adapters/http/slow-services.ts');
     onSlowService((notice) => void process.stderr.write(`${english(notice)}\n`));
   });
   return program;
+}
+
+/** Gives every command `--json`, and leaves the end of the process to the caller. */
+function addSharedRules(command: Command): void {
+  const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
+  if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');
+  command.exitOverride();
+  command.commands.forEach(addSharedRules);
 }
 
 /** Does what the words after the program's name say; `process.exitCode` tells whether it could. */
@@ -41,7 +54,18 @@ export async function runCommandLine(words: readonly string[]): Promise<void> {
   try {
     await commandLine().parseAsync(words, { from: 'user' });
   } catch (error) {
-    printError(error);
-    process.exitCode = 1;
+    if (error instanceof CommanderError) await endUnparsed(error, words);
+    else fail(error);
   }
+  finishOutput();
+}
+
+/** Ends after help, the version or a mistyped word, which commander has printed. */
+async function endUnparsed({ exitCode, code, message }: CommanderError, words: readonly string[]): Promise<void> {
+  process.exitCode = exitCode;
+  if (exitCode === 0 || !words.includes('--json')) return;
+  const { argumentInvalid } = await import('./arguments.ts');
+  const what = code === 'commander.help' ? 'a command is missing' : message.replace(/^error: |\.$|\n.*/gs, '');
+  chooseJson();
+  addResult({ error: errorView(argumentInvalid(what)) });
 }

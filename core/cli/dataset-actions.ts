@@ -6,7 +6,7 @@ import { withAnswer } from '../dataset/import/answers.ts';
 import { removeDataset } from '../services/datasets.ts';
 import { argumentInvalid, id32 } from './arguments.ts';
 import { withFiles } from './input-files.ts';
-import { print } from './output.ts';
+import { addResult, print } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn } from './reading-answers.ts';
 import type { TableOptions } from './selling-actions.ts';
@@ -16,7 +16,6 @@ import { type HomeOptions, withDocuments, withParticipant } from './unlock.ts';
 const second = () => import('./selling-actions.ts');
 
 interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'> {
-  readonly json?: boolean;
   readonly home?: string;
   readonly preset?: string;
 }
@@ -40,10 +39,8 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
     choices: choices.map(english),
     suggested: english(suggested),
   }));
-  if (options.json) {
-    const known = home === undefined ? {} : { preset: suggested ?? null };
-    return print(JSON.stringify({ rows, columns, time, series, decisions: decisions.map(english), questions: asked, ...known }, null, 2));
-  }
+  const known = home === undefined ? {} : { preset: suggested ?? null };
+  addResult({ rows, columns, time, series, decisions: decisions.map(english), questions: asked, ...known });
   print(`${rows} rows${time === null ? '' : `, from ${time.first} to ${time.last}`}`);
   for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
     print(
@@ -71,6 +68,7 @@ export async function publish(datasetId: string, options: HomeOptions): Promise<
 export async function remove(datasetId: string, options: HomeOptions): Promise<void> {
   await withParticipant(options, async (participant) => {
     await removeDataset(participant, id32(datasetId, 'dataset'));
+    addResult({ datasetId: id32(datasetId, 'dataset'), removed: true });
     print('The dataset was removed from this home.');
   });
 }

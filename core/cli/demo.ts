@@ -18,8 +18,9 @@ import { createNetwork, networkShape } from '../services/network-creation.ts';
 import { networkFolders, smallestGroups } from '../services/network-folders.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
 import { forceRefusals } from './force.ts';
+import { trialView } from './json-views.ts';
 import { chainIdOf } from './network-source.ts';
-import { print } from './output.ts';
+import { addResult, print, tell } from './output.ts';
 import { DataNotFitting } from './sale-story.ts';
 import { ready, spawnService, stopService, stopSignals } from './service-processes.ts';
 import { tellStory } from './story.ts';
@@ -63,7 +64,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     // A terminal and npm may both pass on the same signal.
     if (isInterrupted) return;
     isInterrupted = true;
-    print(`\nStopped by ${signal}.`);
+    tell(`\nStopped by ${signal}.`);
     void leave().finally(() => process.exit(1));
   };
   for (const signal of stopSignals) process.on(signal, interrupted);
@@ -99,13 +100,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     } catch (error) {
       if (!(error instanceof DataNotFitting)) throw error;
       report.done('dry run: the data does not meet the requirement');
+      addResult({ holds: false, trial: trialView(error.trial.slots) });
       printTrial(error.trial.slots);
       if (options.force) await forceRefusals(plan, error, report);
-      else print('\nStopped before anything was offered. With --force the circuit and the contract are shown refusing.');
+      else tell('\nStopped before anything was offered. With --force the circuit and the contract are shown refusing.');
       process.exitCode = 1;
       return;
     }
     report.end();
+    addResult({ holds: true, kept: options.keep === undefined ? null : { folder, passphrase } });
     if (options.keep !== undefined) print(`Everything is in ${folder}; the passphrase of its homes is ${passphrase}`);
   } finally {
     await leave();
@@ -154,17 +157,17 @@ class Report implements StoryListener {
   readonly #begun = performance.now();
   #stageBegun = performance.now();
   #stage = '';
-  #checks = 0;
+  readonly #checks: string[] = [];
 
   stage(number: number, title: string): void {
     this.#close();
     this.#stage = number === 0 ? title : `Stage ${number}: ${title}`;
     this.#stageBegun = performance.now();
-    print(`\n${this.#stage}`);
+    tell(`\n${this.#stage}`);
   }
 
   done(what: string): void {
-    print(`  ${what}`);
+    tell(`  ${what}`);
   }
 
   check(what: string, holds: boolean): void {
@@ -174,21 +177,22 @@ class Report implements StoryListener {
         consequence: 'The story was stopped here.',
         remedy: 'This is a fault of the program: please report it with the output above.',
       });
-    this.#checks++;
-    print(`  checked: ${what}`);
+    this.#checks.push(what);
+    addResult({ checks: this.#checks });
+    tell(`  checked: ${what}`);
   }
 
   progress(what: string): void {
-    print(`    ${what}`);
+    tell(`    ${what}`);
   }
 
   end(): void {
     this.#close();
-    print(`\nAll ${this.#checks} checks hold. ${seconds(performance.now() - this.#begun)} in all.`);
+    tell(`\nAll ${this.#checks.length} checks hold. ${seconds(performance.now() - this.#begun)} in all.`);
   }
 
   #close(): void {
-    if (this.#stage) print(`  (${seconds(performance.now() - this.#stageBegun)})`);
+    if (this.#stage) tell(`  (${seconds(performance.now() - this.#stageBegun)})`);
   }
 }
 

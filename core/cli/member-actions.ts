@@ -7,7 +7,7 @@ import type { ValidatorChange } from '../services/network-operator.ts';
 import { type MemberState, surveyNetwork } from '../services/network-survey.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from './arguments.ts';
 import { networkOf } from './network-source.ts';
-import { print } from './output.ts';
+import { addEntries, addResult, print, tell } from './output.ts';
 import { asOperator } from './service-actions.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';
 
@@ -18,7 +18,7 @@ export async function list(options: HomeOptions): Promise<void> {
     printEpoch(await operator.validators(), new Map(groups.flat().map(({ key, state }) => [key, state])));
     const [newest] = await operator.blocks(null, 1);
     const complaint = newest === undefined ? null : clockComplaint({ timestampSeconds: newest.atSeconds }, systemClock);
-    if (complaint !== null) print(complaint);
+    if (complaint !== null) tell(complaint);
   });
 }
 
@@ -45,6 +45,7 @@ export async function replace(text: string, file: string, options: HomeOptions):
 async function change(options: HomeOptions, what: ValidatorChange, done: string): Promise<void> {
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, async (operator) => {
     const epoch = await operator.changeValidators(what);
+    addResult({ epoch: epoch.number, sinceBlock: epoch.startHeight });
     print(`${done}; this is final: block ${epoch.startHeight} was the last of its epoch, and epoch ${epoch.number} has begun`);
   });
 }
@@ -67,7 +68,9 @@ function printEpoch({ number, startHeight, validators }: LedgerEpoch, states: Re
   print(`epoch ${number}, since block ${startHeight}`);
   for (const [group, listed] of validators.entries())
     for (const { key, host, port } of listed) {
-      const absence = absences[states.get(key) ?? 'running'];
+      const state = states.get(key) ?? 'running';
+      addEntries([{ key, group: group + 1, host, port, state, epoch: number, sinceBlock: startHeight }]);
+      const absence = absences[state];
       print(`group ${group + 1}  ${key}  ${host} port ${port}${absence === undefined ? '' : `  ${absence}`}`);
     }
 }

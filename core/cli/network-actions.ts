@@ -13,10 +13,11 @@ import { networkFolders } from '../services/network-folders.ts';
 import { isUpgraded, upgradeNetwork } from '../services/network-upgrade.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
 import { signerCode } from '../sharing/signer-code.ts';
-import { addressArgument, argumentInvalid, parseCoins, wholeNumber } from './arguments.ts';
+import { addressArgument, argumentInvalid, formatCoins, parseCoins, wholeNumber } from './arguments.ts';
+import { isoTime } from './json-views.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 import { chainIdOf } from './network-source.ts';
-import { formatSeconds, print, printError, printFields } from './output.ts';
+import { addEntries, addResult, formatSeconds, print, printError, printFields, tell } from './output.ts';
 import { asOperator, serveUntilStopped } from './service-actions.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
@@ -44,7 +45,7 @@ export async function create(options: CreateOptions): Promise<void> {
   if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
     throw argumentInvalid('--host, --certificate and --private-key go together');
   const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
-  if (options.templates !== undefined) print('--templates has no effect: every network proves all requirements.');
+  if (options.templates !== undefined) tell('--templates has no effect: every network proves all requirements.');
   const created = await createNetwork({
     home: options.home,
     lock: await newLockOf(options, 'New passphrase for the homes of the network: '),
@@ -58,9 +59,10 @@ export async function create(options: CreateOptions): Promise<void> {
     ...(options.chain
       ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
       : {}),
-    onStep: (step) => print(`made: ${english(step)}`),
-    onProvingKeys: print,
+    onStep: (step) => tell(`made: ${english(step)}`),
+    onProvingKeys: tell,
   });
+  addResult({ name: created.name, home: options.home, file: join(options.home, 'network.json') });
   print(`\nThe network "${created.name}" is ready. Its file, for all who join: ${join(options.home, 'network.json')}`);
   print(`Run its services with: ${command('network start', options.home)}`);
 }
@@ -75,7 +77,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   const absent = all.filter((folder) => !existsSync(folder));
   if (absent.length === all.length) return serveUntilStopped(all, options);
   // A validator that was replaced may be gone, and on a new machine only some homes were restored.
-  if (absent.length > 0) print(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
+  if (absent.length > 0) tell(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
   await serveUntilStopped(validators.filter(existsSync), options, async () => {
     if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(home, lock);
     const { pkg, proxies } = networkFolders(home, await networkShape(home));
@@ -95,14 +97,16 @@ async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<v
 
 /** Upgrades a network whose services run by themselves. */
 export async function upgrade(options: HomeOptions): Promise<void> {
+  addResult({ upgraded: false });
   if (await isUpgraded(options.home)) return print('The network has the trade of version 2 already.');
   await upgradeHere(options.home, await lockOf(options));
-  print('Start its PKG and its proxies again: they read the new network file when they start.');
+  addResult({ upgraded: true });
+  tell('Start its PKG and its proxies again: they read the new network file when they start.');
 }
 
 async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
-  print('The network gets the trade of version 2. Open trades end as they were begun.');
-  await upgradeNetwork({ home, lock, onStep: (step) => print(`made: ${english(step)}`), onProvingKeys: print });
+  tell('The network gets the trade of version 2. Open trades end as they were begun.');
+  await upgradeNetwork({ home, lock, onStep: (step) => tell(`made: ${english(step)}`), onProvingKeys: tell });
 }
 
 /** Sends coins of the treasury. */
@@ -110,6 +114,7 @@ export async function fund(account: string, coins: string, options: HomeOptions)
   const address = addressArgument(account);
   const wei = parseCoins(coins);
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, (operator) => operator.fund(address, wei));
+  addResult({ to: address, coins: formatCoins(wei) });
   print(`sent ${coins} coins to ${address}`);
 }
 
@@ -122,6 +127,17 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
   const provider = providerOf(network);
   try {
     const records = await recordedMisbehaviour(provider);
+    addEntries(
+      records.map(({ accused, kind, epoch, height, view, recordedAt, blockNumber }) => ({
+        accused,
+        kind,
+        epoch: Number(epoch),
+        height: Number(height),
+        view: Number(view),
+        recordedAt: isoTime(recordedAt),
+        block: Number(blockNumber),
+      })),
+    );
     if (records.length === 0) print('Nothing was recorded.');
     for (const { accused, kind, epoch, height, view, recordedAt, blockNumber } of records)
       print(
@@ -135,6 +151,7 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
 /** Checks a network file and shows what it names. */
 export async function show(file: string): Promise<void> {
   const { network: content, signer } = readNetworkFile(await textFile(file, say`the network file`));
+  addResult({ ...content, signer, signerCode: signerCode(signer) });
   printFields({
     name: content.name,
     kind: content.development ? 'DEVELOPMENT: proving keys by one party' : 'proving keys by a ceremony',

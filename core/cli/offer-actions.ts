@@ -5,8 +5,9 @@ import { advanceOffer, offers } from '../version-1/offers.ts';
 import { trade } from '../version-1/trade-steps.ts';
 import { askingOthers } from './answers.ts';
 import { offerIdArgument } from './arguments.ts';
-import { print } from './output.ts';
-import { byVersion, trading } from './trade-words.ts';
+import { errorView, offerView } from './json-views.ts';
+import { addEntries, addResult, print, tell } from './output.ts';
+import { byVersion, notNeeded, trading } from './trade-words.ts';
 import { turnOf } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
@@ -40,15 +41,18 @@ export async function goOn(offerId: string, options: HomeOptions): Promise<void>
 export async function list(options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const all = await offers(participant);
+    addEntries([]);
     if (all.length === 0) print('No offer yet.');
     await askingOthers(async (ask) => {
       for (const { offerId, datasetId, state } of all) {
         const offer = await ask(() => participant.market.marketOffer(BigInt(offerId)));
         if (offer instanceof AppError) {
+          addEntries([{ offerId, datasetId, error: errorView(offer) }]);
           print(`${offerId}  ${state} when this home last went on with it  dataset ${datasetId}`);
           print(`  Whose turn it is is not known. ${offer.text.what}`);
           continue;
         }
+        addEntries([{ ...offerView(offerId, offer), datasetId }]);
         print(`${offerId}  ${offer?.state ?? 'not on the chain yet'}  dataset ${datasetId}`);
         print(`  ${turnOf(offer, offerId, 'owner', options.home)}`);
       }
@@ -61,6 +65,7 @@ export async function list(options: HomeOptions): Promise<void> {
 export async function step(name: 'revoke' | 'claim' | 'expire' | 'post', offerId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await trade(participant, name, String(offerIdArgument(offerId)));
+    addResult({ block: blockNumber });
     print(`${name}: final in block ${blockNumber}`);
   };
   await byVersion(
@@ -69,7 +74,7 @@ export async function step(name: 'revoke' | 'claim' | 'expire' | 'post', offerId
     async (participant) => {
       const actions = await second();
       if (name === 'revoke') return actions.revoke(participant, offerId);
-      if (name === 'post') return print('offer post is not needed: the proxies have all that the buyer needs.');
+      if (name === 'post') return notNeeded('offer post is not needed: the proxies have all that the buyer needs.');
       return actions.goOn(participant, offerId, options.home);
     },
     { kind: 'offer', id: offerId },
@@ -78,6 +83,8 @@ export async function step(name: 'revoke' | 'claim' | 'expire' | 'post', offerId
 
 async function advance(participant: Participant, offerId: string, home: string): Promise<void> {
   const id = offerIdArgument(offerId);
-  await advanceOffer(participant, offerId, { onState: print });
-  print(turnOf(await participant.market.marketOffer(id), offerId, 'owner', home));
+  await advanceOffer(participant, offerId, { onState: tell });
+  const offer = await participant.market.marketOffer(id);
+  addResult(offerView(id, offer));
+  print(turnOf(offer, offerId, 'owner', home));
 }

@@ -1,5 +1,14 @@
-/** What the command line prints: plain lines on standard output, errors in three sentences on standard error. */
+/**
+ * What the command line prints: plain lines on standard output, errors in three sentences on standard error. With `--json`, standard output
+ * has one JSON value instead (docs/scripting.md). So a command gives its result twice: to `print`, and to `addResult` or `addEntries`.
+ */
 import { AppError } from '../base/app-error.ts';
+import { errorView, isoTime } from './json-views.ts';
+
+let isJson = false;
+const result: Record<string, unknown> = {};
+/** The result of a command that lists. */
+let entries: readonly object[] | undefined;
 
 /** Whether what is printed is a service's log: the service goes on if nobody can read it. */
 let isLog = false;
@@ -34,9 +43,55 @@ export function watchOutput(): void {
   });
 }
 
-/** Prints one line. */
+/** Says that the user asked for JSON. */
+export function chooseJson(): void {
+  isJson = true;
+}
+
+/** Prints one line of the result for a reader. `--json` leaves it out. */
 export function print(line: string): void {
-  process.stdout.write(`${line}\n`);
+  if (!isJson) process.stdout.write(`${line}\n`);
+}
+
+/** Prints progress or a warning, never a secret. `--json` moves it to standard error. */
+export function tell(line: string): void {
+  (isJson ? process.stderr : process.stdout).write(`${line}\n`);
+}
+
+/** Adds fields to the object that `--json` prints. Add an id as soon as it is known: a script needs it after a failure too. */
+export function addResult(fields: object): void {
+  Object.assign(result, fields);
+}
+
+/** Adds entries to the list that `--json` prints. A command that lists calls it even when it has none. */
+export function addEntries(more: readonly object[]): void {
+  entries = [...(entries ?? []), ...more];
+}
+
+/** Prints an entry of a service's log at once, as one line. `text` replaces the usual line for a reader. */
+export function printEvent(event: string, data: unknown, text?: string): void {
+  const time = new Date().toISOString();
+  if (isJson) printJson({ time, event, data });
+  else print(text ?? `${time} ${event} ${JSON.stringify(data)}`);
+}
+
+/** Reports the error that ends the command. */
+export function fail(error: unknown): void {
+  printError(error);
+  addResult({ error: errorView(error) });
+  process.exitCode = 1;
+}
+
+/** Prints the JSON of a command that has ended. */
+export function finishOutput(): void {
+  if (!isJson) return;
+  if ('error' in result) printJson(result);
+  else if (!isLog) printJson(entries ?? result);
+}
+
+function printJson(value: object): void {
+  const text = JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? String(field) : field), isLog || 'error' in value ? 0 : 2);
+  process.stdout.write(`${text}\n`);
 }
 
 /** Prints rows of named values, one a line, aligned. */
@@ -53,10 +108,7 @@ export function printError(error: unknown): void {
   } else process.stderr.write(`\nUNEXPECTED\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
 }
 
-/** The last second that a date can have. */
-const secondsMax = 8_640_000_000_000;
-
-/** A time of the chain, for a reader. Others choose some of them, which no calendar may have. */
+/** A time of the chain, for a reader. */
 export function formatSeconds(seconds: bigint): string {
-  return `${new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+  return `${isoTime(seconds).slice(0, 16).replace('T', ' ')} UTC`;
 }

@@ -45,7 +45,6 @@ function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
   readAs(dataset.command('inspect').description('what files hold and how they would be imported; writes nothing'))
     .argument('<files...>', 'CSV and other text, Excel, Parquet or JSON; several of one kind are read as one; - is standard input')
-    .option('--json', 'print rows, columns, times, decisions and questions as JSON')
     .option('--home <folder>', 'your home, to find a preset for the file')
     .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
     .option('--preset <name>', 'read the file as this preset says')

@@ -11,8 +11,9 @@ import { applicationRequestSchema, pkgMessagesVersion } from '../sharing/pkg-mes
 import type { TimelineEntry } from '../sharing/timeline.ts';
 import { type Ask, askingOthers } from './answers.ts';
 import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from './arguments.ts';
-import { print, printFields } from './output.ts';
-import { rolesText } from './service-actions.ts';
+import { errorView, offerView } from './json-views.ts';
+import { addResult, print, printFields } from './output.ts';
+import { namesOfRoles, rolesText } from './service-actions.ts';
 import { byVersion, stateWords, turnWords } from './trade-words.ts';
 import { command as commandLine, turnOf } from './turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withParticipant } from './unlock.ts';
@@ -41,6 +42,7 @@ export async function join(options: JoinOptions): Promise<void> {
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
   const participant = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
   try {
+    addResult({ home: options.home, phrase: restored ? null : participant.phrase });
     if (!restored)
       print(`Write these 24 words down and keep them secret. They restore everything that is yours:\n\n  ${participant.phrase}\n`);
     await apply(participant, applicant, options.home, restored);
@@ -57,7 +59,10 @@ export async function applyAgain(options: HomeOptions & ApplicantOptions): Promi
 
 /** Shows the 24 words. */
 export async function showPhrase(options: HomeOptions): Promise<void> {
-  await withParticipant(options, async ({ phrase }) => print(phrase));
+  await withParticipant(options, async ({ phrase }) => {
+    addResult({ phrase });
+    print(phrase);
+  });
 }
 
 /** Shows the application, the pseudonyms and their coins. */
@@ -69,6 +74,7 @@ export async function show(options: HomeOptions): Promise<void> {
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
   await withParticipant(options, async (participant) => {
     await participant.enrol(wholeNumber(options.count, '--count'));
+    addResult({ pseudonyms: participant.pseudonyms.map(({ index, address }) => ({ index, address })) });
     for (const { index, address } of participant.pseudonyms) print(`pseudonym ${index}  ${address}`);
     print('Trading needs coins: have the operator send some to the pseudonym that trades (vouchsafe network fund).');
   });
@@ -81,10 +87,12 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
     const { account } = participant.keysOf(ownPseudonym(participant, options.pseudonym));
     const credit = await participant.credit(account.address);
     if (credit === 0n) {
+      addResult({ to, coins: '0', block: null });
       print(`The market holds nothing for ${account.address}.`);
       return;
     }
     const { blockNumber } = await participant.withdraw(account, to);
+    addResult({ to, coins: formatCoins(credit), block: blockNumber });
     print(`${formatCoins(credit)} coins paid to ${to}, final in block ${blockNumber}`);
   });
 }
@@ -94,6 +102,7 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
   const first = async ({ market, pseudonyms }: Participant) => {
     const offer = await market.marketOffer(offerIdArgument(offerId));
     if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
+    addResult(offerView(offerId, offer));
     printTimeline(await market.timeline(offer));
     const side = pseudonyms.some(({ address }) => address === offer.owner) ? 'owner' : 'consumer';
     print(`now: ${offer.state}`);
@@ -106,6 +115,7 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
     async ({ trade, pseudonyms }) => {
       const offer = await trade.offer(offerIdArgument(offerId));
       if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
+      addResult(offerView(offerId, offer));
       printTimeline(await trade.timeline(offer));
       print(`now: ${stateWords[offer.state]}`);
       const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
@@ -117,6 +127,7 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
 }
 
 function printTimeline(timeline: readonly TimelineEntry[]): void {
+  addResult({ events: timeline.map(({ event, blockNumber, transactionHash }) => ({ event, block: blockNumber, transactionHash })) });
   for (const { event, blockNumber, transactionHash } of timeline)
     print(`block ${String(blockNumber).padStart(6)}  ${event.padEnd(22)}  ${transactionHash}`);
 }
@@ -126,10 +137,18 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
   const { applied, chain, market, pseudonyms } = participant;
   // A home that has not applied has nothing to ask about: that is the error, and no list.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
-  if (status instanceof AppError)
+  if (status instanceof AppError) {
+    addResult({
+      applicationId: applied.applicationId,
+      state: null,
+      roles: namesOfRoles(applied.roles),
+      reason: null,
+      error: errorView(status),
+    });
     printFields({ application: String(applied.applicationId), state: `not known. ${status.text.what}`, roles: rolesText(applied.roles) });
-  else {
+  } else {
     const { applicationId, state, roles, reason } = status;
+    addResult({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     if (state === 'approved' && pseudonyms.length === 0) {
       const entity = await ask(() => chain.entity(participant.keysOf(0).account.address));
@@ -139,13 +158,17 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
       else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
     }
   }
+  const accounts: object[] = [];
   for (const { index, address } of pseudonyms) {
-    const coins = await ask(async () => {
-      const [balance, credit] = [await market.balance(address), await participant.credit(address)];
-      return `${formatCoins(balance)} coins, ${formatCoins(credit)} to withdraw`;
-    });
-    print(`pseudonym ${index}  ${address}  ${coins instanceof AppError ? `coins not known. ${coins.text.what}` : coins}`);
+    const held = await ask(async () => ({
+      coins: formatCoins(await market.balance(address)),
+      toWithdraw: formatCoins(await participant.credit(address)),
+    }));
+    accounts.push({ index, address, ...(held instanceof AppError ? { error: errorView(held) } : held) });
+    const words = held instanceof AppError ? `coins not known. ${held.text.what}` : `${held.coins} coins, ${held.toWithdraw} to withdraw`;
+    print(`pseudonym ${index}  ${address}  ${words}`);
   }
+  addResult({ pseudonyms: accounts });
 }
 
 type Applicant = Parameters<Participant['apply']>[0];
@@ -162,6 +185,7 @@ function applicantOf(options: ApplicantOptions): Applicant {
 
 async function apply(participant: Participant, applicant: Applicant, home: string, restored = false): Promise<void> {
   const { applicationId, state } = await participant.apply(applicant);
+  addResult({ applicationId, state });
   print(`application ${applicationId} is ${state}`);
   if (restored) print(`To bring back all that belongs to these 24 words: ${commandLine('identity restore', home)}`);
   else if (state === 'approved') print(`To have pseudonyms: ${commandLine('identity enrol', home)}`);

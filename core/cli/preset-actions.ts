@@ -6,13 +6,14 @@ import type { ReadingAnswers } from '../dataset/import/answers.ts';
 import { type Preset, presetFor } from '../dataset/import/preset.ts';
 import { importPresets, presetNamed, removePreset } from '../services/import-presets.ts';
 import type { Documents } from '../sharing/documents.ts';
-import { print } from './output.ts';
+import { addEntries, addResult, print } from './output.ts';
 import { command, shellWord } from './turns.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
 /** Shows the presets of a home. */
 export async function listPresets(options: HomeOptions): Promise<void> {
   const all = await withDocuments(options, importPresets);
+  addEntries(all.map(({ name, header, units, columns }) => ({ name, header, units, columns })));
   if (all.length === 0) print(`No preset yet. Save one with: ${command('dataset import FILE --save-preset NAME', options.home)}`);
   for (const { name, header } of all) print(`${name}  for files with the columns ${header.join(', ').slice(0, 100)}`);
 }
@@ -20,6 +21,7 @@ export async function listPresets(options: HomeOptions): Promise<void> {
 /** Removes a preset. */
 export async function removeNamed(name: string, options: HomeOptions): Promise<void> {
   await withDocuments(options, (documents) => removePreset(documents, name));
+  addResult({ name, removed: true });
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 

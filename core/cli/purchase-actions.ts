@@ -8,8 +8,9 @@ import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 import { trade } from '../version-1/trade-steps.ts';
 import { askingOthers } from './answers.ts';
 import { offerIdArgument } from './arguments.ts';
-import { print } from './output.ts';
-import { byVersion } from './trade-words.ts';
+import { errorView, purchaseView } from './json-views.ts';
+import { addEntries, addResult, print, tell } from './output.ts';
+import { byVersion, notNeeded } from './trade-words.ts';
 import { command, turnOf } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
@@ -22,9 +23,10 @@ export async function goOn(
   options: HomeOptions & { readonly terms?: string },
 ): Promise<void> {
   const first = async (participant: Participant) => {
-    const work = await advancePurchase(participant, offerIdArgument(offerId), decided, { onState: print });
+    const work = await advancePurchase(participant, offerIdArgument(offerId), decided, { onState: tell });
     if ('faultyProxies' in work)
-      for (const index of work.faultyProxies) print(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
+      for (const index of work.faultyProxies) tell(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
+    addResult(purchaseView(work));
     print(await nextStep(participant, work, options.home));
   };
   const choice = { buy: decided.accept, confirm: decided.confirm };
@@ -38,6 +40,7 @@ export async function goOn(
 export async function save(offerId: string, file: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { sha256, bytes, name } = await saveReceivedFile(participant, String(offerIdArgument(offerId)), file);
+    addResult({ file, name, bytes, sha256: sha256.slice(2) });
     print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
   };
   await byVersion(options, first, async (participant) => (await second()).save(participant, offerId, file), { kind: 'offer', id: offerId });
@@ -52,6 +55,7 @@ export async function exportTo(offerId: string, file: string, options: HomeOptio
       format,
       replaces: false,
     });
+    addResult({ file, bytes, description });
     print(`${bytes} bytes, saved as ${file}`);
     if (description !== null) print(`Its columns are described in ${description}`);
     await (await second()).saveNote(participant, offerId, file);
@@ -62,11 +66,13 @@ export async function exportTo(offerId: string, file: string, options: HomeOptio
 export async function list(options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const all = await purchases(participant);
+    addEntries([]);
     if (all.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', options.home)}`);
     await askingOthers(async (ask) => {
       for (const work of all) {
         print(`${work.offerId}  ${work.state}  dataset ${work.datasetId}`);
         const next = await ask(() => nextStep(participant, work, options.home));
+        addEntries([{ ...purchaseView(work), ...(next instanceof AppError ? { error: errorView(next) } : {}) }]);
         print(`  ${next instanceof AppError ? `Whose turn it is is not known. ${next.text.what}` : next}`);
       }
     });
@@ -78,13 +84,15 @@ export async function list(options: HomeOptions): Promise<void> {
 export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offerId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await trade(participant, name, String(offerIdArgument(offerId)));
+    addResult({ block: blockNumber });
     print(`${name}: final in block ${blockNumber}`);
   };
   await byVersion(
     options,
     first,
     async (participant) => {
-      if (name !== 'refund') return print('Not needed: if you do not confirm, the operator of this network checks the data and decides.');
+      if (name !== 'refund')
+        return notNeeded('Not needed: if you do not confirm, the operator of this network checks the data and decides.');
       return (await second()).goOn(participant, offerId, { buy: false, confirm: false }, options);
     },
     { kind: 'offer', id: offerId },

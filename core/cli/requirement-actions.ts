@@ -4,7 +4,8 @@ import { offersFor, requirements } from '../version-1/buying.ts';
 import type { RequirementDocument } from '../version-1/requirement-document.ts';
 import { reclaimEscrow } from '../version-1/trade-steps.ts';
 import { id32 } from './arguments.ts';
-import { print } from './output.ts';
+import { offerView } from './json-views.ts';
+import { addEntries, addResult, print } from './output.ts';
 import { byVersion, notNeeded, trading } from './trade-words.ts';
 import { command, turnOf } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
@@ -54,6 +55,7 @@ export async function goOn(requestId: string, options: HomeOptions): Promise<voi
 export async function list(options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const all = await requirements(participant);
+    addEntries(all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })));
     if (all.length === 0)
       print(
         `No requirement yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
@@ -72,6 +74,7 @@ export async function listOpen(options: HomeOptions): Promise<void> {
 export async function listOffers(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const found = await offersFor(participant, id32(requestId, 'requirement'));
+    addEntries(found.map((offer) => offerView(offer.offerId, offer)));
     if (found.length === 0) print('No offer yet: waiting for owners.');
     for (const offer of found) {
       print(`${offer.offerId}  ${offer.state}, ${offer.provedRows} rows proved by ${offer.owner}`);
@@ -86,16 +89,17 @@ export async function listOffers(requestId: string, options: HomeOptions): Promi
 
 /** Says that no escrow is needed. */
 export async function fund(options: HomeOptions): Promise<void> {
-  await trading(options, notNeeded('requirement fund', 'the price is locked when you buy.'));
+  await trading(options, async () => notNeeded('requirement fund is not needed: the price is locked when you buy.'));
 }
 
 /** Takes back the unused escrow. */
 export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await reclaimEscrow(participant, id32(requestId, 'requirement'));
+    addResult({ block: blockNumber });
     print(`reclaim: final in block ${blockNumber}`);
   };
-  await byVersion(options, first, notNeeded('requirement reclaim', 'a requirement locks no money.'), {
+  await byVersion(options, first, async () => notNeeded('requirement reclaim is not needed: a requirement locks no money.'), {
     kind: 'requirement',
     id: requestId,
   });

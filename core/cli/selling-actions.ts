@@ -24,7 +24,8 @@ import {
 import { depositOf } from '../sharing/trade/market.ts';
 import { askingOthers } from './answers.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments.ts';
-import { print } from './output.ts';
+import { errorView, offerView, trialView } from './json-views.ts';
+import { addEntries, addResult, print, tell } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn } from './reading-answers.ts';
 import { printTrial, stateWords, turnWords, unanswered } from './trade-words.ts';
@@ -50,7 +51,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   if (options.savePreset !== undefined && !isPresetName(options.savePreset))
     throw argumentInvalid('a preset has a name of 1 to 200 characters');
   const { chosen, suggested } = await findPreset(documents, files, options.preset, answersIn(options));
-  if (suggested !== undefined) print(presetHint(suggested));
+  if (suggested !== undefined) tell(presetHint(suggested));
   const units = new Map(Object.entries(chosen?.units ?? {}));
   const columns = options.columns ?? chosen?.columns ?? null;
   const answers = withAnswer(chosen?.answers ?? {}, answersIn(options));
@@ -64,7 +65,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
     units.set(pair.slice(0, at), pair.slice(at + 1));
   }
   if (options.scale.length + options.width.length + options.keyword.length > 0)
-    print('--scale, --width and --keyword have no effect: every decimal place is kept.');
+    tell('--scale, --width and --keyword have no effect: every decimal place is kept.');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
   const { datasetId } = await importTable(
     participant,
@@ -87,12 +88,14 @@ export async function importFiles(participant: Participant, files: Inputs, optio
       units: Object.fromEntries(units),
       columns,
     });
+  addResult({ datasetId });
   print(`dataset ${datasetId}`);
   printColumns(await (await participant.tables).document(datasetId));
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
 function printColumns({ columns, rows }: TableDocument): void {
+  addResult({ rows, columns: columns.map(({ title, kind, unit, rounded }) => ({ title, kind, unit, rounded })) });
   print(`${rows} rows`);
   for (const [position, { kind, title, unit, rounded }] of columns.entries())
     print(`column ${position + 1} "${title}": ${kind}${unit === '' || kind === 'time' ? '' : `, ${unit}`}${rounded ? ', ROUNDED' : ''}`);
@@ -106,8 +109,10 @@ const proverWords = {
 /** Encrypts, uploads and records a dataset, and proves its readings. */
 export async function publish(participant: Participant, datasetId: string, home: string): Promise<void> {
   const id = await currentId(participant, datasetId);
-  const work = await advanceTable(participant, id, { onState: print });
+  const work = await advanceTable(participant, id, { onState: tell });
+  addResult({ datasetId: id, state: work.state });
   if (work.state !== 'ready') return;
+  addResult({ block: work.recordedInBlock, datasetRoot: work.datasetRoot });
   const block = work.recordedInBlock === null ? '' : ` in block ${work.recordedInBlock}`;
   print(`Encrypted, at the proxies, and recorded${block}; dataset root ${work.datasetRoot}`);
   await proveReadings(participant, id, { onProgress: printProgress });
@@ -119,12 +124,12 @@ export async function publish(participant: Participant, datasetId: string, home:
 async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const { datasetId } = await tableOfDataset(participant, asked);
-  if (datasetId !== asked) print(`dataset ${datasetId}\nThis is the same data for the trade of version 2.`);
+  if (datasetId !== asked) tell(`dataset ${datasetId}\nThis is the same data for the trade of version 2.`);
   return datasetId;
 }
 
 function printProgress({ step, done, total }: { readonly step: string; readonly done: number; readonly total: number }): void {
-  if (total > 0) print(`  ${step} ${done} of ${total}`);
+  if (total > 0) tell(`  ${step} ${done} of ${total}`);
 }
 
 /** The columns that a user names, by their numbers from 1. */
@@ -145,6 +150,7 @@ export async function check(participant: Participant, requestId: string, dataset
     chosenColumns(columns),
   );
   printTrial(slots);
+  addResult({ holds, trial: trialView(slots) });
   if (!holds) process.exitCode = 1;
   print(holds ? 'The data meets the requirement.' : 'The data does not meet the requirement: no proof of it can be made.');
 }
@@ -158,6 +164,7 @@ export async function make(
 ): Promise<void> {
   const [request, dataset, chosen] = [id32(requestId, 'requirement'), await currentId(participant, datasetId), chosenColumns(columns)];
   const { holds, slots } = await tryRequest(participant, request, dataset, chosen);
+  addResult({ holds, trial: trialView(slots) });
   if (!holds) {
     printTrial(slots);
     print('The data does not meet the requirement; nothing was offered.');
@@ -166,8 +173,9 @@ export async function make(
   }
   const { offerId } = await draftSale(participant, request, dataset, { columns: chosen });
   const asked = (await requestNamed(participant, request)).request;
+  addResult({ offerId, deposit: formatCoins(depositOf(asked)) });
   print(`offer ${offerId}`);
-  print(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
+  tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
   print(`Your deposit is ${formatCoins(depositOf(asked))} coins. You get it back, unless the data is not as recorded.`);
   await goOn(participant, offerId, home);
 }
@@ -175,23 +183,28 @@ export async function make(
 /** Goes on with an offer. */
 export async function goOn(participant: Participant, offer: string, home: string): Promise<void> {
   const offerId = String(offerIdArgument(offer));
-  await advanceSale(participant, offerId, { onState: print, onProgress: printProgress });
+  await advanceSale(participant, offerId, { onState: tell, onProgress: printProgress });
   const { trade } = participant;
-  print(turnWords(await trade.offer(BigInt(offerId)), offerId, 'owner', await trade.timeSeconds(), home));
+  const onChain = await trade.offer(BigInt(offerId));
+  addResult(offerView(offerId, onChain));
+  print(turnWords(onChain, offerId, 'owner', await trade.timeSeconds(), home));
 }
 
 /** Shows the offers of a home. */
 export async function list(participant: Participant, home: string): Promise<void> {
   const { trade } = participant;
   const all = await sales(participant);
+  addEntries([]);
   if (all.length === 0) print('No offer yet.');
   await askingOthers(async (ask) => {
     for (const { offerId, datasetId, state } of all) {
       const seen = await ask(async () => ({ offer: await trade.offer(BigInt(offerId)), now: await trade.timeSeconds() }));
       if (seen instanceof AppError) {
+        addEntries([{ offerId, datasetId, error: errorView(seen) }]);
         print(`${offerId}  ${state} when this home last went on with it  dataset ${datasetId}\n  ${unanswered(seen)}`);
         continue;
       }
+      addEntries([{ ...offerView(offerId, seen.offer), datasetId }]);
       print(`${offerId}  ${stateWords[seen.offer?.state ?? 'none']}  dataset ${datasetId}`);
       print(`  ${turnWords(seen.offer, offerId, 'owner', seen.now, home)}`);
     }
@@ -201,5 +214,6 @@ export async function list(participant: Participant, home: string): Promise<void
 /** Takes back an offer. */
 export async function revoke(participant: Participant, offer: string): Promise<void> {
   await takeBack(participant, String(offerIdArgument(offer)));
+  addResult({ offerId: offerIdArgument(offer), revoked: true });
   print('The offer is taken back. The deposit is in your balance at the market.');
 }

@@ -9,7 +9,7 @@ import { entityRoles } from '../sharing/chain-reader.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from './arguments.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 import { networkOf } from './network-source.ts';
-import { print, printError, printFields, printLog } from './output.ts';
+import { addEntries, addResult, print, printEvent, printFields, printLog } from './output.ts';
 import { stopSignals } from './service-processes.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
@@ -39,12 +39,11 @@ export async function serveUntilStopped(
   try {
     const start = async (home: string): Promise<void> => {
       if (isStopped) return;
-      const log = ({ event, data }: { event: string; data?: unknown }) =>
-        print(`${new Date().toISOString()} ${event} ${JSON.stringify(data ?? {})}`);
+      const log = ({ event, data }: { event: string; data?: unknown }) => printEvent(event, data ?? {});
       const service = await startService(home, lock, metrics?.counting(home, log) ?? log, (error) => stopped.reject(error));
       running.push(service);
       await metrics?.add(home, service);
-      print(`ready: ${service.name} at ${service.url}`);
+      printEvent('ready', { service: service.name, url: service.url }, `ready: ${service.name} at ${service.url}`);
     };
     for (const home of homes) await start(home);
     if (!isStopped) for (const home of await next()) await start(home);
@@ -61,7 +60,8 @@ async function serveMetrics({ metrics: address }: MetricsOptions) {
   if (address === undefined) return undefined;
   const { Metrics } = await import('../services/metrics.ts');
   const metrics = new Metrics();
-  print(`metrics at ${await metrics.listen(address.host, address.port)}`);
+  const url = await metrics.listen(address.host, address.port);
+  printEvent('metrics', { url }, `metrics at ${url}`);
   return metrics;
 }
 
@@ -92,6 +92,13 @@ export async function initValidator(options: ValidatorOptions): Promise<void> {
     rpcPort: wholeNumber(options.rpcPort, '--rpc-port'),
     ...(options.listenHost === undefined ? {} : { listenHost: options.listenHost }),
   });
+  addResult({
+    key: made.key,
+    transportKey: made.transportKey,
+    host: made.host,
+    port: made.port,
+    file: join(options.home, 'validator.json'),
+  });
   printFields({ key: made.key, 'transport key': made.transportKey, listens: `${made.host} port ${made.port}` });
   print(`\nFor the operator of the network: ${join(options.home, 'validator.json')}`);
   print(`Run it with: ${command('validator', options.home)}`);
@@ -114,6 +121,16 @@ type OperatorOptions = PassphraseOptions & { readonly networkHome: string };
 export async function listApplications(options: OperatorOptions): Promise<void> {
   await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
     const applications = await operator.applications();
+    addEntries(
+      applications.map(({ applicationId, state, roles, name, contact, pseudonyms }) => ({
+        applicationId,
+        state,
+        roles: namesOfRoles(roles),
+        name,
+        contact,
+        pseudonyms,
+      })),
+    );
     if (applications.length === 0) print('Nobody has applied yet.');
     for (const { applicationId, state, roles, name, contact, pseudonyms } of applications)
       print(`${applicationId}  ${state.padEnd(8)}  ${rolesText(roles)}  ${name} <${contact}>  ${pseudonyms} pseudonyms`);
@@ -129,6 +146,7 @@ export async function decide(
   const id = hexArgument(text, 16, 'the id of an application');
   await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
     const { state } = await operator.decide(id, outcome, options.reason);
+    addResult({ applicationId: id, state });
     print(`${id} is ${state}`);
   });
 }
@@ -140,6 +158,8 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
   const offerId = offerIdArgument(offer);
   await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
     const judgement = await operator.judge(offerId, options.decide === true);
+    const { step, reason } = judgement.ok ? { step: null, reason: null } : judgement;
+    addResult({ offerId, asRecorded: judgement.ok, step, reason, decided: options.decide === true });
     if (judgement.ok) print('The data is as recorded.');
     else print(`Step ${judgement.step} fails, ${judgedSteps[judgement.step]}: ${judgement.reason}.`);
     if (options.decide) print(judgement.ok ? 'The owner is paid.' : 'The buyer has the price back, and the deposit.');
@@ -151,6 +171,7 @@ export async function compare(first: string, second: string, options: OperatorOp
   const datasets = [id32(first, 'dataset'), id32(second, 'dataset')] as const;
   await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
     const { isSameFile, rows, common, columns } = await operator.compare(datasets);
+    addResult({ sameFile: isSameFile, rows, common, columns });
     print(isSameFile ? 'Both were made from the same file.' : 'They were made from different files.');
     print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or place.`);
     for (const { titles, compared, equal } of columns)
@@ -164,9 +185,13 @@ export async function compare(first: string, second: string, options: OperatorOp
 }
 
 /** Which roles the bits name. */
+export function namesOfRoles(roles: number): string[] {
+  return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
+}
+
+/** The roles for a reader. */
 export function rolesText(roles: number): string {
-  const names = Object.entries(entityRoles).filter(([, bit]) => (roles & bit) !== 0);
-  return names.map(([name]) => name).join('+') || 'no role';
+  return namesOfRoles(roles).join('+') || 'no role';
 }
 
 async function serveKind(kind: Running['name'], homes: readonly string[], options: Parameters<typeof lockOf>[0]): Promise<void> {
@@ -174,12 +199,7 @@ async function serveKind(kind: Running['name'], homes: readonly string[], option
     const { service } = await readServiceDescription(home);
     if (service !== kind) throw argumentInvalid(`the folder ${home} is the home of a ${service}, not of a ${kind}`);
   }
-  try {
-    await serveUntilStopped(homes, options);
-  } catch (error) {
-    printError(error);
-    process.exitCode = 1;
-  }
+  await serveUntilStopped(homes, options);
 }
 
 /** Does `work` with the powers of the network's operator. */

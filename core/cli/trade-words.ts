@@ -7,7 +7,7 @@ import type { Participant } from '../services/participant.ts';
 import { requireUpgraded, tradesByVersion2 } from '../services/trade-tools.ts';
 import type { SaleState, TradeOffer } from '../sharing/trade/market.ts';
 import { type TradeSide, turnOf } from '../sharing/trade/turn.ts';
-import { formatSeconds, print } from './output.ts';
+import { addResult, formatSeconds, print, tell } from './output.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
@@ -59,8 +59,9 @@ async function hasAny({ documents }: Participant, prefixes: readonly string[]): 
 }
 
 /** Says that a command has nothing to do, which is no failure. */
-export function notNeeded(name: string, why: string): () => Promise<void> {
-  return async () => print(`${name} is not needed: ${why}`);
+export function notNeeded(why: string): void {
+  addResult({ needed: false });
+  tell(why);
 }
 
 export const stateWords: Readonly<Record<SaleState, string>> = {

@@ -8,7 +8,8 @@ import { say } from '../base/sentence.ts';
 import { type BlockSource, committeesOf, lastBlocksBefore, verifyBlock } from '../services/block-verification.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
-import { formatSeconds, print, printFields } from './output.ts';
+import { isoTime } from './json-views.ts';
+import { addResult, formatSeconds, print, printFields } from './output.ts';
 
 /** Shows why a block is final. */
 export async function verify(options: {
@@ -30,6 +31,18 @@ export async function verify(options: {
     const committees = committeesOf(document, await lastBlocksBefore(source, height));
     const { hash, block, signers } = verifyBlock(document, height, certified, committees);
     const { header, transactions } = block;
+    addResult({
+      block: height,
+      hash,
+      final: true,
+      parentHash: header.parentHash,
+      time: isoTime(header.timestampSeconds),
+      epoch: header.epoch,
+      view: header.view,
+      transactions: transactions.length,
+      stateRoot: header.stateRoot,
+      signers: signers.map(({ group, keys }) => ({ group: group + 1, keys })),
+    });
     printFields({
       block: `${height}  ${hash}`,
       final: `yes: a quorum of ${signers.length} of ${committees[block.header.epoch]?.groups} groups signed it`,

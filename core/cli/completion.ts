@@ -1,0 +1,104 @@
+/** `vouchsafe completion SHELL`: a script that completes commands and options. It holds all their words, so a Tab starts no program. */
+import { Argument, Command } from 'commander';
+import { addResult, print } from './output.ts';
+
+/** What may follow the words of `path`. Each list is joined by spaces. */
+interface Place {
+  readonly path: string;
+  readonly words: string;
+  readonly options: string;
+}
+
+const scripts = { bash, zsh, fish, powershell };
+
+/** The command. */
+export function completionCommand(program: Command): Command {
+  return new Command('completion')
+    .description('print a script with which your shell completes commands and options')
+    .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(scripts)))
+    .action((shell: keyof typeof scripts) => {
+      const script = scripts[shell](placesOf(program, program.name()));
+      addResult({ shell, script });
+      print(script);
+    });
+}
+
+function placesOf(command: Command, path: string): Place[] {
+  const words = [...command.commands.map((child) => child.name()), ...(command.registeredArguments[0]?.argChoices ?? [])];
+  const options = command
+    .createHelp()
+    .visibleOptions(command)
+    .map(({ long }) => long);
+  return [
+    { path, words: words.join(' '), options: options.join(' ') },
+    ...command.commands.flatMap((child) => placesOf(child, `${path} ${child.name()}`)),
+  ];
+}
+
+/** For bash and zsh: sets `names` and `flags` from the words in `typed`. After an option or an argument, no command follows. */
+function lookUp(places: readonly Place[], typed: string): string {
+  return `  local word place names flags
+  for word in vouchsafe ${typed}; do
+    [[ $word == --json ]] && continue
+    place="\${place:+$place }$word"
+    case $place in
+${places.map(({ path, words, options }) => `      '${path}') names='${words}' flags='${options}' ;;`).join('\n')}
+      *) names= ;;
+    esac
+  done`;
+}
+
+function bash(places: readonly Place[]): string {
+  return `_vouchsafe() {
+${lookUp(places, `"\${COMP_WORDS[@]:1:COMP_CWORD-1}"`)}
+  word=\${COMP_WORDS[COMP_CWORD]}
+  [[ $word == -* ]] && names=$flags
+  COMPREPLY=($(compgen -W "$names" -- "$word"))
+}
+complete -o default -F _vouchsafe vouchsafe`;
+}
+
+function zsh(places: readonly Place[]): string {
+  return `#compdef vouchsafe
+_vouchsafe() {
+${lookUp(places, `\${words[2,CURRENT-1]}`)}
+  [[ $PREFIX == -* ]] && names=$flags
+  if [[ -n $names ]]; then compadd -- \${=names}; else _files; fi
+}
+if [[ $funcstack[1] == _vouchsafe ]]; then _vouchsafe; else compdef _vouchsafe vouchsafe; fi`;
+}
+
+function fish(places: readonly Place[]): string {
+  return `function __vouchsafe_words
+  set -l place; set -l names; set -l flags
+  for word in vouchsafe (commandline -opc)[2..]
+    test "$word" = --json; and continue
+    set -a place $word
+    switch "$place"
+${places.map(({ path, words, options }) => `      case '${path}'; set names ${words}; set flags ${options}`).join('\n')}
+      case '*'; set names
+    end
+  end
+  string match -q -- '-*' (commandline -ct); and set names $flags
+  set -q names[1]; and printf '%s\\n' $names
+end
+complete -c vouchsafe -n '__vouchsafe_words >/dev/null' -f -a '(__vouchsafe_words)'`;
+}
+
+function powershell(places: readonly Place[]): string {
+  return `Register-ArgumentCompleter -Native -CommandName vouchsafe -ScriptBlock {
+  param($current, $line, $cursor)
+  $place = ''
+  $typed = @($line.CommandElements | Select-Object -Skip 1 | Where-Object { $_.Extent.EndOffset -lt $cursor })
+  foreach ($word in @('vouchsafe') + $typed) {
+    if ("$word" -eq '--json') { continue }
+    $place = "$place $word".Trim()
+    switch ($place) {
+${places.map(({ path, words, options }) => `      '${path}' { $names = '${words}'; $flags = '${options}' }`).join('\n')}
+      default { $names = '' }
+    }
+  }
+  if ($current.StartsWith('-')) { $names = $flags }
+  $names.Split(' ') | Where-Object { $_ -and $_.StartsWith($current) }
+}`;
+}

@@ -1,0 +1,57 @@
+/** Values that several commands print with `--json` (docs/scripting.md). Fields are picked one by one, because stored work holds keys. */
+import { AppError } from '../base/app-error.ts';
+import type { TriedSlot } from '../proofs/conditions/trial.ts';
+import type { TradeOffer } from '../sharing/trade/market.ts';
+import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
+import type { MarketOffer } from '../version-1/market.ts';
+import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
+
+/** The last second that a date can have. */
+const secondsMax = 8_640_000_000_000;
+
+/** A time of the chain in ISO 8601. Others choose some of them, which no calendar may have. */
+export function isoTime(seconds: bigint | number): string {
+  return new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString();
+}
+
+/** An error with its code and its three sentences. */
+export function errorView(error: unknown) {
+  if (error instanceof AppError) return { code: error.code, ...error.text };
+  return {
+    code: 'UNEXPECTED',
+    what: error instanceof Error ? error.message : String(error),
+    consequence: 'The command stopped before its end.',
+    remedy: 'This is a fault of the program. Please report it with what standard error shows.',
+  };
+}
+
+/** An offer as the chain has it; `offer` is null when it is not there yet. */
+export function offerView(offerId: string | bigint, offer: TradeOffer | MarketOffer | null) {
+  if (offer === null) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
+  const { state, requestId, datasetId, owner, dueAt } = offer;
+  const buyer = 'buyer' in offer ? offer.buyer : offer.consumer;
+  return { offerId: offer.offerId, state, requestId, datasetId, owner, buyer, dueAt: dueAt === 0n ? null : isoTime(dueAt) };
+}
+
+/** A purchase as the home has it. */
+export function purchaseView(work: BoughtWork | PurchaseWork) {
+  const { offerId, state, requestId, datasetId } = work;
+  return {
+    offerId,
+    state,
+    requestId,
+    datasetId,
+    outcome: 'outcome' in work ? work.outcome : null,
+    reason: 'reason' in work ? work.reason : null,
+  };
+}
+
+/** What a dry run found. Columns count from 1, as in `--columns`. */
+export function trialView(tried: readonly TriedSlot[]) {
+  return tried.map(({ slot, position, fits, claims }) => ({
+    asks: slot.asks,
+    column: position === null ? null : position + 1,
+    fits,
+    conditions: claims.map(({ claim, holds, found }) => ({ ...claim, holds, found })),
+  }));
+}

@@ -1,0 +1,107 @@
+/** A script runs a network and a trade with `--json` alone: each id that it needs comes from the JSON of an earlier command. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { begin, vouchsafe } from '../kit/command-line.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'json-'));
+const at = (name: string) => join(folder, name);
+const passphrase = 'the passphrase of every home';
+const data = 'time,level\n2024-01-01 00:00,1\n2024-01-01 01:00,2\n2024-01-01 02:00,3\n';
+const time = expect.stringMatching(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/);
+let services: ReturnType<typeof begin> | undefined;
+let messages = '';
+const ids = { requestId: '', datasetId: '', offerId: '' };
+
+async function json(line: string, status = 0) {
+  const secrets = line.includes('home ') ? { passphrase: `${passphrase}\n${passphrase}` } : {};
+  const { code, output, errors } = await vouchsafe([...line.split(' '), '--json'], secrets);
+  expect(code, `${line}: ${errors}`).toBe(status);
+  messages = errors;
+  return JSON.parse(output);
+}
+const ada = (line: string, status = 0) => json(`${line} --home ${at('ada')}`, status);
+const carl = (line: string, status = 0) => json(`${line} --home ${at('carl')}`, status);
+const network = (line: string) => json(`network ${line} --home ${at('net')}`);
+const operator = (line: string) => json(`${line} --network-home ${at('net')}`);
+
+afterAll(async () => {
+  await services?.end('SIGTERM');
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('makes and runs a network, whose log has one value a line', async () => {
+  const { file } = await network('create --first-port 0');
+  expect(messages).toContain('made: signed network file');
+  const shown = await json(`network show ${file}`);
+  services = begin(['network', 'start', '--home', at('net'), '--json'], { passphrase });
+  await services.says('"event":"ready"', 17);
+  const log = services
+    .said()
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line));
+  expect(log).toContainEqual({ time, event: 'ready', data: { service: 'pkg', url: shown.pkg.url } });
+  expect(await network('members list')).toHaveLength(12);
+  expect(await json(`network misbehaviour --network ${file}`)).toEqual([]);
+  expect(await operator('pkg list')).toEqual([]);
+  expect(await json(`verify --block 1 --genesis ${at('net/genesis.json')} --node ${shown.chain.rpcUrls[0]}`)).toMatchObject({
+    block: 1,
+    final: true,
+    time,
+  });
+});
+
+test('enrols members, and keeps their phrases out of the messages', async () => {
+  for (const person of [ada, carl]) {
+    const { applicationId, phrase } = await person(`join --network ${at('net/network.json')} --name Somebody`);
+    expect(phrase.split(' ')).toHaveLength(24);
+    expect(messages).not.toContain(phrase);
+    expect(await operator(`pkg approve ${applicationId}`)).toEqual({ applicationId, state: 'approved' });
+    const [{ address }] = (await person('identity enrol --count 1')).pseudonyms;
+    expect(await network(`fund ${address} 20`)).toEqual({ to: address, coins: '20' });
+  }
+  expect(await ada('identity show')).toMatchObject({
+    roles: ['owner', 'consumer'],
+    pseudonyms: [{ index: 0, coins: '20', toWithdraw: '0' }],
+  });
+  for (const line of ['dataset list', 'offer list', 'requirement list', 'requirement open', 'purchase list'])
+    expect(await ada(line), line).toEqual([]);
+});
+
+test('offers data for a request', async () => {
+  const { requestId } = await carl('requirement publish --column level --between 0 10 --price 5');
+  expect(await ada('requirement open')).toMatchObject([{ requestId, price: '5', deadline: time, exclusiveUntil: null }]);
+  writeFileSync(at('terms.txt'), 'Do not resell.');
+  writeFileSync(at('data.csv'), data);
+  const { datasetId } = await ada(`dataset import ${at('data.csv')}`);
+  expect(await ada(`dataset publish ${datasetId}`)).toMatchObject({ datasetId, state: 'ready' });
+  expect(await ada(`offer check ${requestId} ${datasetId} --columns 1`, 1)).toMatchObject({ holds: false });
+  const { terms } = await ada(`terms set ${datasetId} --file ${at('terms.txt')}`);
+  const listing = await ada(`catalogue add ${datasetId}`);
+  expect(await carl('catalogue list')).toMatchObject([{ ...listing, rows: 3, terms }]);
+  expect(await carl(`terms show ${terms}`)).toEqual({ terms, text: 'Do not resell.' });
+  const made = await ada(`offer make ${requestId} ${datasetId}`);
+  Object.assign(ids, { requestId, datasetId, offerId: made.offerId });
+  expect(made).toMatchObject({ holds: true, deposit: '0.5', state: 'open', dueAt: time });
+  expect(await carl(`requirement offers ${requestId}`)).toMatchObject([{ ...ids, columns: [{ title: 'level' }] }]);
+});
+
+test('buys the data, and prints no key of the purchase', async () => {
+  const { offerId } = ids;
+  const [{ terms }] = await carl(`requirement offers ${ids.requestId}`);
+  expect(await carl(`purchase accept ${offerId} --terms ${terms}`)).toEqual({ ...ids, state: 'received', outcome: null, reason: null });
+  expect(await operator(`judge ${offerId}`)).toEqual({ offerId, asRecorded: true, step: null, reason: null, decided: false });
+  expect(await carl(`purchase confirm ${offerId}`)).toMatchObject({ state: 'ended', outcome: 'paid' });
+  expect(readFileSync((await carl(`purchase save ${offerId} ${at('bought.csv')}`)).file, 'utf8')).toBe(data);
+  const { owner, events } = await ada(`activity ${offerId}`);
+  expect(events.at(-1)).toMatchObject({ event: 'Ended' });
+  expect(await ada(`identity withdraw --to ${owner}`)).toMatchObject({ coins: '5.5' });
+  expect(await ada(`backup save ${at('backup')} --backup-passphrase-fd 3`)).toMatchObject({ kind: 'person', datasets: 1, savedAt: time });
+});
+
+test('lists what the home knows while the chain does not answer', async () => {
+  await services?.end('SIGTERM');
+  expect(await ada('offer list', 1)).toMatchObject([{ offerId: ids.offerId, error: { code: 'CHAIN_UNREACHABLE' } }]);
+});
