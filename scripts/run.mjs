@@ -15,8 +15,8 @@ import { checkSecrets } from './secrets.mjs';
 import { allSteps } from './setup/build-steps.mjs';
 import { SetUpError } from './setup/failure.mjs';
 import { projectRoot } from './setup/places.mjs';
-import { prepare } from './setup/prepare.mjs';
-import { runElectronNode } from './setup/processes.mjs';
+import { prepare, prepareAside } from './setup/prepare.mjs';
+import { descriptorsFor, runElectronNode } from './setup/processes.mjs';
 import { openApp } from './start.mjs';
 import { checkTypes, runLongTests, runTests } from './test.mjs';
 
@@ -44,7 +44,7 @@ const program = (steps, file, ...fixed) => ({
 /** A program whose paths mean what they mean to the shell in which the command was typed: npm changes to the project's folder. */
 const userProgram = (...words) => {
   const { steps, run } = program(...words);
-  return { steps, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd() }) };
+  return { steps, ownsOutput: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
 };
 
 const commands = {
@@ -67,7 +67,7 @@ const commands = {
   e2e: { steps: allSteps, run: runEndToEnd },
   // Whether a package can be made is known before anything is built.
   package: { steps: [], run: packageApp },
-  setup: { steps: allSteps, run: async () => 0 },
+  setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };
 
 function checkNodeVersion() {
@@ -88,6 +88,7 @@ async function main([name, ...args]) {
     return 2;
   }
   checkNodeVersion();
+  if (command.ownsOutput) return (await prepareAside(command)) || command.run(args);
   await prepare({ steps: typeof command.steps === 'function' ? command.steps(args) : command.steps });
   return command.run(args);
 }

@@ -107,7 +107,7 @@ function hashInputs(name) {
 }
 
 /** A file itself, or all files below a folder, links followed; none if it does not exist. Paths are relative to the project. */
-function filesUnder(place) {
+export function filesUnder(place) {
   const status = statSync(inProject(place), { throwIfNoEntry: false });
   if (status === undefined) return [];
   return status.isDirectory() ? readdirSync(inProject(place)).flatMap((name) => filesUnder(path.join(place, name))) : [place];

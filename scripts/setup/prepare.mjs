@@ -6,6 +6,7 @@
 import { build, isBuilt } from './build-steps.mjs';
 import { installElectron, isElectronReady } from './electron-runtime.mjs';
 import { arePackagesReady, installPackages } from './packages.mjs';
+import { run } from './processes.mjs';
 import { whileAlone } from './set-up-lock.mjs';
 import { installLibraries, missingLibraries } from './system-libraries.mjs';
 
@@ -14,7 +15,7 @@ import { installLibraries, missingLibraries } from './system-libraries.mjs';
  * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
  */
 export async function prepare({ steps }) {
-  if ((await canRun()) && steps.every(isBuilt)) return;
+  if (await isPrepared(steps)) return;
   await whileAlone(async (lend) => {
     if (!arePackagesReady()) await installPackages(lend);
     if (!isElectronReady()) await installElectron(lend);
@@ -24,6 +25,12 @@ export async function prepare({ steps }) {
   });
 }
 
-async function canRun() {
-  return arePackagesReady() && isElectronReady() && (await missingLibraries()).length === 0;
+/** Prepares in a process that prints to standard error and reads nothing: input and output are the command's. Resolves to its exit code. */
+export async function prepareAside({ steps }) {
+  if (await isPrepared(steps)) return 0;
+  return (await run(process.execPath, ['scripts/run.mjs', 'setup', ...steps], { stdio: ['ignore', 2, 2] })).code;
+}
+
+async function isPrepared(steps) {
+  return arePackagesReady() && isElectronReady() && (await missingLibraries()).length === 0 && steps.every(isBuilt);
 }

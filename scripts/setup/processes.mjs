@@ -3,6 +3,7 @@
  * and the child's end is this process' end: nobody is left running behind a stopped command.
  */
 import { spawn } from 'node:child_process';
+import { fstatSync } from 'node:fs';
 import path from 'node:path';
 import { buildFolder, electronExecutable, projectRoot } from './places.mjs';
 
@@ -61,6 +62,22 @@ export async function runElectronNode(args, options = {}) {
  */
 export function electronNodeEnvironment(env = process.env) {
   return { NODE_COMPILE_CACHE: path.join(buildFolder, 'compiled'), ...env, ELECTRON_RUN_AS_NODE: '1' };
+}
+
+/** The `stdio` that also passes on the descriptors that these words name, as `--passphrase-fd 3` and `/dev/fd/11` do. Node would close them. */
+export function descriptorsFor(words) {
+  const named = [...words.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));
+  const passed = [0, 1, 2, ...named.filter(isOpen)];
+  return Array.from({ length: Math.max(...passed) + 1 }, (_, descriptor) => (passed.includes(descriptor) ? descriptor : 'ignore'));
+}
+
+function isOpen(descriptor) {
+  try {
+    fstatSync(descriptor);
+    return true;
+  } catch {
+    return false; // the command says that it cannot read it
+  }
 }
 
 function signalNumber(signal) {

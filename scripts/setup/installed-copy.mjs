@@ -1,0 +1,73 @@
+/**
+ * A package that npm installed runs from a copy in the user's cache, which sets itself up as a checkout does. Node runs no TypeScript
+ * below node_modules, and npm's folder may be read-only (docs/decisions/npm-package-runs-from-a-copy.md).
+ * A copy is named by its content, and gets that name when it is complete.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { filesUnder } from './build-steps.mjs';
+import { SetUpError } from './failure.mjs';
+import { cacheFolder, projectRoot } from './places.mjs';
+
+/** The development packages that the command line needs: its runtime, and what makes contracts and circuits. */
+const tools = ['electron', 'solc', '@openzeppelin/contracts', 'circom2', 'circomlib'];
+
+const read = (file) => readFileSync(path.join(projectRoot, file));
+
+/** The folder from which this program can run. A checkout, also after `npm link`, runs where it is. */
+export function runnableFolder() {
+  if (!projectRoot.split(path.sep).includes('node_modules')) return projectRoot;
+  const manifest = JSON.parse(read('package.json'));
+  const files = ['package.json', ...manifest.files].flatMap(filesUnder).sort();
+  const hash = createHash('sha256');
+  for (const file of files) hash.update(`\0${file}\0`).update(read(file));
+  const folder = path.resolve(cacheFolder(), 'programs', `${manifest.version}-${hash.digest('hex').slice(0, 16)}`);
+  if (!existsSync(folder)) makeCopy(folder, files, manifest);
+  return folder;
+}
+
+function makeCopy(folder, files, manifest) {
+  const partial = `${folder}.partial-${process.pid}`;
+  const write = (file, content) => {
+    mkdirSync(path.dirname(path.join(partial, file)), { recursive: true });
+    writeFileSync(path.join(partial, file), content);
+  };
+  const devDependencies = Object.fromEntries(tools.map((name) => [name, manifest.devDependencies[name]]));
+  const lock = JSON.parse(read('package-lock.json'));
+  const packages = neededPackages({ ...lock.packages, '': { ...lock.packages[''], devDependencies } });
+  try {
+    for (const file of files) write(file, read(file));
+    write('package.json', JSON.stringify({ ...manifest, devDependencies }));
+    write('package-lock.json', JSON.stringify({ ...lock, packages }));
+    renameSync(partial, folder);
+  } catch (cause) {
+    if (existsSync(partial)) rmSync(partial, { recursive: true });
+    // Another command was faster.
+    if (existsSync(folder)) return;
+    throw new SetUpError(
+      `Vouchsafe cannot write to its cache folder: ${cause.message}.`,
+      'Nothing was run; your data is not touched.',
+      'Check the free disk space, or name a folder that you may write to in XDG_CACHE_HOME.',
+      { cause },
+    );
+  }
+}
+
+/** The entries of a lock file that its project needs, directly or through others. */
+function neededPackages(locked) {
+  const find = (from, name) => {
+    const place = path.posix.join(from, 'node_modules', name);
+    if (place in locked) return [place];
+    return from === '.' ? [] : find(path.posix.dirname(from), name);
+  };
+  const needed = new Set(['']);
+  // The loop also visits what it adds.
+  for (const from of needed) {
+    const { dependencies, devDependencies, optionalDependencies, peerDependencies = {}, peerDependenciesMeta } = locked[from];
+    const peers = Object.keys(peerDependencies).filter((name) => !peerDependenciesMeta?.[name]?.optional);
+    const names = [...Object.keys({ ...dependencies, ...devDependencies, ...optionalDependencies }), ...peers];
+    for (const place of names.flatMap((name) => find(from, name))) needed.add(place);
+  }
+  return Object.fromEntries([...needed].map((place) => [place, locked[place]]));
+}

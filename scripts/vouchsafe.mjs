@@ -1,0 +1,18 @@
+#!/usr/bin/env node
+/** The command that `npm install --global` installs: `npm run vouchsafe`, in any folder. */
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { SetUpError } from './setup/failure.mjs';
+import { runnableFolder } from './setup/installed-copy.mjs';
+
+// If a script of another npm project calls this command, npm's variables describe that project.
+delete process.env.INIT_CWD;
+delete process.env.npm_lifecycle_event;
+process.argv.splice(2, 0, 'vouchsafe');
+try {
+  await import(pathToFileURL(path.join(runnableFolder(), 'scripts', 'run.mjs')).href);
+} catch (error) {
+  if (!(error instanceof SetUpError)) throw error;
+  console.error(`\n${error.message}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,50 @@
+/** `npm install --global` of a packed file and of the last commit, each for a user with an empty home. It needs the npm registry. */
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { projectRoot } from '../tidy/project.ts';
+
+/** A shell in an empty folder. Of this machine it knows the programs and how npm reaches its registry. */
+function newUser() {
+  const folder = mkdtempSync(join(tmpdir(), 'global install-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const [cwd, home, prefix] = [join(folder, 'work'), join(folder, 'home'), join(folder, 'prefix')];
+  for (const empty of [cwd, home]) mkdirSync(empty);
+  const reach = Object.entries(process.env).filter(([name]) =>
+    /_proxy$|_CERTS?(?:_FILE)?$|_MIRROR$|^npm_config_(?:registry|globalconfig)$/i.test(name),
+  );
+  const programs = (process.env.PATH ?? '').split(delimiter).filter((place) => !place.includes('node_modules'));
+  const env = {
+    ...Object.fromEntries(reach),
+    HOME: home,
+    PATH: [join(prefix, 'bin'), ...programs].join(delimiter),
+    npm_config_prefix: prefix,
+    npm_config_userconfig: process.env.npm_config_userconfig ?? join(homedir(), '.npmrc'),
+  };
+  const shell = async (line: string, ...words: string[]) =>
+    (await promisify(execFile)('sh', ['-c', line, 'sh', ...words], { cwd, env })).stdout;
+  return { cwd, shell };
+}
+
+test.each([
+  ['a packed file', '(cd "$1" && npm pack --silent --pack-destination "$HOME/..") && npm install --global ../vouchsafe-*.tgz', projectRoot],
+  ['git', 'npm install --global "$1"', `git+${pathToFileURL(projectRoot).href}`],
+])('the command from %s tells the whole story in an empty folder', async (_, install, source) => {
+  const { cwd, shell } = newUser();
+  await shell(install, source);
+  // The first command sets everything up, and still has standard input and output for itself.
+  expect(JSON.parse(await shell('printf "level\\n1\\n2\\n" | vouchsafe dataset inspect - --json'))).toMatchObject({ rows: 2 });
+  const { holds, kept } = JSON.parse(await shell('vouchsafe demo --rows 100 --keep story --json'));
+  expect(holds).toBe(true);
+  expect(readdirSync(cwd)).toEqual(['story']);
+  const listed = await shell(
+    'echo "$1" > secret; vouchsafe dataset list --home story/owner --json --passphrase-fd 5 5< secret',
+    kept.passphrase,
+  );
+  expect(JSON.parse(listed)).toMatchObject([{ state: 'ready' }]);
+  await expect(shell('vouchsafe mistyped')).rejects.toMatchObject({ code: 1 });
+});
