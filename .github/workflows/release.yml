@@ -13,10 +13,11 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version-file: .nvmrc
+          package-manager-cache: false
       - name: The tag names the version of the program
         run: test "v$(node -p "require('./package.json').version")" = "$GITHUB_REF_NAME"
       - name: What the window's test needs of a desktop
@@ -33,11 +34,11 @@ jobs:
     strategy:
       matrix:
         include:
-          - runner: ubuntu-22.04
+          - runner: ubuntu-24.04
             targets: AppImage,deb,rpm
-          - runner: windows-2022
+          - runner: windows-2025
             targets: nsis
-          - runner: macos-14
+          - runner: macos-26
             targets: dmg,zip
     runs-on: ${{ matrix.runner }}
     defaults:
@@ -48,10 +49,11 @@ jobs:
       VOUCHSAFE_HOMEPAGE: ${{ github.server_url }}/${{ github.repository }}
       VOUCHSAFE_MAINTAINER: ${{ vars.MAINTAINER }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version-file: .nvmrc
+          package-manager-cache: false
       - name: What rpm packages are built with
         if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install --yes rpm
@@ -63,10 +65,15 @@ jobs:
       - name: Package and sign on Windows
         if: runner.os == 'Windows'
         env:
-          WIN_CSC_LINK: ${{ secrets.WIN_CSC_LINK }}
-          WIN_CSC_KEY_PASSWORD: ${{ secrets.WIN_CSC_KEY_PASSWORD }}
+          AZURE_TENANT_ID: ${{ secrets.AZURE_TENANT_ID }}
+          AZURE_CLIENT_ID: ${{ secrets.AZURE_CLIENT_ID }}
+          AZURE_CLIENT_SECRET: ${{ secrets.AZURE_CLIENT_SECRET }}
+          AZURE_SIGNING_ENDPOINT: ${{ vars.AZURE_SIGNING_ENDPOINT }}
+          AZURE_SIGNING_ACCOUNT: ${{ vars.AZURE_SIGNING_ACCOUNT }}
+          AZURE_SIGNING_PROFILE: ${{ vars.AZURE_SIGNING_PROFILE }}
+          AZURE_SIGNING_PUBLISHER: ${{ vars.AZURE_SIGNING_PUBLISHER }}
         run: |
-          : "${WIN_CSC_LINK:?a release is signed}" "${WIN_CSC_KEY_PASSWORD:?a release is signed}"
+          : "${AZURE_SIGNING_ENDPOINT:?a release is signed}" "${AZURE_CLIENT_SECRET:?a release is signed}"
           npm run package -- --targets ${{ matrix.targets }}
       - name: Package, sign and notarize on macOS
         if: runner.os == 'macOS'
@@ -84,7 +91,7 @@ jobs:
           unset APPLE_API_KEY_TEXT
           npm run package -- --targets ${{ matrix.targets }}
           rm "$APPLE_API_KEY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ runner.os }}
           if-no-files-found: error
@@ -105,7 +112,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           path: release
           merge-multiple: true
