@@ -76,6 +76,12 @@ electronFuses:
   onlyLoadAppFromAsar: true
   loadBrowserProcessSpecificV8Snapshot: false
   grantFileProtocolExtraPrivileges: false
+  # Setting fuses breaks the ad-hoc signature, without which Apple silicon starts no program.
+  resetAdHocDarwinSignature: true
+
+# The default toolset makes an AppImage that needs FUSE 2, which current systems lack.
+toolsets:
+  appimage: "1.0.3"
 
 protocols:
   - name: Vouchsafe
@@ -97,8 +103,30 @@ linux:
   category: Utility
   synopsis: Vouch for data, share it safely
   target: [AppImage, deb, rpm]
+  extraFiles:
+    - from: scripts/package/linux/vouchsafe
+      to: bin/vouchsafe
+
+# scripts/package/linux-files.mjs makes build/linux.
+rpm:
+  afterInstall: build/linux/after-install.sh
+  afterRemove: build/linux/after-remove.sh
+  fpm:
+    - scripts/package/linux/systemd/=/usr/lib/systemd/system
+    - scripts/package/linux/sysusers.conf=/usr/lib/sysusers.d/vouchsafe.conf
+    - build/linux/completion.bash=/usr/share/bash-completion/completions/vouchsafe
+    - build/linux/completion.fish=/usr/share/fish/vendor_completions.d/vouchsafe.fish
+    - build/linux/completion.zsh=/usr/share/zsh/site-functions/_vouchsafe
 
 deb:
+  afterInstall: build/linux/after-install.sh
+  afterRemove: build/linux/after-remove.sh
+  fpm:
+    - scripts/package/linux/systemd/=/usr/lib/systemd/system
+    - scripts/package/linux/sysusers.conf=/usr/lib/sysusers.d/vouchsafe.conf
+    - build/linux/completion.bash=/usr/share/bash-completion/completions/vouchsafe
+    - build/linux/completion.fish=/usr/share/fish/vendor_completions.d/vouchsafe.fish
+    - build/linux/completion.zsh=/usr/share/zsh/vendor-completions/_vouchsafe
   depends:
     - libgtk-3-0
     - libnotify4

@@ -2,6 +2,7 @@
  * The app without windows and without a display: `vouchsafe --headless COMMAND ...` is the command line, whose services run
  * in this process. It is what a server runs of a package, since the packaged app does not serve as Node.
  */
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
 import { headlessSwitch, proverWord } from '../core/adapters/system/own-process.ts';
@@ -27,7 +28,8 @@ export function runHeadless(argv: readonly string[]): void {
   app.on('before-quit', (event) => {
     if (done) return;
     event.preventDefault();
-    process.emit('SIGTERM', 'SIGTERM');
+    // A command that does not listen ends at once, as it does on Node.
+    if (!process.emit('SIGTERM', 'SIGTERM')) app.exit(128 + constants.signals.SIGTERM);
   });
   void app
     .whenReady()

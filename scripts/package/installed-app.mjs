@@ -2,7 +2,7 @@
  * Tries the Debian package as a user gets it: installs it, opens its window as an ordinary user with Chromium's sandbox on,
  * makes a network in it, tells the whole story without a display, and takes it off again. Needs root, to install.
  */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { runOnDesktop, testUser } from '../e2e.mjs';
@@ -31,21 +31,35 @@ export async function checkInstalledApp(folder) {
       path.join(projectRoot, 'scripts', 'package', 'try-window.mjs'),
       installedCommand,
     ]);
-    await step('telling the whole story without a display', async () => {
-      const home = path.join(place, 'headless');
-      mkdirSync(home);
-      await run('chown', [testUser, home]);
-      const words = ['-u', testUser, '--', 'env', '-i', `HOME=${home}`, `TMPDIR=${home}`, 'PATH=/usr/bin:/bin'];
-      const story = [installedCommand, '--headless', 'demo', '--rows', '600'];
-      const { code } = await run('runuser', [...words, ...story], { cwd: home, stdio: ['ignore', 'inherit', 'ignore'] });
-      if (code !== 0) throw failed(`the story ended with code ${code}`);
-    });
+    await must('asking for the version as root', 'env', [
+      '-i',
+      `HOME=${path.join(place, 'root')}`,
+      installedCommand,
+      '--headless',
+      '--version',
+    ]);
+    await onServer(place, 'telling the whole story without a display', [installedCommand, 'demo', '--rows', '600']);
+    await onServer(place, 'starting the commands of the systemd units', [
+      process.execPath,
+      path.join(projectRoot, 'scripts', 'package', 'try-services.mjs'),
+    ]);
   } finally {
     await run('apt-get', ['purge', '--yes', 'vouchsafe'], { stdio: 'ignore' });
     // Processes of the app may be ending still.
     rmSync(place, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
   }
-  console.log('the installed package works: window, sandbox, network, and the story without a display');
+  console.log('the installed package works: window, sandbox, network, services, and the story without a display');
+}
+
+/** Runs a program as an ordinary user with an empty home and no display. */
+async function onServer(place, text, words) {
+  await step(text, async () => {
+    const home = mkdtempSync(path.join(place, 'server-'));
+    await run('chown', [testUser, home]);
+    const asUser = ['-u', testUser, '--', 'env', '-i', `HOME=${home}`, `TMPDIR=${home}`, 'PATH=/usr/bin:/bin'];
+    const { code } = await run('runuser', [...asUser, ...words], { cwd: home, stdio: ['ignore', 'inherit', 'inherit'] });
+    if (code !== 0) throw failed(`${text} ended with code ${code}`);
+  });
 }
 
 async function onDesktop(place, text, words) {

@@ -15,6 +15,7 @@ import { prepare } from '../setup/prepare.mjs';
 import { run, runElectronNode } from '../setup/processes.mjs';
 import { step } from '../setup/progress.mjs';
 import { whileAlone } from '../setup/set-up-lock.mjs';
+import { makeLinuxFiles } from './linux-files.mjs';
 import { whyNoRelease } from './release-runtime.mjs';
 
 const outputFolder = path.join(buildFolder, 'package');
@@ -41,6 +42,7 @@ export async function packageApp(words) {
 
   await ended('building the windows', () => runElectronNode(['electron/build.ts', '--package']));
   await ended('collecting circuits, keys and contracts', () => runElectronNode(['scripts/package/collect-artifacts.ts']));
+  if (process.platform === 'linux') makeLinuxFiles();
   await ended(`packaging for ${process.platform}: ${targets.join(', ')}`, async () => {
     const { code } = await run(process.execPath, ['node_modules/electron-builder/cli.js', ...builderWords(targets, version)], {
       env: builderEnvironment(asked !== undefined),
@@ -77,10 +79,25 @@ function builderWords(targets, version) {
     `--${process.arch}`,
     '--publish=never',
     ...(updates ? ['-c.publish.provider=generic', `-c.publish.url=${updates}`] : []),
+    ...cloudSigningWords(process.env),
     `-c.extraMetadata.version=${version}`,
     `-c.extraMetadata.homepage=${homepage || 'https://vouchsafe.invalid'}`,
     `-c.linux.maintainer=${maintainer || 'The Vouchsafe authors <vouchsafe@vouchsafe.invalid>'}`,
   ];
+}
+
+/** The settings with which Azure signs for Windows, since a certificate's key cannot be exported. None if the environment names none. */
+export function cloudSigningWords(environment) {
+  const settings = Object.entries({
+    endpoint: 'AZURE_SIGNING_ENDPOINT',
+    codeSigningAccountName: 'AZURE_SIGNING_ACCOUNT',
+    certificateProfileName: 'AZURE_SIGNING_PROFILE',
+    publisherName: 'AZURE_SIGNING_PUBLISHER',
+  });
+  const missing = settings.map(([, variable]) => variable).filter((variable) => !environment[variable]);
+  if (missing.length === settings.length) return [];
+  if (missing.length > 0) throw failed(`signing for Windows also needs ${missing.join(', ')}`);
+  return settings.map(([name, variable]) => `-c.win.azureSignOptions.${name}=${environment[variable]}`);
 }
 
 /** A release is packed as small as it goes; here what counts is that it is soon done, and that nothing is downloaded. */

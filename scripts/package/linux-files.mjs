@@ -1,0 +1,23 @@
+/** Makes the files of the Linux packages that electron-builder.yml expects in build/linux: install scripts and shell completions. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { buildFolder, electronExecutable, projectRoot } from '../setup/places.mjs';
+import { electronNodeEnvironment } from '../setup/processes.mjs';
+
+export function makeLinuxFiles() {
+  const folder = path.join(buildFolder, 'linux');
+  mkdirSync(folder, { recursive: true });
+  // A script of ours would replace electron-builder's, which sets up Chromium's sandbox and AppArmor. So ours is appended to it.
+  for (const name of ['after-install', 'after-remove']) {
+    const parts = [`node_modules/app-builder-lib/templates/linux/${name}.tpl`, `scripts/package/linux/${name}.sh`];
+    writeFileSync(path.join(folder, `${name}.sh`), parts.map((file) => readFileSync(path.join(projectRoot, file), 'utf8')).join('\n\n'));
+  }
+  for (const shell of ['bash', 'zsh', 'fish']) {
+    const script = execFileSync(electronExecutable(), ['core/cli/main.ts', 'completion', shell], {
+      cwd: projectRoot,
+      env: electronNodeEnvironment(),
+    });
+    writeFileSync(path.join(folder, `completion.${shell}`), script);
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * Starts what the installed systemd units start, on a network that the installed command makes. A container has no running systemd, so
+ * this runs each unit's own command line with a credential, no display and a bare environment. The confinement is not applied.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+
+const network = path.resolve('network');
+const passphrase = 'the passphrase of a trial\n';
+const serviceMsMax = 600_000;
+const services = [];
+
+/** Starts a unit's command, and waits until its service is ready. */
+async function start(unit, instance = '') {
+  const [, line] = /^ExecStart=\/bin\/sh -c '(.*)'$/m.exec(readFileSync(`/usr/lib/systemd/system/vouchsafe-${unit}.service`, 'utf8'));
+  const command = line.replaceAll('$$', '$').replaceAll('%i', instance).replaceAll('/var/lib/vouchsafe', network);
+  const child = spawn('setpriv', ['--no-new-privs', 'sh', '-c', command], {
+    env: { ...process.env, CREDENTIALS_DIRECTORY: process.cwd(), VOUCHSAFE_OPTIONS: '--json' },
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: serviceMsMax,
+  });
+  services.push({ child, ended: once(child, 'exit') });
+  for await (const entry of createInterface({ input: child.stdout }))
+    if (JSON.parse(entry).event === 'ready') return console.log(`  checked: the command of vouchsafe-${unit}${instance} serves`);
+  throw new Error(`the command of vouchsafe-${unit}${instance} ended before it was ready`);
+}
+
+writeFileSync('passphrase', passphrase);
+const create = ['network', 'create', '--home', network, '--first-port', '0', '--passphrase-fd', '0', '--json'];
+assert.equal(JSON.parse(execFileSync('vouchsafe', create, { input: passphrase })).home, network);
+try {
+  await start('validator@', '1-1');
+  await start('pkg');
+  await start('proxy@', '1');
+} finally {
+  for (const { child } of services) child.kill('SIGTERM');
+}
+for (const { ended } of services) assert.deepEqual(await ended, [0, null]);
+console.log('  checked: each ends with status 0 at SIGTERM');

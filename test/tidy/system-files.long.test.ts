@@ -1,0 +1,52 @@
+/** Files that other programs read, checked by these programs: systemd units, GitHub's workflows, and completions. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { vouchsafe } from '../kit/command-line.ts';
+import { projectRoot } from './project.ts';
+
+const sources = {
+  'systemd-analyze': 'apt-get install systemd',
+  actionlint: 'micromamba create -p DIR -c conda-forge actionlint shellcheck, and put DIR/bin into PATH',
+  fish: 'apt-get install fish',
+  zsh: 'apt-get install zsh',
+};
+
+/** All that a program prints; it must succeed. */
+function printedBy(program: keyof typeof sources, ...words: string[]): string {
+  const { error, status, stdout, stderr } = spawnSync(program, words, { cwd: projectRoot, encoding: 'utf8' });
+  if (error !== undefined) throw new Error(`This test needs ${program}: ${sources[program]}`, { cause: error });
+  expect(status, stdout + stderr).toBe(0);
+  return stdout + stderr;
+}
+
+describe.each(['validator@', 'pkg', 'proxy@'])('the unit vouchsafe-%s', (name) => {
+  const unit = join(projectRoot, 'scripts/package/linux/systemd', `vouchsafe-${name}.service`);
+
+  test('has only settings that systemd knows', () => {
+    // An unknown setting is only a warning.
+    expect(printedBy('systemd-analyze', 'verify', unit)).toBe('');
+  });
+
+  test('has an exposure of at most 2.0 of 10', () => {
+    expect(printedBy('systemd-analyze', 'security', '--offline=true', '--threshold=20', unit)).toContain('Overall exposure level');
+  });
+});
+
+test('actionlint finds nothing in the workflows', () => {
+  expect(printedBy('actionlint')).toBe('');
+});
+
+test('fish completes commands and options', async () => {
+  const { output } = await vouchsafe(['completion', 'fish']);
+  const asked = "complete -C 'vouchsafe network members re'; complete -C 'vouchsafe pkg list --net'";
+  expect(printedBy('fish', '--no-config', '-c', output + asked)).toBe('remove\nreplace\n--network-home\n');
+});
+
+test('zsh completes a command at a Tab', async () => {
+  const { output } = await vouchsafe(['completion', 'zsh']);
+  const typing = `zmodload zsh/zpty; export SCRIPT=$1; zpty user zsh -f
+    zpty -w user 'autoload compinit; compinit -D -u; eval $SCRIPT; vouchsafe() { echo "ran: $*." }'
+    zpty -w user $'vouchsafe netw\\tmem\\tli\\t--js\\t; exit'; zpty -r user; true`;
+  expect(printedBy('zsh', '-f', '-c', typing, 'zsh', output)).toContain('ran: network members list --json.');
+});
