@@ -70,7 +70,7 @@ export async function writeOriginNote(participant: Participant, offerId: string,
     [say`${basename(file)} was bought with Vouchsafe in the network "${participant.network.name}".`],
     [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
     [
-      ...(origin === null ? [] : [say`Proved before the sale: ${words.conditions(origin)}`]),
+      ...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions(origin)}`]),
       say`Checked after delivery: the data is exactly what the owner recorded.`,
       ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
       ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),

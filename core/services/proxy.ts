@@ -195,7 +195,6 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     });
     await sales.deleteEnded();
     sales.addRoutes(app);
-    addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
     const deletion = setInterval(() => {
       sales?.deleteEnded().catch((error: unknown) => log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } }));
     }, deletionMs);
@@ -223,6 +222,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);
+  addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   if (config.artifactsFolder !== undefined) {
     const artifacts = new DiskBlobStore(config.artifactsFolder);
     // Public: whoever joins has no pseudonym yet, and checks the hash.

@@ -29,6 +29,14 @@ export function utcTime(iso: string, language: string): string {
   return `${new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, { dateStyle: 'medium', timeStyle, timeZone: 'UTC' }).format(milliseconds)} UTC`;
 }
 
+/** The day of a time in ISO 8601; the text itself if it is no time. */
+export function utcDay(iso: string, language: string): string {
+  const at = Date.parse(iso);
+  return Number.isNaN(at)
+    ? iso
+    : `${new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, { dateStyle: 'medium', timeZone: 'UTC' }).format(at)} UTC`;
+}
+
 const units = [
   ['day', 86_400_000],
   ['hour', 3_600_000],

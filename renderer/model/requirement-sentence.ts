@@ -2,7 +2,8 @@
 
 import { unitForPeople } from '../../core/dataset/import/units.ts';
 import type { RequirementWordsView } from '../../electron/views.ts';
-import { localDecimal, localDuration, localInteger, utcTime } from './figures.ts';
+import { columnName } from './column-name.ts';
+import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';
 
 /** Looks up a text: i18next's `t` of any area, or a stand-in. Keys name their catalogue. */
 export type Translate = (key: string, values?: Record<string, string | number>) => string;
@@ -96,7 +97,7 @@ function slotClauses(
     return place < 0 ? undefined : figureText(left.splice(place, 1)[0] as Claim, '', language);
   };
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
-  const column = unit === '' ? slot.asks : translate(`${catalogue}.columnWithUnit`, { column: slot.asks, unit });
+  const column = columnName({ title: slot.asks, unit });
   const parts: SentencePart[] = [];
   for (const [lower, upper, key] of ranges) {
     const [low, high] = [take(lower, 'atLeast'), take(upper, 'atMost')];
@@ -126,6 +127,7 @@ export function figureText(claim: Claim, unit: string, language: string, text = 
   if (['values', 'empty', 'different', 'hours'].includes(fact)) return /^\d+$/.test(text) ? localInteger(BigInt(text), language) : text;
   if (fact === 'emptyPerMillion' || fact === 'share')
     return new Intl.NumberFormat(language, { style: 'percent', maximumFractionDigits: 4 }).format(Number(text) / 1e6);
+  if (text.endsWith(fact === 'latest' ? 'T23:59:59.999Z' : 'T00:00:00Z')) return utcDay(text, language);
   if (fact === 'earliest' || fact === 'latest') return utcTime(text, language);
   if (fact === 'longestGap' || fact === 'span') return localDuration(Math.round(Number(text) * 1000), language);
   return unit === '' ? localDecimal(text, language) : `${localDecimal(text, language)} ${unit}`;

@@ -5,6 +5,7 @@ import { useEffect, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { unitForPeople } from '../../core/dataset/import/units.ts';
 import { localeOf } from '../../electron/language.ts';
+import { columnName } from '../model/column-name.ts';
 import { timeLabels } from './chart-times.ts';
 import 'uplot/dist/uPlot.min.css';
 import { useLanguage, useTexts } from '../app/texts.ts';
@@ -29,8 +30,8 @@ export interface ChartProps {
 }
 
 type Range = readonly [from: number, to: number];
-/** Height of the line with the values under the pointer. */
-const LEGEND_HEIGHT = 32;
+/** Room for the values under the pointer, which take two lines in a narrow chart. */
+const LEGEND_HEIGHT = 48;
 
 /** The chart; as wide as its parent. It remembers the steps of zooming until its label changes. */
 export function Chart(props: ChartProps) {
@@ -53,7 +54,7 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
   return (
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>
-        <span>{unit === '' ? label : `${label} (${unit})`}</span>
+        <span>{columnName({ title: label, unit })}</span>
         {asked !== undefined && (
           <span className={styles.asked}>
             {t(low === null ? 'chart.askedMost' : high === null ? 'chart.askedLeast' : 'chart.asked', { low, high })}

@@ -9,16 +9,22 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
+import { english } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/buying.ts';
+import { listDataset, ownListing, unlistDataset } from '../../core/services/catalogue.ts';
 import { datasets } from '../../core/services/datasets.ts';
+import { writeOriginNote } from '../../core/services/origin.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/participant-home.ts';
 import { type RestoreReport, restoreHome } from '../../core/services/restore.ts';
 import { advanceSale, advanceTable, draftSale, importTable, sales, takeBack } from '../../core/services/selling.ts';
+import { agreeToTerms, attachTerms, termsOfDataset } from '../../core/services/terms-of-use.ts';
+import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
 const ETHER = 10n ** 18n;
+const TERMS = 'Do not pass the data on.';
 const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 const warm: Requirement = {
   version: 2,
@@ -56,7 +62,11 @@ describe('a home that was lost', () => {
     const file = writeReadings(at('readings.csv'), 60);
     ({ datasetId } = await importTable(owner, file, { name: 'What Ada calls it', pseudonymIndex: 0, units: new Map() }));
     await advanceTable(owner, datasetId);
+    await attachTerms(owner, datasetId, TERMS);
+    await listDataset(owner, datasetId, { title: 'Oven' });
     [paid, sold, open] = [await offered(owner, buyer), await offered(owner, buyer), await offered(owner, buyer)];
+    await attachTerms(owner, datasetId, null);
+    for (const offerId of [paid, sold]) await agreeToTerms(buyer, offerId, termsHash(TERMS));
     left = await offered(owner, buyer);
     expect((await advanceBuying(buyer, BigInt(paid), { buy: true, confirm: true })).state).toBe('ended');
     const stop = new AbortController();
@@ -114,6 +124,10 @@ describe('a home that was lost', () => {
       expect(readFileSync(at('ada-again', 'datasets', datasetId.slice(2), 'original'), 'utf8')).toBe(
         readFileSync(at('readings.csv'), 'utf8'),
       );
+      expect(await termsOfDataset(participant, datasetId)).toBe(termsHash(TERMS));
+      expect(await ownListing(participant, datasetId)).toMatchObject({ title: 'Oven' });
+      await unlistDataset(participant, datasetId);
+      expect(await ownListing(participant, datasetId)).toBeNull();
       await takeBack(participant, open);
       expect((await sales(participant)).find(({ offerId }) => offerId === open)).toMatchObject({ state: 'ended', outcome: 'unsold' });
     } finally {
@@ -145,6 +159,8 @@ describe('a home that was lost', () => {
       expect(await requests(participant)).toHaveLength(4);
       expect((await publishRequest(participant, requestId)).state).toBe('published');
       await saveBought(participant, paid, at('received.csv'));
+      const note = await writeOriginNote(participant, paid, at('received.csv'), { spoken: english, conditions: () => '' });
+      expect(readFileSync(note, 'utf8')).toContain(TERMS);
       expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
       expect(await advanceBuying(participant, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
       expect(await boughtOffers(participant)).toHaveLength(2);

@@ -16,6 +16,8 @@ import { isAppError } from '../../core/base/app-error.ts';
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { setUp } from '../../core/crypto/identity-encryption.ts';
 import { encodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
+import { signEntry, wordsOfListing } from '../../core/sharing/trade/catalogue.ts';
+import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { freshKeySigner, freshPseudonym, network, sharedEngine } from '../kit/services-scene.ts';
 
 describe('a service that is killed', () => {
@@ -102,6 +104,29 @@ describe('a service that is killed', () => {
     const destination = join(folder, 'received');
     await again.downloadCiphertext({ sha256, bytes: content.length, destination });
     expect(Buffer.compare(readFileSync(destination), content)).toBe(0);
+  });
+
+  it('as a proxy keeps terms of use, and refuses a catalogue entry that was taken back', async () => {
+    const terms = termsHash('Do not pass on.');
+    const words = wordsOfListing({
+      title: 'Pump',
+      columns: [{ kind: 'text', title: 'State', unit: '' }],
+      moreColumns: 0,
+      rows: 1,
+      period: null,
+      keywords: [],
+      terms,
+    });
+    const datasetId = toHex(owner.requestKey.publicKey);
+    const listed = signEntry(owner.account, network, { datasetId, serial: 1, words });
+    const before = proxyClient(await start('proxy'), '0x');
+    await before.putTerms('Do not pass on.');
+    await before.putEntry(listed);
+    await before.putEntry(signEntry(owner.account, network, { datasetId, serial: 2, words: '' }));
+    await kill();
+    const after = proxyClient(await start('proxy'), '0x');
+    expect(await after.terms(terms)).toBe('Do not pass on.');
+    await expect(after.putEntry(listed)).rejects.toMatchObject({ code: 'PROXY_ENTRY_OUTDATED' });
   });
 
   it('as the PKG keeps every application, decision and enrolment that it acknowledged', async () => {

@@ -25,12 +25,17 @@ import { headerHash } from '../../core/crypto/scheme-hashes.ts';
 import { leafHash, rootOver } from '../../core/dataset/table/commitment.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
+import { readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';
 import { datasetNamed } from '../../core/services/datasets.ts';
+import { originOf } from '../../core/services/origin.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import { advanceSale, advanceTable, draftSale, importTable, proveReadings, takeBack } from '../../core/services/selling.ts';
+import { agreeToTerms, attachTerms } from '../../core/services/terms-of-use.ts';
 import { datasetDocument, datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
 import { type DatasetFiles, datasetMachine } from '../../core/sharing/dataset-workflow.ts';
+import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { advance } from '../../core/sharing/workflow.ts';
+import { vouchsafe } from '../kit/command-line.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
 const DAY = 24 * 3600;
@@ -382,6 +387,68 @@ test('a market whose code differs in one byte is unknown', async () => {
   await provider.send('anvil_setCode', [copy, `0x00${(await provider.getCode(market)).slice(4)}`]);
   expect(await isKnownCode(provider, 'tradeMarket', market)).toBe(true);
   expect(await isKnownCode(provider, 'tradeMarket', copy)).toBe(false);
+});
+
+describe('terms of use', () => {
+  afterAll(() => attachTerms(owner, datasetId, null));
+
+  test('that change after the buyer agreed stop the sale, and a change during the payment is reported', async () => {
+    const requestId = await asked();
+    const mild = await attachTerms(owner, datasetId, 'Use freely.');
+    const offerId = await offered(requestId);
+    const offerAgain = async (text: string) => {
+      await takeBack(owner, String(offerId));
+      await attachTerms(owner, datasetId, text);
+      await offered(requestId);
+    };
+    await agreeToTerms(buyer, String(offerId), mild);
+    await offerAgain('Use for a year.');
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('TERMS_OF_USE_NOT_AGREED');
+    expect((await buyer.trade.offer(offerId))?.state).toBe('open');
+    expect(await codeOf(agreeToTerms(buyer, String(offerId), termsHash('Never stored.')))).toBe('TERMS_OF_USE_MISSING');
+
+    const terms = termsHash('Use for a year.');
+    await agreeToTerms(buyer, String(offerId), terms);
+    // The owner also overstates the rows.
+    vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 999, period: null });
+    const perform = buyer.outbox.perform.bind(buyer.outbox);
+    vi.spyOn(buyer.outbox, 'perform').mockImplementationOnce(async (...given) => {
+      await offerAgain('Use for a day.');
+      return perform(...given);
+    });
+    await advanceBuying(buyer, offerId, all);
+    expect(await originOf(buyer, String(offerId))).toMatchObject({ terms, termsChanged: true, isAsStated: false, extent: { rows: 300 } });
+  });
+
+  test('go from an owner through the catalogue to a saved file on the command line', async () => {
+    const at = (name: string) => join(net.folder, name);
+    const run = (name: string, ...words: string[]) => vouchsafe([...words, '--home', at(name)], net.lock);
+    const text = 'For your company only.\nDo not pass it on.';
+    writeFileSync(at('terms.txt'), `\ufeff${text.replace('\n', '\r\n')}\r\n`);
+    await owner.close();
+    expect((await run('owner', 'terms', 'set', datasetId, '--file', at('terms.txt'))).output).toContain(termsHash(text));
+    expect((await run('owner', 'catalogue', 'add', datasetId, '--title', 'Oven\n2')).code).toBe(0);
+    owner = await net.reopen('owner');
+    const offerId = String(await offered(await asked()));
+    await buyer.close();
+    expect((await run('buyer', 'catalogue', 'list', 'OVEN')).output).toContain('Oven 2: 300 rows, 2026-01-01 to 2026-01-01');
+    expect(await run('buyer', 'purchase', 'accept', offerId)).toMatchObject({
+      code: 1,
+      output: expect.stringContaining(`--terms ${termsHash(text)}`),
+    });
+    expect((await run('buyer', 'terms', 'show', termsHash(text))).output).toBe(`${text}\n`);
+    expect((await run('buyer', 'purchase', 'accept', offerId, '--terms', termsHash(text))).code).toBe(0);
+    expect((await run('buyer', 'purchase', 'export', offerId, at('oven.csv'))).code).toBe(0);
+    expect(readFileSync(at('oven.csv.about.txt'), 'utf8')).toContain(text);
+    buyer = await net.reopen('buyer');
+    await advanceBuying(buyer, BigInt(offerId), all);
+
+    const away = net.services.proxies.slice(2);
+    for (const proxy of away) await net.stop(proxy);
+    expect(await codeOf(unlistDataset(owner, datasetId))).toBe('STORAGE_NODES_TOO_FEW');
+    for (const proxy of away) await net.start(proxy);
+    expect(await readCatalogue(buyer)).toEqual([]);
+  });
 });
 
 describe('an owner who cheats', () => {

@@ -23,6 +23,15 @@ const { owner, requestKey, operatorKey, parameters } = JSON.parse(readFileSync(j
 if (!owner || !requestKey || !operatorKey || !parameters) throw new Error('chain.json is not complete');
 const chain = new MemoryChain();
 chain.entities.set(owner, { pseudonym: owner, requestKey, messageKey: requestKey, roles: 31, expiry: 1n << 40n, revoked: false });
+// The owner's one dataset has its request key as its id.
+chain.records.set(requestKey, {
+  datasetId: requestKey,
+  owner,
+  datasetRoot: 1n,
+  headerHash: '0x',
+  ciphertextHash: '0x',
+  ciphertextSize: 1n,
+});
 
 const home = join(folder, role ?? '');
 const lock = { key: new Uint8Array(32).fill(9) };

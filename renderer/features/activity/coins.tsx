@@ -3,6 +3,7 @@ import type { ActivityView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, Figures, formatCoins, usePersonName } from '../../ui/index.ts';
+import { balanceOf } from '../earnings/money.ts';
 import { useRequestTitle } from '../requirements/request-words.ts';
 import { coinMovement, spending } from './coin-movements.ts';
 
@@ -10,8 +11,7 @@ export function Coins() {
   const t = useTexts('activity');
   const { data: identity } = useCall('identity.get', {});
   const { data: offers } = useCall('offer.list', {});
-  const parts = identity?.pseudonyms.flatMap(({ balance, credit }) => [balance, credit]);
-  const balance = parts?.every((part) => part !== null) ? parts.reduce((sum, part) => sum + BigInt(part), 0n) : undefined;
+  const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
   // Without the network the states of offers are not known either.
   const bought = balance === undefined || offers === undefined ? undefined : spending(offers);
   const figures = identity?.roles.includes('consumer') ? { balance, locked: bought?.locked, spent: bought?.spent } : { balance };

@@ -5,6 +5,7 @@ import { useLocation, useRoute } from 'wouter';
 import type { ListedView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import {
   Count,
   type DataColumn,
@@ -26,7 +27,7 @@ import {
   usePersonName,
 } from '../../ui/index.ts';
 import { listedKey } from '../requirements/draft-sources.ts';
-import { columnName, ListingFacts, Period } from './listing-facts.tsx';
+import { ListingFacts, Period } from './listing-facts.tsx';
 import { PastTrades } from './past-trades.tsx';
 
 /** Storage nodes announce no changes. */

@@ -1,9 +1,10 @@
 /** Everything that an entry of the catalogue says of its dataset. */
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+
 import type { Extent } from '../../../core/dataset/table/extent.ts';
 import { localeOf } from '../../../electron/language.ts';
 import type { ListingView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import { Count, KeyValueList } from '../../ui/index.ts';
 import { TermsName } from './terms-of-use.tsx';
 
@@ -11,10 +12,6 @@ export function Period({ period }: Pick<Extent, 'period'>) {
   const t = useTexts('catalogue');
   const days = new Intl.DateTimeFormat(localeOf[useLanguage()], { dateStyle: 'medium', timeZone: 'UTC' });
   return <span>{period === null ? t('noPeriod') : days.formatRange(new Date(period[0]), new Date(period[1]))}</span>;
-}
-
-export function columnName({ title, unit }: { readonly title: string; readonly unit: string }): string {
-  return unit === '' ? title : `${title} (${unitForPeople(unit)})`;
 }
 
 export function ListingFacts({ listing: { columns, moreColumns, period, rows, keywords, terms } }: { readonly listing: ListingView }) {

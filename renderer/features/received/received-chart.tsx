@@ -6,8 +6,8 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Chart, EmptyState, formatTime, Query, Select, Stack, Text } from '../../ui/index.ts';
-import { columnName } from '../catalogue/listing-facts.tsx';
+import { columnName } from '../../model/column-name.ts';
+import { Chart, EmptyState, formatCount, formatTime, Query, Select, Stack, Text } from '../../ui/index.ts';
 import { askedRange } from './asked-range.ts';
 import { seriesFacts } from './series-facts.ts';
 
@@ -65,7 +65,7 @@ function Drawn({
   const language = useLanguage();
   const facts = seriesFacts(series);
   const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 6 });
-  const along = (place: number) => (series.axis === 'time' ? formatTime(place, language) : number.format(place));
+  const along = (place: number) => (series.axis === 'time' ? formatTime(place, language) : formatCount(Math.round(place), language));
   const { least, greatest, from, to } = facts;
   const unit = series.column.unit === '' ? '' : ` ${unitForPeople(series.column.unit)}`;
   const description =

@@ -1,5 +1,6 @@
 /** The offers for a request, side by side. All of them prove the same conditions, so these are said once. */
 import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
+import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { OfferView, RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Stack } from '../../ui/index.ts';
@@ -26,17 +27,18 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
   // Among several open offers the program recommends none.
   const waiting = offers.filter((offer) => buyerTurn(offer, now).mine);
   const leading = offers.find(({ received }) => received) ?? (waiting.length === 1 ? waiting[0] : undefined);
+  const coverage = words && coverageOf(words);
   return (
     <Stack gap={3}>
-      {words !== null && offers.some(isProved) && (
+      {coverage?.proved && offers.some(isProved) && (
         <p className={styles.meets}>
           <BadgeCheck aria-hidden />
-          {t('proved', { conditions: conditions(words) })}
+          {t('proved', { conditions: conditions(coverage.proved) })}
         </p>
       )}
       <p className={styles.unproved}>
         <PackageSearch aria-hidden />
-        {t('notProved')}
+        {coverage?.afterDelivery && t('afterDelivery', { conditions: conditions(coverage.afterDelivery) })} {t('notProved')}
       </p>
       <div className={styles.offers}>
         {offers.map((offer) => (

@@ -23,6 +23,7 @@ import {
   TextField,
   toast,
 } from '../../ui/index.ts';
+import { balanceOf } from '../earnings/money.ts';
 import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
@@ -76,7 +77,8 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
       <div className={styles.columns}>
         <Stack gap={6}>
           <StartFrom start={start} onStart={begin} />
-          <div className={styles.sentence}>
+          {/* A long sentence that stayed in sight would cover the fields. */}
+          <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
             <Card>
               <RequirementWords words={reading.sketch} />
               <div aria-live="polite">
@@ -175,7 +177,7 @@ function Cost({
   const language = useLanguage();
   const isEnrolled = identity.data === undefined || identity.data.state === 'enrolled';
   const own = identity.data?.pseudonyms.find(({ index }) => index === draft.pseudonymIndex);
-  const balance = own?.balance == null ? null : String(BigInt(own.balance) + BigInt(own.credit ?? 0));
+  const balance = own === undefined ? null : balanceOf([own]);
   const isShort = balance !== null && price !== null && BigInt(balance) < price;
   return (
     <Card title={t('cost')}>

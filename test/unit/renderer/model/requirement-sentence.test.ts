@@ -69,7 +69,7 @@ describe('the sentence of a requirement', () => {
     const parts = requirementSentence(whole, await translator('en'), 'en');
     expect(plain(sentenceText(parts, 'en'))).toBe(
       'Every Pressure (bar) between −0.50 and 3.5, the mean of Pressure (bar) between 1 and 2, ' +
-        '“North” in at least 90% of the rows of Site, from 1 Jan 2026, 00:00 UTC to 1 Feb 2026, 00:00 UTC, ' +
+        '“North” in at least 90% of the rows of Site, all rows between 1 Jan 2026 UTC and 1 Feb 2026, 00:00 UTC, ' +
         'longest gap of time: at most 10 minutes, at least 12,000 rows, no value missing, with the keywords “pump” and “steel”.',
     );
   });
@@ -78,7 +78,7 @@ describe('the sentence of a requirement', () => {
     const parts = requirementSentence(whole, await translator('de'), 'de');
     expect(plain(sentenceText(parts, 'de'))).toBe(
       'Jeder Wert von Pressure (bar) zwischen −0,50 und 3,5, der Mittelwert von Pressure (bar) zwischen 1 und 2, ' +
-        '„North“ in mindestens 90 % der Zeilen von Site, von 01.01.2026, 00:00 UTC bis 01.02.2026, 00:00 UTC, ' +
+        '„North“ in mindestens 90 % der Zeilen von Site, alle Zeilen zwischen 01.01.2026 UTC und 01.02.2026, 00:00 UTC, ' +
         'längste Lücke von time: höchstens 10 Minuten, mindestens 12.000 Zeilen, kein Wert fehlt, mit den Schlagwörtern „pump“ und „steel“.',
     );
   });

@@ -1,0 +1,21 @@
+/** Which conditions the proofs show before payment, and which the buyer's program checks after delivery (docs/data-and-proofs.md, "Why it is sound"). */
+import type { Claim, Requirement, RequirementSlot } from './words.ts';
+
+const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
+
+/** The two parts of a request that demands proofs of every reading. A part without conditions is null. */
+export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
+  const part = (proved: boolean): Requirement | null => {
+    const slots = requirement.slots.flatMap((slot) => {
+      const claims = slot.claims.filter((claim) => isProved(slot, claim) === proved);
+      return claims.length === 0 ? [] : { ...slot, claims };
+    });
+    return slots.length === 0 ? null : { ...requirement, slots };
+  };
+  return { proved: part(true), afterDelivery: part(false) };
+}
+
+function isProved({ kind }: RequirementSlot, claim: Claim): boolean {
+  const bounded = 'atMost' in claim ? ['greatest', 'longestGap'] : ['least'];
+  return kind !== 'text' && [...exact, ...bounded].includes(claim.fact);
+}

@@ -1,0 +1,141 @@
+/** What a buyer's screens compute: drafts from other sources, similar prices, the shaded range, dates on an axis, and coins. */
+import { describe, expect, test } from 'vitest';
+import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
+import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
+import type { RequirementWordsView } from '../../../../electron/views.ts';
+import { coinMovement, spending } from '../../../../renderer/features/activity/coin-movements.ts';
+import { askedRange } from '../../../../renderer/features/received/asked-range.ts';
+import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/requirements/draft-sources.ts';
+import {
+  emptyDraft,
+  emptyNumberColumn,
+  type RequirementDraft,
+  readDraft,
+} from '../../../../renderer/features/requirements/requirement-draft.ts';
+import type { Claim } from '../../../../renderer/model/requirement-sentence.ts';
+import { timeLabels } from '../../../../renderer/ui/chart-times.ts';
+
+const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWordsView => ({
+  version: 2,
+  slots: [{ asks, kind: 'number', unit, claims }],
+  keywords: [],
+});
+
+describe('a draft', () => {
+  test('from a request has every field of it, also with a decimal comma', () => {
+    const draft: RequirementDraft = {
+      ...emptyDraft(),
+      title: 'Oil',
+      columns: [
+        { ...emptyNumberColumn(0), name: 'Oil', unit: '°C', low: '-1,250', high: '1,125', meanUsed: true, meanHigh: '0,5' },
+        { key: 1, type: 'text', name: 'State', equals: 'v1.2', share: '99,5' },
+      ],
+      minRows: '1000',
+      timeUsed: true,
+      from: '2026-01-01',
+      to: '2026-02-01',
+      minSpanDays: '1,5',
+      longestGapMinutes: '0,25',
+      keywords: 'press, oil',
+      price: '1,125',
+      exclusive: true,
+      exclusiveDays: '2',
+    };
+    const { sketch, price } = readDraft(draft, ',');
+    const terms = { price: String(price), deadline: 5, exclusiveUntil: 5 + 2 * 86_400 };
+    expect(startFromRequest(sketch, terms, ',')).toEqual({ draft, source: 'request', isWhole: true });
+  });
+
+  test('from a request says that the form lacks one of its conditions', () => {
+    expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
+  });
+
+  test('from a file has bounds that the file meets', () => {
+    const column = {
+      name: 'Flow',
+      unit: 'm3/h',
+      type: 'number',
+      missing: 6,
+      least: '-0.01234',
+      greatest: '1200.0000000000000001',
+      mean: null,
+    } as const;
+    const file = { token: 'token001', name: 'flow.csv', path: '/flow.csv', bytes: 1 };
+    expect(startFromFile({ file, rows: 2005, columns: [{ ...column, sketch: [] }] }, ',').draft).toMatchObject({
+      title: 'flow',
+      minRows: '1900',
+      columns: [{ low: '-0,013', high: '1300', gapsAllowed: true }],
+    });
+  });
+
+  test('from the catalogue lacks only a price, and leaves a slot for the times', () => {
+    const columns = [...'abcdefghi'].map((title) => ({ kind: 'number', title, unit: 'Cel' }) as const);
+    const { draft, isWhole } = startFromListing({
+      title: 'Oven',
+      columns,
+      moreColumns: 0,
+      rows: 9,
+      period: ['2026-01-01', '2026-01-01'],
+      keywords: [],
+      terms: null,
+    });
+    const { problems, words } = readDraft(draft, '.');
+    expect([[...problems.keys()], words?.slots.length, isWhole]).toEqual([['price'], 8, false]);
+  });
+});
+
+test('similar prices are those that were paid for the same name or quantity', () => {
+  const past = [
+    { words: asking('inlet', 'kPa'), price: '30', paid: 2 },
+    { words: asking('PRESSURE', ''), price: '4', paid: 1 },
+    { words: asking('pressure', 'bar'), price: '99', paid: 0 },
+    { words: asking('oil', 'Cel'), price: '77', paid: 1 },
+  ];
+  expect(similarPrices(asking('Pressure', 'bar'), past)).toEqual([4n, 30n, 30n]);
+  expect(similarPrices(asking('count', ''), past)).toEqual([]);
+});
+
+test('the asked range is converted to the unit of the column that answers', () => {
+  const offer = {
+    words: asking('oil', 'Cel', { fact: 'greatest', atMost: '100' }),
+    answer: [{ title: 'T1', unit: '[degF]', decimals: 0, rounded: false }],
+  };
+  expect(askedRange(offer, { name: 'T1', unit: '[degF]' })).toEqual([null, expect.closeTo(212)]);
+  expect(askedRange(offer, { name: 'oil', unit: 'Cel' })).toBeUndefined();
+});
+
+test("a time axis has the user's date format, and names a day once", () => {
+  const ticks = [12, 18, 24].map((hour) => new Date(2026, 0, 31, hour).getTime() / 1000);
+  expect(timeLabels(ticks, 6 * 3600, 'de-DE')).toEqual(['12:00\n31.01.2026', '18:00', '00:00\n01.02.2026']);
+  expect(timeLabels(ticks.slice(1), 86_400, 'en-GB')).toEqual(['31 Jan\n2026', '1 Feb']);
+});
+
+test('coins follow the outcome of a sale', () => {
+  const trade = { side: 'consumer', price: '50', deposit: '5' } as const;
+  expect(['3', '4', '5', '6'].map((state) => coinMovement({ event: 'Ended', fields: { state } }, trade))).toEqual([
+    { how: 'paid', wei: 50n },
+    { how: 'compensated', wei: 55n },
+    { how: 'returned', wei: 50n },
+    undefined,
+  ]);
+  const bought = (['open', 'sold', 'paid', 'paid', 'at-fault'] as const).map((chainState) => ({ ...trade, chainState }));
+  expect(spending([...bought, { ...trade, side: 'owner', chainState: 'paid' }])).toEqual({ locked: 50n, spent: 100n });
+});
+
+test('only conditions that every reading shows count as proved before payment', () => {
+  const shown = { fact: 'greatest', atMost: '9' };
+  const later = [
+    { fact: 'greatest', atLeast: '5' },
+    { fact: 'lowerMedian', atLeast: '1' },
+  ];
+  expect(coverageOf(asking('Oil', '', shown, ...later))).toEqual({
+    proved: asking('Oil', '', shown),
+    afterDelivery: asking('Oil', '', ...later),
+  });
+  const text: RequirementWordsView = {
+    version: 2,
+    slots: [{ asks: 'State', kind: 'text', claims: [{ fact: 'values', atLeast: '5' }] }],
+    keywords: [],
+  };
+  expect(coverageOf(text)).toEqual({ proved: null, afterDelivery: text });
+});
