@@ -536,7 +536,6 @@ export const originView = z
     extent: extentShape,
     isAsStated: z.boolean().nullable(),
     terms: termsOfUseView,
-    termsChanged: z.boolean(),
   })
   .nullable();
 export type OriginView = z.infer<typeof originView>;

@@ -12,7 +12,7 @@ import { hexOfLength } from '../sharing/enrolment.ts';
 import { statedShape } from '../sharing/trade/terms-of-use.ts';
 import type { Participant } from './participant.ts';
 import { type KnownRequest, requestNamed } from './selling.ts';
-import { agreedTerms, termsText } from './terms-of-use.ts';
+import { termsText } from './terms-of-use.ts';
 
 const originDocument = (offerId: string) => `origin-${offerId}`;
 const originSchema = z.strictObject({
@@ -30,10 +30,6 @@ export interface Origin extends KeptOrigin, KnownRequest {
   readonly extent: Extent;
   /** Null if the offer states no rows and period. */
   readonly isAsStated: boolean | null;
-  /** Those that the buyer agreed to. */
-  readonly terms: Hex | null;
-  /** Whether the owner replaced the offer while the price was on its way. */
-  readonly termsChanged: boolean;
 }
 
 /** Keeps the facts of an offer that is sold. They cannot change any more. */
@@ -51,10 +47,8 @@ export async function originOf(participant: Participant, offerId: string): Promi
   if (kept === undefined) return null;
   const { stated } = kept;
   const extent = await (await participant.tables).receivedExtent(offerId);
-  const agreed = await agreedTerms(participant, offerId);
-  const terms = agreed === undefined ? stated.terms : agreed;
   const isAsStated = stated.extent && isSameExtent(stated.extent, extent);
-  return { ...kept, ...(await requestNamed(participant, kept.requestId)), extent, isAsStated, terms, termsChanged: terms !== stated.terms };
+  return { ...kept, ...(await requestNamed(participant, kept.requestId)), extent, isAsStated };
 }
 
 /** The language of a note. */
@@ -76,7 +70,7 @@ export async function writeOriginNote(participant: Participant, offerId: string,
       ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
       say`A proof cannot show that readings are genuine.`,
     ],
-    await termsLines(participant, origin),
+    await termsLines(participant, origin?.stated.terms ?? null),
   ];
   const path = `${file}.about.txt`;
   await writeFileAtomically(path, utf8(visibleText(`${paragraphs.map((lines) => lines.map(words.spoken).join('\n')).join('\n\n')}\n`)));
@@ -95,13 +89,12 @@ function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, exte
   ];
 }
 
-async function termsLines(participant: Participant, origin: Origin | null): Promise<Said[]> {
-  const changed = origin?.termsChanged ? [say`The owner changed the terms during the sale. This note has those that you saw.`] : [];
-  if (origin === null || origin.terms === null) return [...changed, say`The owner attached no terms of use.`];
-  const text = await termsText(participant, origin.terms).then(verbatim, (error: unknown) => {
+async function termsLines(participant: Participant, terms: Hex | null): Promise<Said[]> {
+  if (terms === null) return [say`The owner attached no terms of use.`];
+  const text = await termsText(participant, terms).then(verbatim, (error: unknown) => {
     // A restored home fetches the text. Without it the buyer still gets the data, and the hash.
     if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
     return error.sentences.what;
   });
-  return [...changed, say`Terms of use (SHA-256 ${origin.terms.slice(2)}):`, text];
+  return [say`Terms of use (SHA-256 ${terms.slice(2)}):`, text];
 }

@@ -53,7 +53,7 @@ export async function termsOfDataset({ documents }: Participant, datasetId: Hex)
   return (await documents.load(attachedDocument(datasetId), termsChoiceSchema))?.terms ?? null;
 }
 
-export async function keepTermsText({ documents }: Participant, text: string): Promise<Hex> {
+async function keepTermsText({ documents }: Participant, text: string): Promise<Hex> {
   const hash = termsHash(text);
   await documents.save(textDocument(hash), termsSchema, { version: 2, text });
   return hash;
@@ -84,21 +84,15 @@ export async function leaveTerms(participant: Participant, pseudonymIndex: numbe
 }
 
 /** Notes which terms the buyer has read for an offer, and keeps their text. @throws AppError `TERMS_OF_USE_MISSING` */
-export async function agreeToTerms(participant: Participant, offerId: string, terms: Hex | null): Promise<void> {
-  if (terms !== null) await keepTermsText(participant, await termsText(participant, terms));
+export async function agreeToTerms(participant: Participant, offerId: string, terms: Hex): Promise<void> {
+  await keepTermsText(participant, await termsText(participant, terms));
   await participant.documents.save(agreedDocument(offerId), termsChoiceSchema, { version: 1, terms });
-}
-
-/** Undefined if this home knows of no decision, as after a restore from the recovery phrase. */
-export async function agreedTerms({ documents }: Participant, offerId: string): Promise<Hex | null | undefined> {
-  return (await documents.load(agreedDocument(offerId), termsChoiceSchema))?.terms;
 }
 
 /** An owner can take an offer back and make it again with other terms, so this is asked just before paying. @throws AppError `TERMS_OF_USE_NOT_AGREED` */
 export async function requireAgreed(participant: Participant, offerId: string, words: string): Promise<void> {
   const { terms } = statedIn(words);
-  if (terms === null) return agreeToTerms(participant, offerId, null);
-  if (terms === (await agreedTerms(participant, offerId))) return;
+  if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId), termsChoiceSchema))?.terms) return;
   throw new AppError(
     'TERMS_OF_USE_NOT_AGREED',
     {

@@ -45,8 +45,8 @@ export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answ
     'market.origin': async ({ offerId }) => {
       const origin = await originOf(participant, offerId);
       if (origin === null) return null;
-      const { requirement, request, extent, isAsStated, terms, termsChanged } = origin;
-      return withTerms({ words: requirement, price: String(request.price), extent, isAsStated, terms, termsChanged });
+      const { requirement, request, extent, isAsStated, stated } = origin;
+      return withTerms({ words: requirement, price: String(request.price), extent, isAsStated, terms: stated.terms });
     },
   };
 }

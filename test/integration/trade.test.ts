@@ -392,23 +392,22 @@ test('a market whose code differs in one byte is unknown', async () => {
 describe('terms of use', () => {
   afterAll(() => attachTerms(owner, datasetId, null));
 
-  test('that change after the buyer agreed stop the sale, and a change during the payment is reported', async () => {
+  test('that change after the buyer agreed stop the sale, also during the payment; false rows are reported', async () => {
     const requestId = await asked();
-    const mild = await attachTerms(owner, datasetId, 'Use freely.');
+    await attachTerms(owner, datasetId, 'Use freely.');
     const offerId = await offered(requestId);
     const offerAgain = async (text: string) => {
       await takeBack(owner, String(offerId));
       await attachTerms(owner, datasetId, text);
       await offered(requestId);
     };
-    await agreeToTerms(buyer, String(offerId), mild);
+    await agreeToTerms(buyer, String(offerId), termsHash('Use freely.'));
     await offerAgain('Use for a year.');
     expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('TERMS_OF_USE_NOT_AGREED');
     expect((await buyer.trade.offer(offerId))?.state).toBe('open');
     expect(await codeOf(agreeToTerms(buyer, String(offerId), termsHash('Never stored.')))).toBe('TERMS_OF_USE_MISSING');
 
-    const terms = termsHash('Use for a year.');
-    await agreeToTerms(buyer, String(offerId), terms);
+    await agreeToTerms(buyer, String(offerId), termsHash('Use for a year.'));
     // The owner also overstates the rows.
     vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 999, period: null });
     const perform = buyer.outbox.perform.bind(buyer.outbox);
@@ -416,8 +415,11 @@ describe('terms of use', () => {
       await offerAgain('Use for a day.');
       return perform(...given);
     });
+    await expect(advanceBuying(buyer, offerId, all)).rejects.toThrow('OfferChanged');
+    const terms = termsHash('Use for a day.');
+    await agreeToTerms(buyer, String(offerId), terms);
     await advanceBuying(buyer, offerId, all);
-    expect(await originOf(buyer, String(offerId))).toMatchObject({ terms, termsChanged: true, isAsStated: false, extent: { rows: 300 } });
+    expect(await originOf(buyer, String(offerId))).toMatchObject({ stated: { terms }, isAsStated: false, extent: { rows: 300 } });
   });
 
   test('go from an owner through the catalogue to a saved file on the command line', async () => {

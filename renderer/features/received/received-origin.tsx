@@ -12,12 +12,7 @@ import { useConditionsText, useRequestTitle } from '../requirements/request-word
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const { data: origin } = useCall('market.origin', { offerId });
-  return (
-    <>
-      {origin?.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
-      {origin?.termsChanged === true && <Notice kind="warning">{t('termsChanged')}</Notice>}
-    </>
-  );
+  return origin?.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>;
 }
 
 export function ReceivedOrigin({ received }: { readonly received: ReceivedView }) {
