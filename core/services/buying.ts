@@ -69,7 +69,7 @@ export async function askFor(
 /** Proves and publishes a drafted request. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function publishRequest(participant: Participant, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
-  if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`requirement`, requestId);
+  if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
   const prove = async () => {
     const hash = await loadPoseidon();
     const requirement = requirementOf(work);

@@ -115,7 +115,7 @@ export async function readyTable(participant: Participant, datasetId: Hex): Prom
   const work = await datasetNamed(participant, datasetId);
   if (work.state === 'ready' && work.version === 2) return work;
   throw new AppError('DATASET_NOT_READY', {
-    what: say`The dataset "${work.name}" is not recorded on the chain with its key fetched.`,
+    what: say`The dataset "${work.name}" is not fully recorded yet.`,
     consequence: 'It cannot be offered yet.',
     remedy: 'Publish the dataset first; that goes on from where it stopped.',
   });
@@ -213,7 +213,7 @@ export async function requestNamed(participant: Participant, requestId: Hex): Pr
   const { trade, documents } = participant;
   try {
     const request = await trade.request(requestId);
-    if (request === null) throw unknown('REQUIREMENT_UNKNOWN', say`requirement`, requestId);
+    if (request === null) throw unknown('REQUIREMENT_UNKNOWN', say`request`, requestId);
     const words = await trade.requestWords(requestId);
     const known = await understood(request, words);
     const { buyer, price, deadline, exclusiveUntil, everyReading, requirementHash } = request;
@@ -314,9 +314,9 @@ export async function draftSale(
   const { holds, slots } = await tryRequest(participant, requestId, datasetId, chosen);
   if (!holds)
     throw new AppError('OFFER_NOT_MET', {
-      what: 'The data does not meet the requirement.',
+      what: 'The data does not meet the request.',
       consequence: 'Nothing was proved, offered or sent.',
-      remedy: 'Look at what fails with a dry run, and choose other columns, other data or another requirement.',
+      remedy: 'Check which condition fails. Choose other columns, other data or another request.',
     });
   if (!breaksExclusive) await unlessAway(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);

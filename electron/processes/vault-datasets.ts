@@ -137,7 +137,7 @@ function fileOf(document: DatasetDocument | undefined): FileFacts | undefined {
 const filesMissing: DatasetView['obstacle'] = {
   code: 'DATASET_FILES_MISSING',
   what: 'The files of this dataset are not on this machine.',
-  consequence: 'It cannot be proved or looked at here. What is on the chain and at the proxies stays.',
+  consequence: 'It cannot be proved or looked at here. Its record and the copies at the storage nodes stay.',
   remedy: 'Restore the files from a backup.',
   data: {},
 };

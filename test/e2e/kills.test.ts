@@ -98,6 +98,7 @@ describe('kill -9', () => {
   test('the chain, the PKG and the proxies, while a dataset is shared: the network comes back, and it goes on', async () => {
     const { app, window } = running;
     await become(sample.owner);
+    await ask(window, 'catalogue.add', { datasetId, title: 'Few rows', keywords: [] });
     const other = await importFewRows(running, 'Other rows', 50);
     const sharing = interrupted(ask(window, 'dataset.publish', { datasetId: other }));
     await at('dataset.publish', ({ progress }) => progress !== null);
@@ -105,6 +106,7 @@ describe('kill -9', () => {
     await sharing;
     for (const kind of ['validator', 'pkg', 'proxy'] as const) await restarted(running, kind);
     await recorded(window, other);
+    expect(await ask(window, 'catalogue.list', {})).toMatchObject([{ datasetId }]);
     expect(await ask(window, 'dataset.activity', { datasetId: other }), 'recorded once').toHaveLength(1);
   });
 

@@ -6,6 +6,7 @@ import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { licences } from '../../core/base/licences.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { lookAt } from './look.ts';
@@ -72,6 +73,8 @@ describe('a profile and its way back', () => {
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: PATIENCE_MS });
     datasetId = await importFewRows(first, name);
     await record(window, datasetId);
+    await ask(window, 'terms.attach', { datasetId, text: licences['CC0-1.0'] });
+    await ask(window, 'catalogue.add', { datasetId, title: 'Listed rows', keywords: [] });
     requestId = await requireFewRows(window);
   });
 
@@ -96,7 +99,7 @@ describe('a profile and its way back', () => {
   test('the network is saved whole while it runs, and in the place of no other file', async () => {
     const { app, window } = first;
     await window.evaluate(() => {
-      location.hash = '/network';
+      location.hash = '/overview';
     });
     await window.getByText('There is no backup of this network').waitFor();
     expect(await lookAt(first, 'network-without-backup')).toEqual([]);
@@ -111,7 +114,7 @@ describe('a profile and its way back', () => {
     expect(readFileSync(backup).equals(ofProfile)).toBe(true);
     await save(networkBackup);
     await window.getByText('The backup of the network is saved and verified', { exact: false }).waitFor({ timeout: PATIENCE_MS });
-    await window.getByText('The last backup:', { exact: false }).waitFor();
+    await window.getByText('The last backup is from', { exact: false }).waitFor();
     expect(await lookAt(first, 'network-with-backup')).toEqual([]);
     expect((await ask(window, 'app.get', {})).networks).toMatchObject([{ state: 'running' }]);
   });
@@ -168,6 +171,7 @@ describe('a profile and its way back', () => {
     expect(await ask(window, 'dataset.list', {})).toMatchObject([{ datasetId, state: 'ready', rows: 40 }]);
     const { rows } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 3 });
     expect(rows[0]?.[0]).toContain('2013-12-02');
+    expect(await ask(window, 'terms.attached', { datasetId })).toMatchObject({ licence: 'CC0-1.0' });
     expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
   });
 
@@ -228,6 +232,7 @@ describe('a profile and its way back', () => {
     expect(profiles.map((profile) => profile.networkId)).toEqual([networkId, networkId]);
     const { pseudonyms } = await ask(window, 'identity.get', {});
     await ask(window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
+    expect(await ask(window, 'catalogue.list', {})).toMatchObject([{ datasetId, title: 'Listed rows' }]);
     expect(await ask(window, 'ownNetwork.applications', { networkId })).toMatchObject([{ state: 'approved', name: 'Ada Lovelace' }]);
   });
 });

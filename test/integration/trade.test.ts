@@ -415,7 +415,7 @@ describe('terms of use', () => {
       await offerAgain('Use for a day.');
       return perform(...given);
     });
-    await expect(advanceBuying(buyer, offerId, all)).rejects.toThrow('OfferChanged');
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('OFFER_CHANGED');
     const terms = termsHash('Use for a day.');
     await agreeToTerms(buyer, String(offerId), terms);
     await advanceBuying(buyer, offerId, all);

@@ -194,7 +194,7 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   throw (
     failureToTell(failures) ??
     new AppError('OFFER_RECEIPTS_MISSING', {
-      what: say`Only ${receipts.length} proxies promised to deliver the data; an offer needs ${needed}.`,
+      what: say`Only ${receipts.length} storage nodes promised to deliver the data; an offer needs ${needed}.`,
       consequence: 'Nothing was offered and no deposit was put in.',
       remedy: 'Try again later. If this stays, tell the operator of the network.',
     })

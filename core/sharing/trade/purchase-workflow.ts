@@ -193,7 +193,7 @@ async function fetchFile(
   throw (
     failureToTell(failures) ??
     new AppError('HEADER_NOT_RECORDED', {
-      what: 'No proxy has the header that the chain records for this dataset.',
+      what: 'No storage node has the recorded header of this dataset.',
       consequence: 'Nothing was paid.',
       remedy: "Leave this offer alone, and tell the network's operator.",
     })
@@ -215,7 +215,18 @@ async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: Bought
   const held = await trade.balanceOf(account.address);
   const value = held < request.price ? request.price - held : 0n;
   const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId, described], value } as const;
-  await outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, call, transfer.signal);
+  await outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, call, transfer.signal).catch((cause: unknown) => {
+    if (!isAppError(cause, 'CHAIN_TRANSACTION_REJECTED') || !String(cause.data.reason).startsWith('OfferChanged')) throw cause;
+    throw new AppError(
+      'OFFER_CHANGED',
+      {
+        what: 'The owner has changed this offer since you read it.',
+        consequence: 'Nothing was paid.',
+        remedy: 'Read its current terms. If you agree to them, buy again.',
+      },
+      { cause },
+    );
+  });
 }
 
 /** The data-encryption key: with fragments of t proxies, or from the PKG if too few serve. */

@@ -55,7 +55,7 @@ export function draftRequest(
   const words = publishedWords(requirement);
   if (words === null)
     throw new AppError('REQUIREMENT_INVALID', {
-      what: 'The requirement has more words than the market takes.',
+      what: 'The request has more words than the market takes.',
       consequence: 'Nothing was published.',
       remedy: 'Use shorter names, or fewer keywords.',
     });
@@ -116,7 +116,7 @@ export function contractStatement({ publicSignals, proof }: ProvedStatement) {
 /** The error for a requirement that no data can meet. */
 export function impossibleRequirement(): AppError {
   return new AppError('REQUIREMENT_IMPOSSIBLE', {
-    what: 'No data can meet this requirement: its conditions contradict each other.',
+    what: 'No data can meet this request: its conditions contradict each other.',
     consequence: 'Nothing was published.',
     remedy: 'Look for a lower bound above an upper one, or for a mean outside of the range.',
   });
