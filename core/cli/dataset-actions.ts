@@ -8,7 +8,7 @@ import { argumentInvalid, id32 } from './arguments.ts';
 import { withFiles } from './input-files.ts';
 import { addResult, print } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
-import { type AnswerOptions, answersIn } from './reading-answers.ts';
+import { type AnswerOptions, answersIn, readingLines } from './reading-answers.ts';
 import type { TableOptions } from './selling-actions.ts';
 import { trading } from './trade-words.ts';
 import { type HomeOptions, withDocuments, withParticipant } from './unlock.ts';
@@ -47,8 +47,7 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
       `column ${place + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,
     );
   for (const { name, rows: count } of series) print(`series "${name}": ${count} rows`);
-  for (const decision of decisions) print(`- ${english(decision)}`);
-  for (const { about, choices, suggested: taken } of asked) print(`? ${about} ${choices.join(' or ')}; taken for ${taken}`);
+  for (const line of readingLines({ decisions, questions })) print(line);
   if (suggested !== undefined) print(presetHint(suggested));
 }
 

@@ -1,9 +1,11 @@
 /** The files that a user names to read a table from them. */
+
 import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { InputFile } from '../adapters/import/input-file.ts';
 import { KeyedFile } from '../adapters/system/keyed-file.ts';
@@ -55,11 +57,12 @@ async function throughPipe(path: string, place: string, signal: AbortSignal): Pr
   const key = randomBytes(32);
   const file = await KeyedFile.create(place, key);
   try {
-    const source: AsyncIterable<Uint8Array> = path === STANDARD_INPUT ? process.stdin : createReadStream(path, { signal });
-    for await (const piece of source) {
-      signal.throwIfAborted();
-      file.append(piece);
-    }
+    const source: Readable = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
+    // A read of a silent pipe cannot be ended, so the signal ends a stream behind it.
+    const pieces = new PassThrough({ signal });
+    source.pipe(pieces);
+    source.on('error', (error: Error) => pieces.destroy(error));
+    for await (const piece of pieces) file.append(piece);
   } finally {
     await file.close();
   }

@@ -1,5 +1,7 @@
-/** What a command line says of a file that is to be read. */
+/** What a command line says of a file that is to be read, and what it prints of the reading. */
+import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
+import type { Reading } from '../dataset/import/reading.ts';
 import { argumentInvalid } from './arguments.ts';
 
 type Single =
@@ -62,4 +64,14 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
   );
   if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof ReadingAnswers]);
   return read.data;
+}
+
+/** What was decided, and what was taken where the file leaves it open. */
+export function readingLines({ decisions, questions }: Pick<Reading, 'decisions' | 'questions'>): readonly string[] {
+  return [
+    ...decisions.map((decision) => `- ${english(decision)}`),
+    ...questions.map(
+      ({ about, choices, suggested }) => `? ${english(about)} ${choices.map(english).join(' or ')}; taken for ${english(suggested)}`,
+    ),
+  ];
 }

@@ -27,7 +27,7 @@ import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments
 import { errorView, offerView, trialView } from './json-views.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
-import { type AnswerOptions, answersIn } from './reading-answers.ts';
+import { type AnswerOptions, answersIn, readingLines } from './reading-answers.ts';
 import { printTrial, stateWords, turnWords, unanswered } from './trade-words.ts';
 import { command } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
@@ -67,6 +67,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   if (options.scale.length + options.width.length + options.keyword.length > 0)
     tell('--scale, --width and --keyword have no effect: every decimal place is kept.');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+  const decided: string[] = [];
   const { datasetId } = await importTable(
     participant,
     files,
@@ -75,6 +76,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
       numeric: options.unit.map((pair) => pair.slice(0, pair.lastIndexOf('='))),
       pseudonymIndex,
       answers,
+      onReading: (reading) => decided.push(...readingLines(reading)),
       ...(columns === null ? {} : { columns }),
       ...(options.name ? { name: options.name } : {}),
     },
@@ -91,6 +93,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   addResult({ datasetId });
   print(`dataset ${datasetId}`);
   printColumns(await (await participant.tables).document(datasetId));
+  for (const line of decided) print(line);
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 

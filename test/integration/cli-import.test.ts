@@ -1,6 +1,8 @@
 /** Files that an owner gives to the command line. The network does not run: an import needs none. */
+
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -48,7 +50,7 @@ describe('a preset', () => {
     const read = JSON.parse(await does('dataset', 'inspect', march, '--preset', 'Tank 1', '--json'));
     expect(read).toMatchObject({ time: { first: '2024-04-03T10:00:00+01:00' }, columns: [{}, { name: 'level', min: '-999' }, {}] });
     const imported = await does('dataset', 'import', march, '--preset', 'Tank 1');
-    expect(imported).toContain('2 rows\ncolumn 1 "time": time\ncolumn 2 "level": number, m\nIt is imported');
+    expect(imported).toContain('2 rows\ncolumn 1 "time": time\ncolumn 2 "level": number, m\n- ');
     await does('dataset', 'preset', 'remove', 'Tank 1');
     expect(await does('dataset', 'preset', 'list')).toContain('No preset yet');
   });
@@ -75,10 +77,31 @@ describe('several files', () => {
 });
 
 describe('standard input', () => {
+  const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
+
+  test('ends by Ctrl-C while it is silent, and leaves no copy', async () => {
+    const temporary = mkdtempSync(join(folder, 'temporary-'));
+    const child = spawn(process.execPath, [main, 'dataset', 'inspect', '-'], {
+      env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', TMPDIR: temporary },
+    });
+    const copies = () => readdirSync(temporary).filter((name) => name.startsWith('vouchsafe-'));
+    await expect.poll(copies, { timeout: 60_000 }).toHaveLength(1);
+    child.kill('SIGINT');
+    expect(await once(child, 'exit')).toEqual([null, 'SIGINT']);
+    expect(copies()).toEqual([]);
+  });
+
   test('and pipes are read like files', async () => {
-    const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
     const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset inspect - <(printf 'time,x\\n2024-01-02,2\\n')`;
     const child = spawn('bash', ['-c', script, process.execPath, main], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });
     expect(await text(child.stdout)).toContain('2 rows, from 2024-01-01T00:00:00 to 2024-01-02T00:00:00');
   });
+});
+
+test('an import says what it decided and what it took for an open question', async () => {
+  const path = file('two.csv', 'a,b\n1,2\n3,4\n\nwhen,depth\n03/04/2026 10:00,1.5\n03/04/2026 11:00,2.5\n');
+  const output = await does('dataset', 'import', path, '--table', '2', '--zone', 'Europe/Berlin');
+  expect(output).toContain('column 2 "depth": number');
+  expect(output).toContain('- The file holds 2 tables. Only table 2 (lines 5 to 7) is read.');
+  expect(output).toContain('taken for month first');
 });

@@ -10,7 +10,7 @@ import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { fillTable, tableOf } from '../../dataset/import/filled-table.ts';
-import type { ColumnRecipe } from '../../dataset/import/reading.ts';
+import type { ColumnRecipe, Reading } from '../../dataset/import/reading.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
 import { isoOffset } from '../../dataset/import/times.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
@@ -67,6 +67,8 @@ export interface ImportChoices {
   readonly answers?: ReadingAnswers;
   /** Minutes east of UTC of the clock that wrote the times, unless the answers name its zone. */
   readonly offset?: number;
+  /** Told how the file is read. */
+  readonly onReading?: (reading: Reading) => void;
 }
 
 /** Work on tables, wherever it is done. Paths are known without it. */
@@ -98,7 +100,7 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, numeric, fileName, picked, columns: names, answers, offset = 0 }: ImportChoices,
+    { units, numeric, fileName, picked, columns: names, answers, offset = 0, onReading }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
     // The files are read to understand them, and again for their cells.
@@ -107,9 +109,10 @@ export class TableDatasets {
     const reading = await inspectTable(
       source,
       { ...(signal ? { signal } : {}), onProgress: tellHalf },
-      { zone: isoOffset(offset), ...answers },
+      { zone: offset === 0 ? 'UTC' : isoOffset(offset), ...answers },
     );
     isUnderstood = true;
+    onReading?.(reading);
     const { recipe } = reading;
     const found = reading.series.length > 0 ? reading.series : reading.columns;
     const chosen = picked === undefined ? placesNamed(found, names) : new Map(picked);
