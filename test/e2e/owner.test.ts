@@ -90,7 +90,7 @@ test('a request says what each dataset lacks, and one click fixes it', async () 
   await see('Yours: 3.5 bar');
   expect(await hands.button('Offer').count()).toBe(0);
   await hands.choose(/Water pressure.*Nearly fits/);
-  await see('Does your column “outlet” hold “pressure”?');
+  await see('Does your column “outlet (bar)” hold “pressure”?');
   await look('nearly');
   await hands.press('Yes, use this column');
   await hands.press('Encrypt & record');

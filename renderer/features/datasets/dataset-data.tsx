@@ -1,5 +1,6 @@
 /** The rows of a dataset. Only those in sight are loaded. */
 import { useCallback, useMemo } from 'react';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DatasetView, TablePlace } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -20,7 +21,7 @@ export function DatasetData({ dataset }: { readonly dataset: DatasetView }) {
         headers={columns.map(({ name, unit, type }) => ({
           label: name,
           align: type === 'number' ? ('end' as const) : ('start' as const),
-          ...(type === 'number' && unit !== '' ? { detail: unit } : {}),
+          ...(type === 'number' && unit !== '' ? { detail: unitForPeople(unit) } : {}),
         }))}
         totalRows={rows}
         loadPage={loadPage}

@@ -27,7 +27,6 @@ import { DatasetFacts } from './dataset-facts.tsx';
 import { datasetSteps, goesOnByItself, nextAction } from './dataset-progress.ts';
 import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
-import { DatasetTimeline } from './dataset-timeline.tsx';
 
 /** The detail beside the list. */
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
@@ -103,7 +102,6 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
             { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: dataset.offers, content: <DatasetSharing dataset={dataset} /> },
             { id: 'terms', label: t('tab.terms'), content: <DatasetSale dataset={dataset} /> },
-            { id: 'timeline', label: t('tab.timeline'), content: <DatasetTimeline dataset={dataset} /> },
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}
         />

@@ -1,8 +1,11 @@
 /** The details of a dataset: its file, its columns and its hashes. */
+
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DatasetView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Section, Stack, Text, Time } from '../../ui/index.ts';
 import styles from './dataset-facts.module.css';
+import { DatasetTimeline } from './dataset-timeline.tsx';
 import { WideTable } from './parts.tsx';
 
 /** The tab. */
@@ -40,7 +43,7 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
                 <tr key={source}>
                   <th scope="row">{name}</th>
                   <td>{t(`type.${type}`)}</td>
-                  <td>{type === 'text' || unit === '' ? '—' : unit}</td>
+                  <td>{type === 'text' || unit === '' ? '—' : unitForPeople(unit)}</td>
                 </tr>
               ))}
             </tbody>
@@ -48,6 +51,9 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
         </WideTable>
       </Section>
       <Hashes dataset={dataset} />
+      <Section title={t('tab.timeline')}>
+        <DatasetTimeline dataset={dataset} />
+      </Section>
     </Stack>
   );
 }

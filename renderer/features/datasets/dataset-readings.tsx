@@ -1,12 +1,14 @@
 /** What a dataset opens with: the chart of one column, its statistics, and the gaps between its readings. */
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { ColumnView, DatasetView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Chart, Figures, formatCount, formatTime, Query, Section, Select, Stack, Text } from '../../ui/index.ts';
+import { columnName } from '../catalogue/listing-facts.tsx';
 import styles from './dataset-data.module.css';
+import { brokenAt } from './series-gaps.ts';
 
 type Statistics = ResponseOf<'table.statistics'>;
 const buckets = 600;
@@ -27,7 +29,7 @@ export function DatasetReadings({ dataset: { datasetId, columns } }: { readonly 
             hideLabel
             value={String(column.source)}
             onChange={setChosen}
-            options={numbers.map(({ source, name, unit }) => ({ id: String(source), label: unit === '' ? name : `${name} (${unit})` }))}
+            options={numbers.map(({ source, name, unit }) => ({ id: String(source), label: columnName({ title: name, unit }) }))}
           />
         </div>
       )}
@@ -43,17 +45,15 @@ function Readings({ datasetId, column: { source, name, unit } }: { readonly data
   const [[from, to], setRange] = useState<readonly [number | null, number | null]>([null, null]);
   const series = useCall('table.series', { place, source, from, to, buckets }, { keepPrevious: true });
   const statistics = useCall('table.statistics', { place, source });
+  const drawn = useMemo(() => series.data && brokenAt(series.data, statistics.data?.time?.longest ?? []), [series.data, statistics.data]);
   return (
     <Query result={series}>
-      {({ axis, at, minimum, maximum }) => (
+      {(whole) => (
         <>
           <Chart
             label={name}
-            description={t('data.chart', { column: name, points: formatCount(at.length, language) })}
-            axis={axis}
-            at={at}
-            minimum={minimum}
-            maximum={maximum}
+            description={t('data.chart', { column: name, points: formatCount(whole.at.length, language) })}
+            {...(drawn ?? whole)}
             unit={unit}
             onRange={(start, end) => setRange([start, end])}
           />

@@ -15,7 +15,7 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../open-requirements/request-title.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
 import { totalOf } from './money.ts';
 
 /** "March 2026" for `2026-03`, "Year 2026" for `2026`. */

@@ -22,7 +22,7 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../open-requirements/request-title.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
 import { GrantDetail } from './grant-detail.tsx';
 import { isMyTurn, isOver, listedOffers, type OfferFilter } from './offer-turn.ts';
 

@@ -1,9 +1,11 @@
 /** The trial: each condition on the user's own data, before anything leaves this machine. */
 import { Check, X } from 'lucide-react';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { type Claim, figureText, type Slot } from '../../model/requirement-sentence.ts';
 import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
+import { columnName } from '../catalogue/listing-facts.tsx';
 import styles from './dry-run.module.css';
 
 /** Each condition with what the data has. `onChoose` gets the columns for all slots when the owner changes one. */
@@ -53,7 +55,7 @@ function SlotRow({
   readonly onChoose: (column: number) => void;
 }) {
   const t = useTexts('open-requirements');
-  const unit = slot.kind === 'number' ? slot.unit : '';
+  const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
   return (
     <li className={styles.slot}>
       <Select
@@ -62,7 +64,7 @@ function SlotRow({
         placeholder={t('dry-run.no-column')}
         isDisabled={columns.length === 0}
         onChange={(chosen) => onChoose(Number(chosen))}
-        options={columns.map(({ source, name, unit: own }) => ({ id: String(source), label: own === '' ? name : `${name} (${own})` }))}
+        options={columns.map(({ source, name, unit: own }) => ({ id: String(source), label: columnName({ title: name, unit: own }) }))}
       />
       {column !== null && fits ? (
         <ul className={styles.claims}>

@@ -5,6 +5,7 @@ import type { ColumnView, RequirementView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+import { columnName } from '../catalogue/listing-facts.tsx';
 
 /** The last step, once the trial has shown that the data meets the request. `answers` are the columns that answer it. */
 export function MakeOffer({
@@ -30,7 +31,7 @@ export function MakeOffer({
       () => undefined, // shown from the task's error
     );
   const columns = new Intl.ListFormat(language, { type: 'conjunction' }).format(
-    answers.map(({ name, unit }) => (unit === '' ? name : `${name} (${unit})`)),
+    answers.map(({ name, unit }) => t('sentence.quoted', { text: columnName({ title: name, unit }) })),
   );
   return (
     <Card title={t('make.title')}>

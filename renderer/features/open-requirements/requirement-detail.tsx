@@ -16,9 +16,9 @@ import {
   Time,
   usePersonName,
 } from '../../ui/index.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
 import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
-import { useRequestTitle } from './request-title.ts';
 import { RequirementWords } from './requirement-words.tsx';
 
 /** The user's datasets as they stand to the request; undefined while they are being compared. */

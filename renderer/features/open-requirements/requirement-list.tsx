@@ -21,8 +21,8 @@ import {
   Text,
   TitleCell,
 } from '../../ui/index.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
 import { bestFit, forDataset, listed, type OpenRequirement, offeredRequests, type RequirementFilter } from './matching.ts';
-import { useRequestTitle } from './request-title.ts';
 import { RequirementDetail } from './requirement-detail.tsx';
 import { useRequirementText } from './requirement-words.tsx';
 
