@@ -1,6 +1,6 @@
 /** The search over the screen: type a part of a name, and Enter opens what was found. */
 import { CornerDownLeft, Search } from 'lucide-react';
-import { useState } from 'react';
+import { type KeyboardEvent, useRef, useState } from 'react';
 import { Autocomplete, Dialog, Header, Input, Menu, MenuItem, MenuSection, Modal, ModalOverlay, SearchField } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import { matches } from '../ui/index.ts';
@@ -57,13 +57,24 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
     if (typeof to === 'string') navigate(to);
     else to();
   };
+  // An entry that arrives after the last key has no focus. Enter then opens the first one.
+  const menu = useRef<HTMLDivElement>(null);
+  const openFirst = (event: KeyboardEvent) => {
+    const first = sections[0]?.found[0];
+    if (event.key !== 'Enter' || event.nativeEvent.isComposing || first === undefined || menu.current?.querySelector('[data-focused]'))
+      return;
+    event.preventDefault();
+    event.stopPropagation();
+    follow(first.to);
+  };
   return (
     <Autocomplete inputValue={query} onInputChange={setQuery}>
       <SearchField aria-label={t('palette')} autoFocus className={styles.search ?? ''}>
         <Search />
-        <Input placeholder={t('palette.placeholder')} className={styles.input ?? ''} />
+        <Input onKeyDownCapture={openFirst} placeholder={t('palette.placeholder')} className={styles.input ?? ''} />
       </SearchField>
       <Menu
+        ref={menu}
         aria-label={t('palette')}
         className={styles.menu ?? ''}
         renderEmptyState={() => <p className={styles.none}>{t('palette.none')}</p>}

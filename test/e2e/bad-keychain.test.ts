@@ -81,7 +81,7 @@ test('after a reset nothing opens the key, nothing overwrites it, and a backup b
   await question.getByRole('button', { name: 'Cancel' }).click();
   expect(kept()).toEqual(before);
   await window.getByRole('button', { name: 'Restore from your 24 words or a backup' }).click();
-  await question.getByRole('button', { name: 'Begin anew' }).click();
+  await question.getByRole('button', { name: 'Start over' }).click();
   await window.getByRole('button', { name: /^Restore/ }).waitFor();
   const [aside, ...more] = setAside();
   expect(more).toEqual([]);

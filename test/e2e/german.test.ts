@@ -65,7 +65,7 @@ test('errors and notices are German', async () => {
   });
   const empty = join(newFolder(), 'leer.csv');
   writeFileSync(empty, '');
-  await drop(window, 'Datei hier ablegen', empty);
+  await drop(window, 'Dateien oder einen Ordner hierher ziehen', empty);
   expect(await alertOf(window, 'FILE_EMPTY')).toBe(
     'Die Datei leer.csv ist leer. Es wurde nichts daraus gelesen und nichts geändert. Wählen Sie eine Datei, die Daten enthält.',
   );
@@ -78,8 +78,14 @@ test('errors and notices are German', async () => {
   await record(window, datasetId);
   const { offerId } = await ask(window, 'offer.make', { requestId, datasetId, columns: null });
   await offered(window, offerId);
-  const notices = await until('the notice of the offer', shell.notices, (said) => said.length > 0, 120_000);
-  expect(notices).toEqual([
+  const notices = await until(
+    'the notice of the offer',
+    shell.notices,
+    (said) => said.some((text) => text.startsWith('Ein Angebot')),
+    120_000,
+  );
+  // Ada may have heard of the request before.
+  expect(notices.slice(-1)).toEqual([
     'Ein Angebot ist angekommen: Die Daten erfüllen Ihre Anfrage: Der Nachweis wurde geprüft. Sie können sie kaufen.',
   ]);
 

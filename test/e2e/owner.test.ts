@@ -45,9 +45,10 @@ async function publish(title: string, asks: string, unit: string, atMost: string
 }
 
 async function search(text: string, found: RegExp): Promise<void> {
+  await window.mouse.move(0, 0);
   await window.keyboard.press('ControlOrMeta+k');
   await window.getByRole('dialog').getByRole('searchbox').pressSequentially(text);
-  await window.getByRole('menuitem', { name: found }).and(window.locator('[data-focused]')).waitFor();
+  await window.getByRole('menuitem', { name: found }).first().waitFor();
   await window.keyboard.press('Enter');
 }
 

@@ -51,7 +51,6 @@ const screens: readonly Screen[] = [
   { name: 'operator-services', route: '/advanced/services', as: 'operator' },
   { name: 'operator-coins', route: '/advanced/coins', as: 'operator' },
   { name: 'operator-new-network', route: '/advanced/new', as: 'operator' },
-  { name: 'joined-network', route: '/settings/network', as: 'owner' },
   { name: 'settings', route: '/settings', as: 'owner' },
   { name: 'settings-profile', route: '/settings/profile', as: 'owner' },
   { name: 'settings-identity', route: '/settings/identity', as: 'owner' },

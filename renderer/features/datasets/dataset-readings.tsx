@@ -4,9 +4,9 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { ColumnView, DatasetView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Chart, Figures, formatCount, formatTime, Query, Section, Select, Stack, Text } from '../../ui/index.ts';
-import { columnName } from '../catalogue/listing-facts.tsx';
 import styles from './dataset-data.module.css';
 import { brokenAt } from './series-gaps.ts';
 

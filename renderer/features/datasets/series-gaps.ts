@@ -5,16 +5,14 @@ type Series = ResponseOf<'table.series'>;
 
 /** The series with an empty point in the middle of each gap. */
 export function brokenAt(series: Series, gaps: readonly { readonly from: number; readonly to: number }[]): Series {
-  return gaps.reduce((broken, { from, to }) => {
-    const { at, minimum, maximum } = broken;
+  const [at, minimum, maximum] = [[...series.at], [...series.minimum], [...series.maximum]];
+  for (const { from, to } of gaps) {
     const middle = (from + to) / 2;
     const place = at.findIndex((time) => time > middle);
-    if (place <= 0) return broken;
-    return {
-      ...broken,
-      at: at.toSpliced(place, 0, middle),
-      minimum: minimum.toSpliced(place, 0, null),
-      maximum: maximum.toSpliced(place, 0, null),
-    };
-  }, series);
+    if (place <= 0) continue;
+    at.splice(place, 0, middle);
+    minimum.splice(place, 0, null);
+    maximum.splice(place, 0, null);
+  }
+  return { ...series, at, minimum, maximum };
 }

@@ -3,9 +3,9 @@ import { Check, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import { type Claim, figureText, type Slot } from '../../model/requirement-sentence.ts';
 import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
-import { columnName } from '../catalogue/listing-facts.tsx';
 import styles from './dry-run.module.css';
 
 /** Each condition with what the data has. `onChoose` gets the columns for all slots when the owner changes one. */

@@ -4,8 +4,9 @@ import { useLocation } from 'wouter';
 import type { ColumnView, RequirementView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
-import { columnName } from '../catalogue/listing-facts.tsx';
+import { useTermsName } from '../catalogue/terms-of-use.tsx';
 
 /** The last step, once the trial has shown that the data meets the request. `answers` are the columns that answer it. */
 export function MakeOffer({
@@ -19,12 +20,16 @@ export function MakeOffer({
 }) {
   const t = useTexts('open-requirements');
   const language = useLanguage();
-  const [, navigate] = useLocation();
+  const [path, navigate] = useLocation();
   const make = useTask('offer.make');
   const network = useCall('network.status', {});
+  const termsOfUse = useCall('terms.attached', { datasetId }).data;
+  const termsName = useTermsName();
   const start = () =>
     make.run({ requestId, datasetId, columns: answers.map(({ source }) => source) }).then(
       (offer) => {
+        // Proving takes a while. The user may be on another screen or in another profile by now.
+        if (location.hash !== `#${path}`) return;
         toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
         navigate(`/grants/${offer.offerId}`);
       },
@@ -42,6 +47,9 @@ export function MakeOffer({
           <Notice kind="warning" title={t('make.exclusive')}>
             {t('make.exclusive-text', { time: formatTime(terms.exclusiveUntil * 1000, language) })}
           </Notice>
+        )}
+        {termsOfUse !== undefined && (
+          <Text>{termsOfUse === null ? t('make.no-terms') : t('make.terms', { name: termsName(termsOfUse) })}</Text>
         )}
         <Text tone="quiet">{t('make.public', { columns })}</Text>
         {network.data?.online === false ? <Notice kind="info">{t('make.offline')}</Notice> : null}
