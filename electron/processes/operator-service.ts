@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { readGenesisFile } from '../../core/adapters/ledger/genesis-file.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { AppError } from '../../core/base/app-error.ts';
+import { takeTurns } from '../../core/base/in-turn.ts';
 import { english, type Sentence } from '../../core/base/sentence.ts';
 import { paceSeries } from '../../core/ledger/pace.ts';
 import { createNetwork, ownChainId } from '../../core/services/network-creation.ts';
@@ -31,7 +32,7 @@ const blocksPage = 50;
 /** Points of the charts of a network's pace. */
 const paceParts = 120;
 /** A proxy that has not answered by then counts as not reachable. */
-const proxyAnswerMs = 2000;
+const proxyAnswerMs = 5000;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
 /** Main has put paths in place of the files' tokens. */
@@ -47,6 +48,8 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
     | Promise<{ readonly network: Network; readonly operator: NetworkOperator; readonly inspection: NetworkInspection }>
     | undefined;
 
+  // An upgrade opens the operator's home itself, while a window may be asking how the network stands.
+  const inTurn = takeTurns();
   const open = async () => {
     const { network } = readNetworkFile(await networkFileText(home));
     const inspection = inspectNetwork(network, await readGenesisFile(join(home, 'genesis.json')));
@@ -54,11 +57,16 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
   /** Opened once, when first needed; what failed is tried again at the next call. */
   const operating = () => {
-    opened ??= open().catch((error: unknown) => {
+    opened ??= inTurn(open).catch((error: unknown) => {
       opened = undefined;
       throw error;
     });
     return opened;
+  };
+  const close = async () => {
+    const working = opened?.catch(() => undefined); // the call that opened it has the error
+    opened = undefined;
+    await (await working)?.operator.close();
   };
   const changed = () => main.tell('data.changed', { topics: ['operator'] });
 
@@ -104,7 +112,8 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       create: (value: unknown, context: CallContext) => create(home, key, log, value, context),
       upgrade: async (): Promise<{ readonly proxies: number }> => {
         const onStep = (step: Sentence) => log(`made: ${english(step)}`);
-        const { proxies } = await upgradeNetwork({ home, lock, onStep, onProvingKeys: log });
+        const closed = close();
+        const { proxies } = await inTurn(() => closed.then(() => upgradeNetwork({ home, lock, onStep, onProvingKeys: log })));
         return { proxies: proxies.length };
       },
       'ownNetwork.blocks': blocks,
@@ -119,8 +128,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
     },
     async stop() {
       stopping.abort();
-      const working = await opened?.catch(() => undefined); // whoever asked for it to be opened has the error
-      await working?.operator.close();
+      await close();
     },
   };
 }

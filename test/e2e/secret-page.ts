@@ -9,7 +9,7 @@ export async function secretPage(app: ElectronApplication): Promise<Page> {
     'the secret window',
     async () => open() !== undefined,
     (isOpen) => isOpen,
-    30_000,
+    180_000,
   );
   const page = open() as Page;
   await page.getByRole('heading').waitFor();

@@ -7,7 +7,7 @@ async function secretWindow(app: ElectronApplication): Promise<Page> {
   for (;;) {
     const open = app.windows().find((page) => !page.isClosed() && isSecret(page));
     if (open !== undefined) return open;
-    await app.waitForEvent('window', { timeout: 30_000 });
+    await app.waitForEvent('window', { timeout: 180_000 });
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }

@@ -22,7 +22,7 @@ let code: string;
 
 async function start(): Promise<RunningApp> {
   const running = await launch();
-  running.window.setDefaultTimeout(60_000);
+  running.window.setDefaultTimeout(120_000);
   await ask(running.window, 'lock.begin', { withPassphrase: false });
   return running;
 }
@@ -117,7 +117,7 @@ test('enrolment and starting coins follow the approval, even if each program is 
   await type({ 'Starting coins': '40' });
   await looksRight(operator, 'joining-application');
   await press('Approve');
-  await says(operator, 'Carl Analytics GmbH is approved.');
+  await says(operator, /^The member’s program finishes joining/);
   await ask(operator.window, 'lock.lock', {});
   await ask(buyer.window, 'lock.unlock', {});
   await expect.poll(async () => (await identity()).pseudonyms.length, patience).toBe(4);

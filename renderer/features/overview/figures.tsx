@@ -1,12 +1,10 @@
 /** The figures of a network. Each leads to its screen. */
 
-import { Link } from 'wouter';
 import type { ApplicationView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Amount } from '../../ui/index.ts';
+import { Amount, Figures } from '../../ui/index.ts';
 import { type Month, totalOf } from '../settlement/statement.ts';
-import styles from './overview.module.css';
 
 interface FiguresProps {
   readonly networkId: string;
@@ -15,7 +13,7 @@ interface FiguresProps {
 }
 
 /** The row of figures. A dash stands for one that is not known. */
-export function Figures({ networkId, members, months }: FiguresProps) {
+export function NetworkFigures({ networkId, members, months }: FiguresProps) {
   const t = useTexts('overview');
   const validators = useCall('ownNetwork.validators', { networkId }).data?.groups.flat();
   const storage = useCall('ownNetwork.proxies', { networkId }).data;
@@ -25,13 +23,6 @@ export function Figures({ networkId, members, months }: FiguresProps) {
     storage: storage && t('of', { some: storage.filter(({ reachable }) => reachable).length, all: storage.length }),
     settlement: months && <Amount wei={totalOf(months.find(({ isOver }) => !isOver)?.lines ?? [], 'sold')} />,
   };
-  return (
-    <div className={styles.figures}>
-      {Object.entries(figures).map(([screen, value]) => (
-        <Link key={screen} to={`/${screen}`} className={styles.figure}>
-          <span>{t(`figure.${screen}`)}</span> <strong>{value ?? '–'}</strong>
-        </Link>
-      ))}
-    </div>
-  );
+  const items = Object.entries(figures).map(([screen, value]) => ({ label: t(`figure.${screen}`), value, to: `/${screen}` }));
+  return <Figures label={t('figures')} items={items} />;
 }

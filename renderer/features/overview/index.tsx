@@ -11,7 +11,7 @@ import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { monthName } from '../settlement/statement.ts';
 import { Backup } from './backup.tsx';
-import { Figures } from './figures.tsx';
+import { NetworkFigures } from './figures.tsx';
 import { PowerMenu } from './power-menu.tsx';
 
 /** The screen. */
@@ -70,7 +70,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
                 <ErrorPanel key={id} error={error} compact />
               ))}
               <TaskProgress task={starting} />
-              <Figures networkId={networkId} members={members} months={months} />
+              <NetworkFigures networkId={networkId} members={members} months={months} />
               {pending > 0 && (
                 <Notice
                   kind="warning"

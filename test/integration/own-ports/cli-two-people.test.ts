@@ -54,7 +54,7 @@ describe('two people with two homes', () => {
     const operator = { passphrase: 'the operator of the network' };
     const network = (words: string) => vouchsafe(words.split(' '), operator);
     const startServices = () => serve(['network', 'start', '--home', at('network')], SERVICES, operator);
-    expect((await network(`network create --home ${at('network')} --first-port 0`)).code).toBe(0);
+    expect((await network(`network create --home ${at('network')} --host 127.0.0.1 --first-port 0`)).code).toBe(0);
     services = await startServices();
     mkdirSync(at('elsewhere'));
     cpSync(at('network', 'network.json'), at('elsewhere', 'network.json'));
@@ -125,6 +125,11 @@ describe('two people with two homes', () => {
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('The market holds nothing');
     const activity = await carl.does(`activity ${offer}`);
     for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
+
+    const settlement = `network settlement --home ${at('network')}`;
+    const [, month, debtor] =
+      /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec((await network(settlement)).output) ?? [];
+    expect((await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).output).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
 
     // The phrase alone restores the pseudonym on another computer; enrolling it again changes nothing.
     const words = (await ada.does('identity phrase')).trim();
