@@ -28,7 +28,9 @@ export function eventsOfServices({ installation, services, tasks, window, words,
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   const tellOperator = (pkg: string): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
-    if (network === undefined) return;
+    // The user knows of a profile that is being set up here.
+    const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
+    if (network === undefined || isOwn) return;
     // It names nobody: a locked screen shows notices too.
     // It is shown even if the window has the focus, because a trader's screens do not show applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {

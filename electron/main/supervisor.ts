@@ -51,7 +51,17 @@ const stopMsMax = 10_000;
 /** Code of the error of a service that ended too often. */
 const leftAlone = 'SERVICE_FAILING';
 /** What services tell beside their log. */
-const eventNames = ['changed', 'data.changed', 'work', 'notice', 'renewed', 'watching', 'failed'] as const;
+const eventNames = [
+  'application-received',
+  'pseudonyms-enrolled',
+  'changed',
+  'data.changed',
+  'work',
+  'notice',
+  'renewed',
+  'watching',
+  'failed',
+] as const;
 
 type State = ServiceView['state'];
 

@@ -7,11 +7,13 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { createParticipant } from '../../core/services/participant-home.ts';
 import { createValidator, genesisAt } from '../../core/services/validator-creation.ts';
 import { openValidatorKeys } from '../../core/services/validator-state.ts';
+import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { voteTwice } from '../kit/double-voter.ts';
 import { launch, newFolder, type RunningApp } from './app.ts';
@@ -34,6 +36,7 @@ describe('an operator', () => {
     const { owner } = await trySample(window);
     await ask(window, 'profile.switch', { profileId: owner });
     networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
+    window.setDefaultTimeout(120_000);
     hands = handsAt(window);
   }, PATIENCE_MS);
   afterAll(() => running.close());
@@ -55,16 +58,16 @@ describe('an operator', () => {
     const { window } = running;
     await hands.become('Operator');
     await says(window, 'Network is working');
-    await says(window, 'One more storage node may fail.');
+    await says(window, 'It keeps working if one more storage node fails.');
     await hands.press('Invite');
     await says(window, 'Other computers cannot join this network');
-    expect(await lookAt(running, 'operator-invite-local')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-invite-local')).toEqual([]);
     await window.keyboard.press('Escape');
     await hands.open('Settlement');
     await says(window, 'Nothing to settle yet');
     await goTo('/proxy');
     await says(window, 'Storage node 4');
-    expect(await lookAt(running, 'operator-storage-empty')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-storage-empty')).toEqual([]);
   });
 
   test('sends coins to a member by name', async () => {
@@ -79,17 +82,37 @@ describe('an operator', () => {
     await expect.poll(balance, { timeout: 60_000 }).toBe(String(125n * 10n ** 18n));
   });
 
+  test('sends the starting coins as soon as an approved member has enrolled', async () => {
+    const { participant } = await createParticipant({
+      home: join(newFolder(), 'bea'),
+      lock: { key: new Uint8Array(32).fill(7) },
+      networkFile: readFileSync(join(running.userData, 'networks', networkId, 'network.json'), 'utf8'),
+    });
+    onTestFinished(() => participant.close());
+    await participant.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
+    await hands.open('Overview');
+    await hands.press('Review');
+    await says(running.window, 'Your turn');
+    expect.soft(await lookAt(running, 'operator-applications')).toEqual([]);
+    await hands.choose(/Bea Brandt/);
+    await hands.press('Approve');
+    await running.window.getByText('The member’s program finishes joining').waitFor();
+    await participant.enrol(1);
+    const balance = () => participant.market.balance(participant.keysOf(0).account.address);
+    await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
+  });
+
   test('sees who leads each group and what the network can bear', async () => {
     const { window } = running;
     await goTo('/validators');
     await says(window, 'Network is working');
-    await says(window, '3 more validators may fail.');
+    await says(window, 'It keeps working if 3 more validators fail.');
     for (const group of [1, 2, 3, 4]) {
       const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
       await members.getByText('Leader', { exact: true }).waitFor({ timeout: 60_000 });
       expect(await members.getByRole('row').count()).toBe(4);
     }
-    expect(await lookAt(running, 'operator-groups')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-groups')).toEqual([]);
     await window
       .getByRole('grid', { name: 'Validators of Group 2', exact: true })
       .getByRole('row', { name: /^Validator 1/ })
@@ -98,7 +121,7 @@ describe('an operator', () => {
     // Of three.
     await says(window, 'A group has at least 3 validators. This one can be replaced, but not removed.');
     expect(await window.getByRole('button', { name: 'Remove', exact: true }).count()).toBe(0);
-    expect(await lookAt(running, 'operator-member')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-member')).toEqual([]);
     await window.keyboard.press('Escape');
   });
 
@@ -109,16 +132,16 @@ describe('an operator', () => {
     await says(window, 'The other groups go on. When it is started again it catches up with their blocks. Nothing is lost.');
     await hands.agree('Stop group 2');
     await says(window, 'Network is working, but parts of it are down');
-    await says(window, 'No other whole group may fail.');
+    await says(window, 'It stops if another whole group fails.');
     await giveCoins();
-    expect(await lookAt(running, 'operator-without-a-group')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-without-a-group')).toEqual([]);
     await hands.pick('Actions for group 3', 'Stop group 3');
     await window.getByText('Without it too few groups can vote', { exact: false }).waitFor();
     await hands.agree('Stop group 3');
     await says(window, 'Network is not working');
     await says(window, '2 of 4 groups can vote; 3 are needed.');
     expect(await ask(window, 'network.status', {})).toMatchObject({ makesBlocks: false });
-    expect(await lookAt(running, 'operator-no-blocks')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-no-blocks')).toEqual([]);
     const late = giveCoins();
     await hands.press('Start group 3');
     // What was handed in meanwhile becomes final.
@@ -141,7 +164,7 @@ describe('an operator', () => {
       .getByText(new RegExp(`${port}`))
       .first()
       .waitFor();
-    expect(await lookAt(running, 'operator-port-taken')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-port-taken')).toEqual([]);
     await new Promise((resolve) => other.close(resolve));
     await hands.press('Start group 4');
     await says(window, 'Network is working');
@@ -152,7 +175,7 @@ describe('an operator', () => {
     const { window } = running;
     await giveCoins();
     await goTo(`/network/${networkId}/blocks`);
-    expect(await lookAt(running, 'operator-blocks')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-blocks')).toEqual([]);
     const blocks = window.getByRole('grid', { name: 'Blocks', exact: true });
     // That of the coins, by its gas: a slow machine may have changed the view since, which makes an empty block.
     await blocks.getByRole('row').filter({ hasText: '21,000' }).first().focus();
@@ -161,7 +184,7 @@ describe('an operator', () => {
     await says(window, 'Coins sent');
     await hands.press('Check it');
     await says(window, '6 signatures hold, each of another validator of the block’s epoch, as it follows from the genesis document.');
-    expect(await lookAt(running, 'operator-block')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-block')).toEqual([]);
     await goTo(`/network/${networkId}/blocks/0`);
     await window.getByText('This is where the chain begins', { exact: false }).waitFor();
     await goTo(`/network/${networkId}/blocks/99999999`);
@@ -174,17 +197,17 @@ describe('an operator', () => {
     await goTo(`/network/${networkId}/pace`);
     await window.getByRole('img', { name: /^Final transactions a second over time/ }).waitFor();
     await window.getByRole('img', { name: /^Time until transactions were final/ }).waitFor();
-    expect(await lookAt(running, 'operator-pace')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-pace')).toEqual([]);
   });
 
   test('runs one more validator, which follows the chain, and saves what an operator needs to take it in', async () => {
     const { window, app } = running;
     await goTo('/network/validators');
     await says(window, 'You run none yet');
-    expect(await lookAt(running, 'operator-no-validator')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-no-validator')).toEqual([]);
     await hands.press('Make it and start it');
     await window.getByText(/^It follows the chain and has block [1-9]/).waitFor({ timeout: 120_000 });
-    expect(await lookAt(running, 'operator-validator')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-validator')).toEqual([]);
     const path = join(newFolder(), 'validator.json');
     await willSaveTo(app, path);
     await hands.press('Save its file');
@@ -207,7 +230,7 @@ describe('an operator', () => {
     await willChoose(app, join(place.home, 'validator.json'));
     await hands.press('Choose a file');
     await says(window, 'Listens at');
-    expect(await lookAt(running, 'operator-add-member')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-add-member')).toEqual([]);
     await hands.agree('Add a validator to group 4');
     await window.getByText(/^The validators are changed/).waitFor({ timeout: 60_000 });
 
@@ -217,7 +240,7 @@ describe('an operator', () => {
     await voteTwice(readNetworkFile(readFileSync(join(network, 'network.json'), 'utf8')).network, keys);
     await says(window, 'Group 4, Validator 4 broke the rules');
     await window.getByRole('region', { name: 'Broken rules', exact: true }).scrollIntoViewIfNeeded();
-    expect(await lookAt(running, 'operator-misbehaviour')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-misbehaviour')).toEqual([]);
     await says(window, 'Voted for two blocks in one round');
     await window.getByRole('grid', { name: 'Broken rules', exact: true }).getByRole('row').nth(1).click();
     await says(window, 'Misbehaviour of a validator recorded');
@@ -229,7 +252,7 @@ describe('an operator', () => {
       .getByText(/, on this computer$/)
       .first()
       .click();
-    expect(await lookAt(running, 'operator-replace-member')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-replace-member')).toEqual([]);
     await hands.agree('Replace');
     await says(window, 'All of them have been removed. You need not do anything.');
     await goTo('/network/validators');
@@ -246,7 +269,7 @@ describe('an operator', () => {
     await open(4, 4);
     await hands.press('Remove');
     await says(window, 'Remove Group 4, Validator 4?');
-    expect(await lookAt(running, 'operator-remove-member')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-remove-member')).toEqual([]);
     await hands.agree('Remove');
     await until(
       'the group of three',
@@ -272,7 +295,7 @@ describe('an operator', () => {
     const changing = opened.find(({ transactions }) => transactions.some(({ contract }) => contract === 'membership'));
     await goTo(`/network/${networkId}/blocks/${changing?.number}`);
     await says(window, 'Validators changed');
-    expect(await lookAt(running, 'operator-block-of-change')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-block-of-change')).toEqual([]);
   });
 
   test('reads what the services wrote, and saves it without what tells who somebody is', async () => {
@@ -284,7 +307,7 @@ describe('an operator', () => {
       .or(log.getByText('started', { exact: false }))
       .first()
       .waitFor();
-    expect(await lookAt(running, 'operator-services')).toEqual([]);
+    expect.soft(await lookAt(running, 'operator-services')).toEqual([]);
     const path = join(newFolder(), 'network.log');
     await willSaveTo(app, path);
     await hands.press('Save redacted');

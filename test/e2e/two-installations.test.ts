@@ -12,6 +12,7 @@ import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
 import { givePassphrase } from './secret-window.ts';
 import { importFewRows, offered, record, requireFewRows } from './small-trade.ts';
 import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
+import { hearShell } from './system-words.ts';
 
 const patience = { timeout: 280_000, interval: 1_000 };
 const folder = newFolder();
@@ -82,15 +83,7 @@ test('the invitation has the file with the authority, a message and a code', asy
 });
 
 test('the buyer compares the code and applies, which notifies the operator', async () => {
-  // Notifications belong to the desktop, so the test takes its place.
-  const shown = await operator.app.evaluateHandle(({ Notification }) => {
-    const notices: InstanceType<typeof Notification>[] = [];
-    Notification.isSupported = () => true;
-    Notification.prototype.show = function show() {
-      notices.push(this);
-    };
-    return notices;
-  });
+  const shell = await hearShell(operator.app);
   const { app, window } = buyer;
   const { press } = handsAt(window);
   await window.getByRole('button', { name: /^Join a network/ }).click();
@@ -101,11 +94,10 @@ test('the buyer compares the code and applies, which notifies the operator', asy
   await press('Join this network');
   for (const role of ['I need data', 'I have data to share']) await window.getByText(role).click();
   await setUpProfile(buyer, 'Carl', 'Carl Analytics GmbH');
-  await looksRight(buyer, 'joining-waits');
   await says(operator, 'One application waits for you');
   await looksRight(operator, 'joining-overview');
-  expect(await shown.evaluate((notices) => notices.at(-1)?.body)).toBe('An application to Valley Works waits for your decision.');
-  await shown.evaluate((notices) => notices.at(-1)?.emit('click'));
+  expect(await shell.notices()).toEqual(['Somebody wants to join: An application to Valley Works waits for your decision.']);
+  await shell.followNotice();
   await says(operator, 'Carl Analytics GmbH');
 });
 

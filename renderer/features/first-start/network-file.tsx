@@ -33,7 +33,7 @@ function Contents({ file, onAccept, onOther }: NetworkFileProps & { readonly fil
             <Card title={network.name}>
               <Stack gap={3}>
                 <Text>{t('join.signer.help')}</Text>
-                <Text size="large" mono strong>
+                <Text size="title" strong>
                   {signerCode(network.signer)}
                 </Text>
                 <Text tone="quiet">{network.reach === null ? t('join.local') : t('join.host', { host: network.reach.host })}</Text>

@@ -89,7 +89,7 @@ function Steps({
       <Text strong as="h3">
         {t('invite.compare')}
       </Text>
-      <Text size="large" mono strong>
+      <Text size="title" strong>
         {signerCode(signer)}
       </Text>
       <Text size="small" tone="quiet">

@@ -11,7 +11,7 @@ const kinds = { working: 'success', weakened: 'warning', down: 'danger' } as con
 /** Nobody tells a window that a validator has failed. */
 const often = { everyMs: 3_000 };
 
-/** The notice. `children` add to its sentences. */
+/** The notice. `children` add to what may fail. */
 export function Health({
   network: { id: networkId, threshold, state },
   children,
@@ -33,9 +33,15 @@ export function Health({
   return (
     <Notice kind={kinds[standing]} title={t(`health.${standing}`)}>
       {!pkgRuns && <p>{t('health.noPkg')}</p>}
-      <p>{makesBlocks ? t('spareMembers', { count: membersToSpare }) : t('health.noBlocks')}</p>
-      {children}
-      <p>{storageToSpare < 0 ? t('health.noStorage') : t('spareStorage', { count: storageToSpare })}</p>
+      {!makesBlocks && <p>{t('health.noBlocks')}</p>}
+      {storageToSpare < 0 && <p>{t('health.noStorage')}</p>}
+      {standing !== 'down' && (
+        <>
+          <p>{t('spareMembers', { count: membersToSpare })}</p>
+          {children}
+          <p>{t('spareStorage', { count: storageToSpare })}</p>
+        </>
+      )}
     </Notice>
   );
 }

@@ -80,7 +80,9 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
                       {t('review')}
                     </LinkButton>
                   }
-                />
+                >
+                  {t('review.text')}
+                </Notice>
               )}
               {unsettled !== undefined && (
                 <Notice
@@ -91,7 +93,9 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
                       {t('settle')}
                     </LinkButton>
                   }
-                />
+                >
+                  {t('settle.text')}
+                </Notice>
               )}
             </>
           )}

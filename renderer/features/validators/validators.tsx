@@ -42,7 +42,7 @@ export function Validators({ network }: { readonly network: OwnNetworkView }) {
       {(seen) => (
         <Stack gap={8}>
           <Health network={network}>
-            {seen.resilience.makesBlocks && <p>{t('spareGroups', { count: seen.resilience.groupsToSpare })}</p>}
+            <p>{t('spareGroups', { count: seen.resilience.groupsToSpare })}</p>
           </Health>
           <Misbehaviour networkId={networkId} groups={seen.groups} onReplace={(key) => setChange({ kind: 'replace', key })} />
           <Section
