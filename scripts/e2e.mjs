@@ -116,7 +116,8 @@ async function mountSmallDisk(place) {
 export async function runOnDesktop(words, { place, environment, owned }) {
   await ensureSession();
   // The keyring is opened inside the session, so that the app finds it as it would on a desktop.
-  const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -a -s "-screen 0 1600x1000x24" "$@"`;
+  // "-s 0" turns off the screen saver, which would lock the app after ten minutes.
+  const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -a -s "-screen 0 1600x1000x24 -s 0" "$@"`;
   const command = ['dbus-run-session', '--', 'bash', '-c', session, 'bash', ...words];
   if (process.getuid() !== 0) return (await run(command[0], command.slice(1), { env: environment })).code;
   await ensureTestUser();
