@@ -10,6 +10,7 @@ import type { Participant } from '../services/participant.ts';
 import { pastTrades } from '../services/past-trades.ts';
 import { requestNamed } from '../services/selling.ts';
 import { agreeToTerms } from '../services/terms-of-use.ts';
+import { tradeTools } from '../services/trade-tools.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';
 import { parseRequirementDocument } from '../version-1/requirement-document.ts';
@@ -90,7 +91,7 @@ export async function publish(participant: Participant, options: PublishOptions)
   addResult({ requestId });
   print(`requirement ${requestId}`);
   const { address } = participant.keysOf(pseudonym).account;
-  if ((await participant.market.balance(address)) + (await participant.trade.balanceOf(address)) < price)
+  if ((await participant.market.balance(address)) + (await tradeTools(participant).trade.balanceOf(address)) < price)
     tell(`Nothing is locked yet, but your account holds less than the price: you need ${formatCoins(price)} coins to buy.`);
   tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
   await goOnPublishing(participant, requestId, options.home);

@@ -1,7 +1,7 @@
 /** What `vouchsafe network ...` does. */
 
 import { existsSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { recordedMisbehaviour } from '../adapters/chain/misbehaviour-client.ts';
 import { textFile } from '../adapters/system/text-file.ts';
@@ -12,17 +12,19 @@ import { createNetwork, networkShape } from '../services/network-creation.ts';
 import { networkFolders } from '../services/network-folders.ts';
 import { isUpgraded, upgradeNetwork } from '../services/network-upgrade.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
+import { retiredProxies } from '../sharing/network-proxies.ts';
 import { signerCode } from '../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, parseCoins, wholeNumber } from './arguments.ts';
 import { isoTime } from './json-views.ts';
 import type { MetricsOptions } from './metrics-option.ts';
-import { chainIdOf } from './network-source.ts';
+import { chainIdOf, type ReachOptions, reachOf } from './network-source.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, tell } from './output.ts';
+import { type ChangeOptions, change } from './proxy-actions.ts';
 import { asOperator, serveUntilStopped } from './service-actions.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
-interface CreateOptions extends HomeOptions {
+interface CreateOptions extends HomeOptions, ReachOptions {
   readonly name: string;
   readonly chain?: string;
   readonly chainId: string;
@@ -32,19 +34,12 @@ interface CreateOptions extends HomeOptions {
   readonly proxies: string;
   readonly threshold: string;
   readonly templates?: readonly string[];
-  readonly host?: string;
-  readonly certificate?: string;
-  readonly privateKey?: string;
   readonly firstPort: string;
 }
 
 /** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
-  const { host, certificate, privateKey } = options;
-  const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;
-  if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
-    throw argumentInvalid('--host, --certificate and --private-key go together');
-  const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
+  const reach = reachOf(options);
   if (options.templates !== undefined) tell('--templates has no effect: every network proves all requirements.');
   const created = await createNetwork({
     home: options.home,
@@ -96,8 +91,9 @@ async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<v
 }
 
 /** Upgrades a network whose services run by themselves. */
-export async function upgrade(options: HomeOptions): Promise<void> {
+export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult({ upgraded: false });
+  if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
   if (await isUpgraded(options.home)) return print('The network has the trade of version 2 already.');
   await upgradeHere(options.home, await lockOf(options));
   addResult({ upgraded: true });
@@ -152,6 +148,8 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
 export async function show(file: string): Promise<void> {
   const { network: content, signer } = readNetworkFile(await textFile(file, say`the network file`));
   addResult({ ...content, signer, signerCode: signerCode(signer) });
+  const earlier = content.markets.slice(0, -1).map(({ address }) => address);
+  const retired = retiredProxies(content).map(({ url }) => url);
   printFields({
     name: content.name,
     kind: content.development ? 'DEVELOPMENT: proving keys by one party' : 'proving keys by a ceremony',
@@ -162,6 +160,8 @@ export async function show(file: string): Promise<void> {
     market: content.contracts.tradeMarket ?? content.contracts.sharingMarket,
     PKG: content.pkg.url,
     proxies: `${content.threshold} of ${content.proxies.length}: ${content.proxies.map(({ url }) => url).join(', ')}`,
+    ...(earlier.length > 0 && { 'earlier markets': earlier.join(', ') }),
+    ...(retired.length > 0 && { 'retired proxies': retired.join(', ') }),
     ...(content.templates.length > 0 ? { templates: content.templates.join(', ') } : { trade: 'version 2' }),
   });
 }

@@ -44,8 +44,11 @@ export function networkCommand(): Command {
     .action(async (options) => (await actions()).start(options));
   network
     .command('upgrade')
-    .description('give a network of version 1 the trade of version 2; `network start` does it by itself on a chain of our own')
+    .description('make a new market with other storage nodes; without such options, give a network of version 1 the trade of version 2')
     .requiredOption('--home <folder>', 'folder of the network, whose validators run')
+    .option('--proxy <files...>', 'add the storage nodes of these files, which `proxy init` wrote; they must run')
+    .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
+    .option('--threshold <number>', 'how many storage nodes must answer in new trades; as before unless given')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).upgrade(options));
   network

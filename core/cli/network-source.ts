@@ -1,6 +1,6 @@
 /** Where a command learns of its network: from the home of one, or from a chain that exists. */
 
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
 import { chainFailure } from '../adapters/chain/ethers-transaction-sender.ts';
 import { textFile } from '../adapters/system/text-file.ts';
@@ -27,4 +27,19 @@ export async function chainIdOf(url: string): Promise<number> {
   } finally {
     provider.destroy();
   }
+}
+
+export interface ReachOptions {
+  readonly host?: string;
+  readonly certificate?: string;
+  readonly privateKey?: string;
+}
+
+/** How other machines reach what a command makes; undefined if they do not. */
+export function reachOf(options: ReachOptions) {
+  const { host, certificate, privateKey } = options;
+  const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;
+  if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
+    throw argumentInvalid('--host, --certificate and --private-key go together');
+  return host === undefined ? undefined : { host, ...(tls && { tls }) };
 }

@@ -2,6 +2,7 @@
 
 import { Command } from 'commander';
 import { metricsOption } from './metrics-option.ts';
+import { proxyCommand } from './proxy-commands.ts';
 
 const actions = () => import('./service-actions.ts');
 
@@ -28,12 +29,6 @@ export function serviceCommands(): Command[] {
     .option('--rpc-port <number>', 'where clients on this machine reach it; 0 takes any that is free at each start', '0')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).initValidator(options));
-  const proxy = new Command('proxy')
-    .description('run a semi-trusted proxy: ciphertexts, shares, fragments')
-    .requiredOption('--home <folder>', "the proxy's home")
-    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
-    .addOption(metricsOption())
-    .action(async (options) => (await actions()).runProxy(options));
   const pkg = new Command('pkg')
     .description('run the private key generator, or decide applications')
     .enablePositionalOptions()
@@ -64,5 +59,5 @@ export function serviceCommands(): Command[] {
     .option('--decide', 'pay the owner or the buyer now; without it the judge decides a day after the sale')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (offerId, options) => (await actions()).judge(offerId, options));
-  return [validator, pkg, proxy, judge];
+  return [validator, pkg, proxyCommand(), judge];
 }

@@ -1,5 +1,6 @@
 /** Options that every command about a home shares, and how it is unlocked. */
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
+import { isAppError } from '../base/app-error.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Participant } from '../services/participant.ts';
 import type { Documents } from '../sharing/documents.ts';
@@ -49,7 +50,13 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
   const { openParticipant } = await import('../services/participant-home.ts');
   const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError };
   let participant = await openParticipant(config);
-  if (await participant.renewNetwork()) {
+  const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
+    if (!isAppError(error)) throw error;
+    // A file that cannot be used must not keep anybody from their money on the markets that they know.
+    printError(error);
+    return false;
+  });
+  if (isRenewed) {
     await participant.close();
     participant = await openParticipant(config);
   }

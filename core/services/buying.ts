@@ -11,10 +11,11 @@ import { type Sentence, say } from '../base/sentence.ts';
 import { type Answer, readPublishedAnswer } from '../proofs/conditions/answer.ts';
 import { encodeSlots, UnusableClaim } from '../proofs/conditions/encoding.ts';
 import { exampleFor } from '../proofs/conditions/example.ts';
-import { tradeBinding } from '../proofs/conditions/identifiers.ts';
+import { tradeBinding, tradeRequestId } from '../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
+import { requireFreeElsewhere } from '../sharing/trade/markets.ts';
 import { describedHash } from '../sharing/trade/messages.ts';
 import { type BoughtWork, boughtDocument, boughtMachine, boughtWorkSchema } from '../sharing/trade/purchase-workflow.ts';
 import {
@@ -78,7 +79,12 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
     return proveStatement(participant.prover, 'requirement', statement, watch.signal);
   };
-  return advance(requestMachine(tradeTools(participant, watch), prove), work, { onState: ({ state }) => watch.onState?.(state) });
+  // A draft stays with the market for which its id was made.
+  const { markets, chain } = participant.network;
+  const market = markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, work.buyer, work.salt) === requestId);
+  return advance(requestMachine(tradeTools(participant, watch, market?.address), prove), work, {
+    onState: ({ state }) => watch.onState?.(state),
+  });
 }
 
 /** The home's own requests. */
@@ -156,7 +162,7 @@ export async function advanceBuying(
 ): Promise<BoughtWork> {
   const work = await beginBuying(participant, offerId);
   const tables = await participant.tables;
-  const { requirement } = await requestNamed(participant, work.requestId);
+  const { request, requirement } = await requestNamed(participant, work.requestId);
   const { words, answer: proved } = await participant.trade.offerWords(offerId);
   const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
   // The owner can change the words until the offer is bought. After that they keep nobody from the data.
@@ -167,9 +173,13 @@ export async function advanceBuying(
       remedy: 'Leave this offer alone.',
     });
   const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
-  const machine = boughtMachine(tradeTools(participant, watch), {
+  const machine = boughtMachine(tradeTools(participant, watch, request.market), {
     decided,
-    requireAgreed: () => requireAgreed(participant, work.offerId, words).then(() => describedHash(proved, words)),
+    requireAgreed: async () => {
+      await requireFreeElsewhere(participant.trade, request, work.datasetId);
+      await requireAgreed(participant, work.offerId, words);
+      return describedHash(proved, words);
+    },
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {

@@ -21,6 +21,8 @@ import type { CatalogueProxy } from '../sharing/trade/ports.ts';
 /** Where a member reads the catalogue. */
 export interface CatalogueSources {
   readonly proxies: readonly CatalogueProxy[];
+  /** Proxies of older markets. They may hold entries that the others lack, but need not answer. */
+  readonly retired?: readonly CatalogueProxy[];
   /** Proxies that have taken each change. */
   readonly quorum: number;
   readonly place: CataloguePlace;
@@ -35,7 +37,7 @@ const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array
 
 /** The entries that count, by name: all, or those for one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function readEntries(
-  { proxies, quorum, place, documents }: CatalogueSources,
+  { proxies, retired = [], quorum, place, documents }: CatalogueSources,
   only?: Hex,
 ): Promise<ReadonlyMap<string, Entry>> {
   const late = AbortSignal.timeout(READING_MS);
@@ -47,16 +49,18 @@ export async function readEntries(
   };
   const held = new Map<CatalogueProxy, readonly Entry[]>();
   let cause: AppError | undefined;
-  for await (const answer of answersOf(proxies, (proxy) => entriesAt(proxy, only, isSigned, late))) {
+  const asked = [...proxies, ...retired];
+  for await (const answer of answersOf(asked, (proxy) => entriesAt(proxy, only, isSigned, late))) {
     if ('failure' in answer) cause = answer.failure;
-    else if (answer.value !== null) held.set(proxies[answer.position] as CatalogueProxy, answer.value);
+    else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
+  const answered = proxies.filter((proxy) => held.has(proxy)).length;
   // All of so few proxies may have missed a change.
-  if (held.size <= proxies.length - quorum)
+  if (answered <= proxies.length - quorum)
     throw new AppError(
       'CATALOGUE_UNREACHABLE',
       {
-        what: say`Too few storage nodes show the catalogue: ${held.size} of ${proxies.length}.`,
+        what: say`Too few storage nodes show the catalogue: ${answered} of ${proxies.length}.`,
         consequence: 'Nothing was changed.',
         remedy: cause?.sentences.remedy ?? say`Try again later. If this stays, tell the operator of the network.`,
       },

@@ -1,5 +1,6 @@
 /** The proxies that keep the catalogue and terms of use for a member. */
 import type { AppError } from '../base/app-error.ts';
+import { retiredProxies } from '../sharing/network-proxies.ts';
 import { answersOf, failureToTell } from '../sharing/service-ports.ts';
 import type { CatalogueProxy } from '../sharing/trade/ports.ts';
 import type { CatalogueSources } from './catalogue-reading.ts';
@@ -10,7 +11,9 @@ import { requireUpgraded, tradeTools } from './trade-tools.ts';
 export function catalogueSources(participant: Participant, pseudonymIndex: number): CatalogueSources {
   requireUpgraded(participant);
   const { place, documents } = tradeTools(participant);
-  return { place, documents, proxies: participant.proxies(participant.keysOf(pseudonymIndex)), quorum: 2 * place.market.threshold - 1 };
+  const keys = participant.keysOf(pseudonymIndex);
+  const retired = participant.proxies(keys, retiredProxies(participant.network));
+  return { place, documents, proxies: participant.proxies(keys), retired, quorum: 2 * place.market.threshold - 1 };
 }
 
 /** Sends something to all proxies. Gives the reason if fewer than the quorum take it. */

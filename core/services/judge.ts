@@ -32,10 +32,12 @@ import type { TransactionSender } from '../sharing/chain.ts';
 import { type ChainDataRecord, type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { contractDomain, enrolmentTypes, hexOfLength } from '../sharing/enrolment.ts';
-import type { NetworkAuthority, TradeMarket } from '../sharing/network-file.ts';
+import type { NetworkAuthority, NetworkProxy } from '../sharing/network-file.ts';
+import { proxiesOfAll } from '../sharing/network-proxies.ts';
 import { Outbox } from '../sharing/outbox.ts';
 import { readHeader } from '../sharing/trade/header-check.ts';
-import type { TradeOffer, TradeReader } from '../sharing/trade/market.ts';
+import type { TradeOffer } from '../sharing/trade/market.ts';
+import type { Markets } from '../sharing/trade/markets.ts';
 import type { ComparisonAnswer } from '../sharing/trade/messages.ts';
 import type { JudgedFile } from './judge-thread.ts';
 import type { Applications, PkgAuthority } from './pkg-state.ts';
@@ -46,8 +48,7 @@ export interface JudgeOptions {
   readonly authority: PkgAuthority;
   readonly applications: Applications;
   readonly chain: ChainReader;
-  readonly trade: TradeReader;
-  readonly market: TradeMarket;
+  readonly trade: Markets;
   readonly sender: TransactionSender;
   readonly certificateAuthority?: NetworkAuthority | undefined;
   /** In wei. */
@@ -142,7 +143,9 @@ export class Judge {
     const judgement = await this.judge(offerId);
     const { address } = this.#account;
     if ((await this.#options.coinsOf(address)) < LOW_WEI) this.#options.log({ event: 'judge-needs-coins', data: { account: address } });
-    const call = { contract: 'tradeMarket', method: 'decide', arguments: [offerId, !judgement.ok] } as const;
+    const offer = await this.#options.trade.offer(offerId);
+    assert(offer !== null, 'an offer that was judged is on the chain');
+    const call = { contract: 'tradeMarket', address: offer.market, method: 'decide', arguments: [offerId, !judgement.ok] } as const;
     await this.#outbox.perform(`decide-${offerId}`, this.#account, call, this.#stopped.signal);
     const data = judgement.ok ? {} : { step: judgement.step, reason: judgement.reason };
     this.#options.log({ event: judgement.ok ? 'sale-paid' : 'sale-at-fault', data: { offerId: offerId.toString(), ...data } });
@@ -158,7 +161,7 @@ export class Judge {
       for (const [index, datasetId] of datasets.entries()) {
         const record = await this.#options.chain.dataRecord(datasetId);
         if (record === null) throw notComparable(say`The chain has no dataset ${datasetId}.`);
-        const opened = await this.#open(record, join(place, String(index)));
+        const opened = await this.#open(record, join(place, String(index)), proxiesOfAll(this.#options.trade.markets()));
         if ('reason' in opened) throw notComparable(say`The dataset ${datasetId} cannot be opened: ${verbatim(opened.reason)}.`);
         files.push({ ...opened, expected: { datasetId, datasetRoot: record.datasetRoot, asked: null } });
       }
@@ -230,13 +233,14 @@ export class Judge {
   }
 
   async #judgeOnce(offer: TradeOffer, asked: Asked): Promise<Judgement> {
-    const { chain, folder } = this.#options;
+    const { chain, trade, folder } = this.#options;
+    const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
     const record = await chain.dataRecord(offer.datasetId);
     assert(record !== null, 'an offered dataset is recorded');
     const place = join(folder, offer.offerId.toString());
     await rm(place, { recursive: true, force: true });
     try {
-      const opened = await this.#open(record, place);
+      const opened = await this.#open(record, place, proxies);
       if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
       const { datasetId, datasetRoot } = record;
       const file: JudgedFile = { ...opened, expected: { datasetId, datasetRoot, asked } };
@@ -247,11 +251,15 @@ export class Judge {
   }
 
   /** A recorded file in a folder of its own, with its key; or why its header does not open. */
-  async #open(record: ChainDataRecord, place: string): Promise<Omit<JudgedFile, 'expected'> | { readonly reason: string }> {
+  async #open(
+    record: ChainDataRecord,
+    place: string,
+    proxies: readonly NetworkProxy[],
+  ): Promise<Omit<JudgedFile, 'expected'> | { readonly reason: string }> {
     const { engine, authority, network, random } = this.#options;
     await mkdir(place, { recursive: true, mode: 0o700 });
     const ciphertext = join(place, 'file');
-    const encoded = await this.#download(record, ciphertext);
+    const encoded = await this.#download(record, ciphertext, proxies);
     const reading = readHeader(engine, network, record, encoded);
     if (reading.kind !== 'recorded') return { reason: english(reading.reason) };
     const { header, context } = reading;
@@ -294,13 +302,17 @@ export class Judge {
   }
 
   /** File and header as the chain names them, from any proxy. */
-  async #download(record: ChainDataRecord, destination: string): Promise<{ readonly header: Hex; readonly context: Hex }> {
-    const { market, engine, network, clock, random, patienceMs = patienceOf } = this.#options;
+  async #download(
+    record: ChainDataRecord,
+    destination: string,
+    proxies: readonly NetworkProxy[],
+  ): Promise<{ readonly header: Hex; readonly context: Hex }> {
+    const { engine, network, clock, random, patienceMs = patienceOf } = this.#options;
     const signer = { keyId: this.#account.address, key: await this.#enrolled() };
     const bytes = Number(record.ciphertextSize);
     let failure: unknown = new Error('no proxy has the recorded header');
-    for (const { url, index, signingKey } of market.proxies) {
-      const proxy = new ProxyClient({ url, authority: this.#options.certificateAuthority, index, signingKey, clock, random, signer });
+    for (const { url, index, signingKey, authority = this.#options.certificateAuthority } of proxies) {
+      const proxy = new ProxyClient({ url, authority, index, signingKey, clock, random, signer });
       // The next proxy goes on with the part that is there.
       const patience = AbortSignal.timeout(patienceMs(bytes));
       const signal = AbortSignal.any([this.#stopped.signal, patience]);

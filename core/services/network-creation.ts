@@ -36,6 +36,7 @@ import { chainIdMax, type GenesisDocument, genesisHash } from '../ledger/genesis
 import { marketCircuits } from '../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../proofs/verifying-key.ts';
 import { type Network, type NetworkCircuit, type NetworkContent, readNetworkFile, signNetworkFile } from '../sharing/network-file.ts';
+import { firstProxies } from '../sharing/network-proxies.ts';
 import { certifyServices } from './network-certificates.ts';
 import { type NetworkShape, networkFolders } from './network-folders.ts';
 import { openOperatorKeys } from './network-operator.ts';
@@ -105,7 +106,7 @@ export async function ownChainId(home: string): Promise<number> {
 export async function networkShape(home: string): Promise<NetworkShape> {
   const { network } = readNetworkFile(await textFile(join(home, 'network.json'), say`the file of the network`));
   const genesis = await storedGenesis(home);
-  return { proxies: network.proxies.length, groups: genesis?.validators.map(({ length }) => length) ?? [] };
+  return { proxies: firstProxies(network).proxies.length, groups: genesis?.validators.map(({ length }) => length) ?? [] };
 }
 
 async function storedGenesis(home: string): Promise<GenesisDocument | null> {

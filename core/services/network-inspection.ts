@@ -123,7 +123,8 @@ function callOf(to: Hex | null, data: string, network: Network): TransactionCall
   const contracts = { ...network.contracts, misbehaviourRecords: misbehaviourAddress };
   const isVerifier = network.markets.some(({ verifier }) => verifier === to);
   const named = (Object.keys(contracts) as (keyof typeof contracts)[]).find((name) => contracts[name] === to);
-  const contract = isVerifier ? 'groth16Verifier' : (named ?? null);
+  const isMarket = network.markets.some(({ address }) => address === to);
+  const contract = isVerifier ? 'groth16Verifier' : isMarket ? 'tradeMarket' : (named ?? null);
   if (data === '0x') return { kind: 'transfer', contract, method: null };
   const method = contract === null ? null : (loadContractArtifact(contract).abi.getFunction(data.slice(0, 10))?.name ?? null);
   return { kind: 'call', contract, method };

@@ -1,17 +1,19 @@
 /**
  * Takes over a newer network file from the network's services.
  *
- * Invariant: whoever has the operator's key can name other proxies, but no other contracts: signer, chain, registry, records and public parameters stay,
- * and a new market must have the code that this program knows. Otherwise a stolen key could move everybody's money.
+ * Invariant: whoever has the operator's key can name other proxies, but no other contracts: signer, chain, registry, records, markets and public parameters
+ * stay, and a new market must have the code that this program knows. Otherwise a stolen key could move everybody's money.
  */
 import { join } from 'node:path';
 import { isKnownCode } from '../adapters/chain/code-check.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
+import type { Destination } from '../adapters/http/outgoing.ts';
 import { ServiceConnection } from '../adapters/http/service-connection.ts';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
+import { textFile } from '../adapters/system/text-file.ts';
 import { AppError } from '../base/app-error.ts';
 import { utf8 } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
@@ -34,50 +36,65 @@ export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
       pkg.parameters,
       pkg.enrolmentAddress,
     ]);
-  return next.network.serial > known.network.serial && fixed(next) === fixed(known);
+  const keepsMarkets = known.network.markets.every(({ address }, position) => next.network.markets[position]?.address === address);
+  return next.network.serial > known.network.serial && fixed(next) === fixed(known) && keepsMarkets;
 }
 
-/** Asks PKG and proxies for a newer file and puts it into the home. Gives the network if there was one; what cannot be reached has none. */
-export async function renewNetworkFile(home: string, known: SignedNetwork, rpcUrl?: string): Promise<Network | undefined> {
-  const { pkg, proxies } = known.network;
-  for (const url of [pkg.url, ...proxies.map((proxy) => proxy.url)]) {
-    const text = await fileAt(url, known.network);
-    const next = text === null ? null : readable(text);
-    if (text === null || next === null || !mayReplace(known, next)) continue;
-    await requireKnownContracts(next.network, rpcUrl);
-    await writeFileAtomically(join(home, networkFileName), utf8(text));
-    return next.network;
-  }
-  return undefined;
+/** A network with the text of its file. */
+export interface HeldNetwork extends SignedNetwork {
+  readonly text: string;
 }
 
-/** Null for a file that its operator did not sign: one service that lies keeps nobody from the others. */
-function readable(text: string): SignedNetwork | null {
-  try {
-    return readNetworkFile(text);
-  } catch (error) {
-    if (error instanceof AppError) return null;
-    throw error;
-  }
+export async function networkIn(home: string): Promise<HeldNetwork> {
+  const text = await textFile(join(home, networkFileName), say`the file of the network in this home`);
+  return { ...readNetworkFile(text), text };
 }
 
-async function fileAt(url: string, { authority }: Network): Promise<string | null> {
+interface Asking {
+  readonly rpcUrl?: string | undefined;
+  /** The PKG does not ask itself. */
+  readonly isPkg?: boolean;
+  /** Ends the wait for services. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Asks for a newer file and puts it into the home. Gives the network if there was one; what cannot be reached has none. */
+export async function renewNetworkFile(home: string, known: SignedNetwork, asking: Asking = {}): Promise<Network | undefined> {
+  const next = await newerFile(known, asking);
+  if (next === undefined) return undefined;
+  await requireKnownContracts(next.network, known.network, asking.rpcUrl);
+  await writeFileAtomically(join(home, networkFileName), utf8(next.text));
+  return next.network;
+}
+
+/** The PKG's answer is enough: nobody can receive data on a market that it does not know. */
+async function newerFile(known: SignedNetwork, { isPkg, signal }: Asking): Promise<HeldNetwork | undefined> {
+  const { network } = known;
+  const ofPkg = isPkg ? null : await networkAt(network.pkg, network, signal);
+  const files = ofPkg === null ? await Promise.all(network.proxies.map((proxy) => networkAt(proxy, network, signal))) : [ofPkg];
+  const newer = files.filter((file) => file !== null).filter((file) => mayReplace(known, file));
+  return newer.sort((left, right) => right.network.serial - left.network.serial)[0];
+}
+
+/** The file that a service hands out. Null if it is silent, is of version 1, or gives a file that nobody signed. */
+export async function networkAt(service: Destination, network: Network, signal?: AbortSignal): Promise<HeldNetwork | null> {
+  const { url, authority = network.authority } = service;
   const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });
   try {
-    return (await connection.requestJson({ method: 'GET', path: '/v2/network' }, networkAnswerSchema)).file;
+    const { file: text } = await connection.requestJson({ method: 'GET', path: '/v2/network', signal }, networkAnswerSchema);
+    return text === null ? null : { ...readNetworkFile(text), text };
   } catch (error) {
-    // Services of version 1 do not know the question.
-    if (error instanceof AppError) return null;
+    if (error instanceof AppError || signal?.aborted) return null;
     throw error;
   }
 }
 
 /** @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE` */
-async function requireKnownContracts(network: Network, rpcUrl: string | undefined): Promise<void> {
+async function requireKnownContracts(network: Network, known: Network, rpcUrl: string | undefined): Promise<void> {
   const provider = providerOf(network, rpcUrl);
   try {
     await checkNetworkOnChain(provider, network);
-    for (const { address, verifier } of network.markets) {
+    for (const { address, verifier } of network.markets.slice(known.markets.length)) {
       if ((await isKnownCode(provider, 'tradeMarket', address)) && (await isKnownCode(provider, 'groth16Verifier', verifier))) continue;
       throw new AppError('NETWORK_CODE_UNKNOWN', {
         what: 'The operator has signed a network file with a contract that this program does not know.',

@@ -9,14 +9,14 @@ import type { z } from 'zod';
 import { BlockClock } from '../adapters/chain/block-clock.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
 import { type ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
-import { createEthersTrade } from '../adapters/chain/ethers-trade.ts';
+import { createEthersMarkets } from '../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../adapters/chain/ethers-transaction-sender.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
 import { datasetPaths, settleFolders } from '../adapters/datasets/home-folders.ts';
 import { TableDatasets, type TableWorkshop } from '../adapters/datasets/table-datasets.ts';
 import type { HomeStore } from '../adapters/home/home-store.ts';
 import { PkgClient } from '../adapters/http/pkg-client.ts';
-import { ProxyClient } from '../adapters/http/proxy-client.ts';
+import type { ProxyClient } from '../adapters/http/proxy-client.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../adapters/proving/artifact-store.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { createProver, type FilesOfCircuit, type ProvingFiles } from '../adapters/proving/prover.ts';
@@ -38,16 +38,16 @@ import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Prover } from '../proofs/proof.ts';
-import { type FinalTransaction, noContract, type TransactionSender } from '../sharing/chain.ts';
+import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import { datasetDocument } from '../sharing/dataset-record.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { enrolmentBatchMax } from '../sharing/enrolment.ts';
-import { type Network, readNetworkFile } from '../sharing/network-file.ts';
+import { type Network, type NetworkProxy, readNetworkFile } from '../sharing/network-file.ts';
 import { Outbox } from '../sharing/outbox.ts';
 import type { ApplicationStatus } from '../sharing/pkg-messages.ts';
 import type { ProxyPort, TransferOptions } from '../sharing/service-ports.ts';
-import type { TradeReader } from '../sharing/trade/market.ts';
+import type { Markets } from '../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy, TradePkg } from '../sharing/trade/ports.ts';
 import { bring } from '../sharing/workflow.ts';
 import { FirstDatasets } from '../version-1/dataset-files.ts';
@@ -56,6 +56,7 @@ import { createEthersMarket } from '../version-1/ethers-market.ts';
 import type { MarketReader } from '../version-1/market.ts';
 import { renewNetworkFile } from './network-renewal.ts';
 import { type Identity, identityDocument, identitySchema, recordsIn } from './person-home.ts';
+import { proxyClients } from './proxy-clients.ts';
 
 /** How to open a participant's home. */
 export interface ParticipantConfig {
@@ -95,6 +96,7 @@ interface Parts {
 
 /** Pseudonyms that one call enrols. */
 const ENROLMENT_BATCH = 4;
+const RENEWAL_MS = 3000;
 
 const roleWords = { owner: say`owner`, consumer: say`consumer` };
 
@@ -106,12 +108,13 @@ export class Participant {
   readonly documents: Documents;
   readonly chain: ChainReader;
   readonly market: MarketReader;
-  /** The market of version 2, where the network has one. */
-  readonly trade: TradeReader;
+  /** The markets of version 2. */
+  readonly trade: Markets;
   readonly blockClock: BlockClock;
   readonly outbox: Outbox;
   readonly prover: Prover;
-  readonly proxies: (keys: PseudonymKeys) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
+  /** Those of the newest market, unless others are listed. */
+  readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg: TradePkg;
   readonly transfer: TransferOptions;
   readonly clock = systemClock;
@@ -159,23 +162,10 @@ export class Participant {
     this.outbox = new Outbox(this.documents, this.#checkedSender());
     this.chain = createEthersChainReader(provider, network.contracts, confirmations);
     this.market = createEthersMarket(provider, network.contracts, confirmations);
-    this.trade = createEthersTrade(provider, network.contracts, confirmations);
+    this.trade = createEthersMarkets(provider, { network });
     this.blockClock = new BlockClock(provider);
-    const clients = (signer?: PseudonymKeys) =>
-      network.proxies.map(
-        ({ url, index, signingKey }) =>
-          new ProxyClient({
-            url,
-            authority: network.authority,
-            index,
-            signingKey,
-            clock: systemClock,
-            random: systemRandom,
-            ...(signer ? { signer: { keyId: signer.account.address, key: signer.requestKey } } : {}),
-          }),
-      );
-    this.proxies = clients;
-    this.#proxyClients = clients();
+    this.proxies = (keys, listed = network.proxies) => proxyClients(network, listed, keys);
+    this.#proxyClients = proxyClients(network, network.proxies);
     const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, this.#proxyClients);
     this.#workplace = config.workplace ?? {
       prover: (filesOf) => createProver(filesOf),
@@ -210,13 +200,14 @@ export class Participant {
   }
 
   /**
-   * Looks for a newer network file where the network trades by version 1, and puts it into the home: whoever opens that again trades by it. Gives
-   * whether there was one. @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
+   * Looks for a newer network file and puts it into the home, which then has to be opened again. Gives whether there was one.
+   * @param isNeeded waits for slow services; otherwise work that needs no network is not held up
+   * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
-  async renewNetwork(): Promise<boolean> {
-    if (this.network.markets.length > 0) return false;
+  async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
     const known = { network: this.network, signer: this.#identity.networkSigner };
-    return (await renewNetworkFile(this.home, known, this.#rpcUrl)) !== undefined;
+    const signal = isNeeded ? undefined : AbortSignal.timeout(RENEWAL_MS);
+    return (await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal })) !== undefined;
   }
 
   /** Compares the chain with the network file, once; every transaction waits for it. @throws AppError `NETWORK_CHAIN_MISMATCH` */
@@ -421,20 +412,22 @@ export class Participant {
     const held = credits.filter(({ wei }) => wei > 0n);
     const payments = [];
     // Where nothing is held, the newest market says so.
-    for (const { contract } of held.length > 0 ? held : credits.slice(0, 1))
+    for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
       payments.push(
-        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { contract, method: 'withdraw', arguments: [to] }),
+        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
       );
     return payments.at(-1) as FinalTransaction;
   }
 
   /** The newest market first. That of version 1 keeps what it had credited before the network was upgraded. */
-  async #credits(address: Hex): Promise<readonly { readonly contract: 'tradeMarket' | 'sharingMarket'; readonly wei: bigint }[]> {
+  async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
     const { markets, contracts } = this.network;
-    return [
-      ...(markets.length > 0 ? [{ contract: 'tradeMarket' as const, wei: await this.trade.balanceOf(address) }] : []),
-      ...(contracts.sharingMarket === noContract ? [] : [{ contract: 'sharingMarket' as const, wei: await this.market.credit(address) }]),
-    ];
+    const credits = [];
+    for (const { address } of markets.toReversed())
+      credits.push({ contract: 'tradeMarket' as const, address, wei: await this.trade.at(address).balanceOf(account) });
+    if (contracts.sharingMarket !== noContract)
+      credits.push({ contract: 'sharingMarket' as const, wei: await this.market.credit(account) });
+    return credits;
   }
 
   /** Forgets the keys, ends the prover and lets others use the home. */

@@ -18,7 +18,7 @@ import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import { encodeIdentityKey } from '../crypto/scheme-encodings.ts';
 import type { ChainReader } from '../sharing/chain-reader.ts';
 import { identityKeyLabel, identityKeyRequestSchema, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
-import type { TradeReader } from '../sharing/trade/market.ts';
+import type { Markets } from '../sharing/trade/markets.ts';
 import { type Applications, type PkgAuthority, recordIssuance } from './pkg-state.ts';
 import { enrolmentRevoked, type RequestAuthentication } from './request-authentication.ts';
 
@@ -28,8 +28,8 @@ interface IdentityKeysOptions {
   readonly applications: Applications;
   readonly authentication: RequestAuthentication;
   readonly chain: ChainReader;
-  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex; readonly sharingMarket: Hex; readonly tradeMarket?: Hex };
-  readonly trade: TradeReader | undefined;
+  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex; readonly sharingMarket: Hex };
+  readonly trade: Markets | undefined;
   readonly database: DatabaseSync;
   readonly clock: Clock;
   readonly random: Random;
@@ -78,7 +78,7 @@ export class PkgIdentityKeys {
         remedy: 'Sign with the pseudonym in the identity.',
       });
     // What was sold is owed, whatever becomes of the buyer.
-    const isSale = identity.kind === 'receive' && identity.contract === this.#options.network.tradeMarket;
+    const isSale = identity.kind === 'receive' && this.#markets().includes(identity.contract);
     if (!isSale && entity.revoked) throw enrolmentRevoked();
     if (!isSale && applications.byPseudonym(entity.pseudonym)?.state === 'revoked')
       throw new AppError('PKG_PSEUDONYM_REVOKED', {
@@ -100,6 +100,10 @@ export class PkgIdentityKeys {
     return { version: pkgMessagesVersion, identity: text, box: toHex(box) };
   }
 
+  #markets(): Hex[] {
+    return this.#options.trade?.markets().map(({ address }) => address) ?? [];
+  }
+
   #identityOfNetwork(text: string): Identity {
     const { network } = this.#options;
     let identity: Identity;
@@ -113,7 +117,7 @@ export class PkgIdentityKeys {
         remedy: 'Ask with an identity as docs/formats.md defines it.',
       });
     }
-    const contracts = identity.kind === 'dataset' ? [network.dataRecords] : [network.sharingMarket, network.tradeMarket];
+    const contracts = identity.kind === 'dataset' ? [network.dataRecords] : [network.sharingMarket, ...this.#markets()];
     if (identity.chainId !== network.chainId || !contracts.includes(identity.contract))
       throw new AppError('PKG_IDENTITY_OTHER_NETWORK', {
         what: 'The identity names another chain or contract than those of this network.',
@@ -124,10 +128,10 @@ export class PkgIdentityKeys {
   }
 
   async #ownerOnChain(identity: Identity): Promise<Hex | undefined> {
-    const { chain, trade, network } = this.#options;
+    const { chain, trade } = this.#options;
     if (identity.kind === 'dataset') return (await chain.dataRecord(identity.datasetId))?.owner;
-    if (identity.contract !== network.tradeMarket) return (await chain.offer(identity.offerId))?.consumer;
-    const offer = await trade?.offer(identity.offerId);
+    if (!this.#markets().includes(identity.contract)) return (await chain.offer(identity.offerId))?.consumer;
+    const offer = await trade?.at(identity.contract).offer(identity.offerId);
     return offer?.state === 'sold' || offer?.state === 'paid' ? offer.buyer : undefined;
   }
 }

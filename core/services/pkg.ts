@@ -62,17 +62,16 @@ export interface PkgConfig {
     readonly entityRegistry: Hex;
     readonly dataRecords: Hex;
     readonly sharingMarket: Hex;
-    readonly tradeMarket?: Hex;
   };
   /** Where the network trades by version 2. */
-  readonly sales?: Pick<JudgeOptions, 'market' | 'trade' | 'sender' | 'coinsOf' | 'certificateAuthority'>;
+  readonly sales?: Pick<JudgeOptions, 'trade' | 'sender' | 'coinsOf' | 'certificateAuthority'>;
   /** Ed25519 public key of the operator, who decides applications. */
   readonly operatorKey: Hex;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
   /** Text of the signed network file, for those who have an older one. */
-  readonly networkFile?: string;
+  readonly networkFile?: () => string;
   readonly limits?: Partial<PkgLimits>;
   readonly httpLimits?: Partial<HttpLimits>;
 }
@@ -170,7 +169,7 @@ async function addPkg(config: PkgConfig, database: DatabaseSync, app: FastifyIns
     enrolmentAddress: authority.enrolmentAccount.address.toLowerCase() as Hex,
   };
   app.get('/v1/info', async () => info);
-  app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile ?? null }));
+  app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile?.() ?? null }));
   enrolments.addRoutes(app);
   identityKeys.addRoutes(app);
   if (sales === undefined) return undefined;

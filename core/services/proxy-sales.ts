@@ -21,16 +21,16 @@ import type { ChainDataRecord, ChainEntity, ChainReader } from '../sharing/chain
 import type { TradeMarket } from '../sharing/network-file.ts';
 import { proxyMessagesVersion, type SignedFragment, type StoredGrant } from '../sharing/proxy-messages.ts';
 import { identityOfDataset, readHeader } from '../sharing/trade/header-check.ts';
-import { isServed, KEPT_SECONDS, type TradeReader, type TradeRequest } from '../sharing/trade/market.ts';
+import { isServed, KEPT_SECONDS, type TradeRequest } from '../sharing/trade/market.ts';
+import { type Markets, requireFreeElsewhere } from '../sharing/trade/markets.ts';
 import { saleFragmentSchema, saleGrantSchema, signReceipt, tradeMessagesVersion } from '../sharing/trade/messages.ts';
 import { decoded, type ProxyHeaders } from './proxy-headers.ts';
 import type { ProxyShares } from './proxy-shares.ts';
 import type { ProxyKeys } from './proxy-state.ts';
 
-/** The market that a proxy serves, and how it is read. */
+/** The markets that a proxy serves. */
 export interface SaleMarket {
-  readonly market: TradeMarket;
-  readonly trade: TradeReader;
+  readonly trade: Markets;
 }
 
 interface SalesOptions extends SaleMarket {
@@ -143,19 +143,22 @@ export class ProxySales {
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
     if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;
     if (offer?.state === 'at-fault' || offer?.state === 'no-verdict') return null;
-    const deadline = (await trade.request(request_id))?.deadline ?? 0n;
+    // The request was final when the proxy signed. If it is unknown now, the network file or the chain's node is behind.
+    const deadline = (await trade.request(request_id))?.deadline ?? now;
     return now <= deadline ? deadline : null;
   }
 
   async #keep(request: FastifyRequest, offerName: string): Promise<Hex> {
-    const { database, engine, shares, keys, network, market, log } = this.#options;
+    const { database, engine, shares, keys, network, trade, log } = this.#options;
     const owner = await this.#options.authenticateOwner(request);
     takeFromRate(this.#options.heavyLimiter, owner.pseudonym, say`proxy`);
     const body = readJsonBody(bodyBytes(request), saleGrantSchema);
     const context = decoded(say`grant context`, () => decodeGrantContext(fromHex(body.context)));
     if (context.offerId.toString() !== offerName) throw refused(say`it is for another offer than the address names`);
+    const market = this.#marketOf(context);
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
+    await requireFreeElsewhere(trade, asked, record.datasetId);
     // Not before the dataset is known to be the signer's: reading the points of a grant takes a tenth of a second.
     const grant = decoded(say`grant`, () => decodeGrant(engine, fromHex(body.grant)));
     const named = market.proxies.map(({ signingKey }) => signingKey).join();
@@ -178,6 +181,16 @@ export class ProxySales {
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
   }
 
+  #marketOf({ contract }: GrantContext): TradeMarket {
+    const market = this.#options.trade.markets().find(({ address }) => address === contract);
+    if (market !== undefined) return market;
+    throw new AppError('PROXY_MARKET_UNKNOWN', {
+      what: 'The storage node does not know the market of this offer yet.',
+      consequence: 'The proxy signed nothing.',
+      remedy: 'Try again later. If this stays, tell the operator of the network.',
+    });
+  }
+
   async #openRequest(requestId: Hex): Promise<TradeRequest> {
     const { trade } = this.#options;
     const asked = await trade.request(requestId);
@@ -188,10 +201,10 @@ export class ProxySales {
 
   /** The context has to say what the chain says: which dataset of the signer goes to whom. */
   async #recordOf(context: GrantContext, asked: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
-    const { chain, network, market } = this.#options;
+    const { chain, network } = this.#options;
     const { chainId } = network;
     const { offerId } = context;
-    if (context.chainId !== chainId || context.contract !== market.address) throw refused(say`it is for another network`);
+    if (context.chainId !== chainId || context.contract !== asked.market) throw refused(say`it is for another network`);
     const granted = parseIdentity(context.ownerIdentity);
     if (granted.kind !== 'dataset' || tradeOfferId(asked.requestId, granted.datasetId) !== offerId)
       throw refused(say`the offer is not one of this dataset for this request`);
@@ -199,7 +212,7 @@ export class ProxySales {
     if (record?.owner !== owner.pseudonym) throw refused(say`the dataset is not recorded for the signer`);
     if (context.ownerIdentity !== identityOfDataset(network, record))
       throw refused(say`it grants another identity than that of the dataset`);
-    const receiver = formatIdentity({ kind: 'receive', chainId, contract: market.address, pseudonym: asked.buyer, offerId });
+    const receiver = formatIdentity({ kind: 'receive', chainId, contract: asked.market, pseudonym: asked.buyer, offerId });
     if (context.receiverIdentity !== receiver) throw refused(say`it is for another receiver than the buyer`);
     if (context.headerHash !== record.headerHash) throw refused(say`it names another header than the final chain`);
     return record;

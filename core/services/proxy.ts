@@ -79,7 +79,7 @@ export interface ProxyConfig {
   readonly random: Random;
   readonly log: ServiceLog;
   /** Text of the signed network file, for those who have an older one. */
-  readonly networkFile?: string;
+  readonly networkFile?: () => string;
   readonly limits?: Partial<ProxyLimits>;
   readonly httpLimits?: Partial<HttpLimits>;
 }
@@ -114,6 +114,8 @@ const statuses = {
   PROXY_FILE_MISSING: 409,
   PROXY_FILE_PROMISED: 409,
   PROXY_OFFER_NOT_SOLD: 403,
+  PROXY_MARKET_UNKNOWN: 503,
+  OFFER_EXCLUSIVE: 409,
   PROXY_ENTRY_OUTDATED: 409,
   PROXY_TERMS_UNKNOWN: 404,
   REQUEST_RANGE_REFUSED: 416,
@@ -218,7 +220,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     signingKey: toHex(keys.signing.publicKey),
     messageKey: toHex(keys.message.publicKey),
   }));
-  app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile ?? null }));
+  app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile?.() ?? null }));
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);

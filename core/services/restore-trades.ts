@@ -23,7 +23,7 @@ export async function restoreRequest(participant: Participant, history: ChainHis
   const known = await documents.load(name, requestWorkSchema);
   if (known !== undefined) return { state: known.state, known: true };
   const { request } = await requestNamed(participant, requestId);
-  const { chainId, market } = tradeTools(participant).place;
+  const { chainId, market } = tradeTools(participant, {}, request.market).place;
   const buyer = keys.account.address;
   const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
   if (salt === null) throw notRestorable(say`The chain does not show with which salt it was published.`);

@@ -30,6 +30,7 @@ import type { ChainDataRecord } from '../sharing/chain-reader.ts';
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../sharing/dataset-record.ts';
 import { datasetIdentity } from '../sharing/dataset-workflow.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
+import { everyProxy } from '../sharing/network-proxies.ts';
 import { type Keyed, notRestorable } from '../sharing/restored.ts';
 import { restoreFirstOffer, restoreFirstPurchase, restoreFirstRequirement } from '../version-1/restore.ts';
 import type { Participant, ParticipantConfig } from './participant.ts';
@@ -86,15 +87,15 @@ export async function restoreHome(
   let participant = await openParticipant(config);
   try {
     await participant.checkNetwork();
-    if (await findPseudonyms(participant, report, options)) {
-      // The open home knows its pseudonyms from when it was opened.
+    const isRenewed = await participant.renewNetwork(true);
+    if ((await findPseudonyms(participant, report, options)) || isRenewed) {
+      // The open home knows its markets and pseudonyms from when it was opened.
       await participant.close();
       participant = await openParticipant(config);
     }
-    const { chain, contracts } = participant.network;
     const provider = providerOf(participant.network, config.rpcUrl);
     try {
-      const history = createChainHistory(provider, contracts, chain.confirmations);
+      const history = createChainHistory(provider, participant.network);
       await new Restoration(participant, config.home, history, report, options).run();
       await restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why }));
     } finally {
@@ -350,7 +351,7 @@ class Restoration {
     ask: (proxy: ReturnType<Participant['proxies']>[number], number: number) => Promise<Result>,
   ): Promise<Result> {
     const reasons: Sentence[] = [];
-    for (const [position, proxy] of this.#participant.proxies(keys).entries())
+    for (const [position, proxy] of this.#participant.proxies(keys, everyProxy(this.#participant.network)).entries())
       try {
         return await ask(proxy, position + 1);
       } catch (error) {

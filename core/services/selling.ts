@@ -30,9 +30,10 @@ import {
 import { datasetMachine } from '../sharing/dataset-workflow.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import type { TradeRequest } from '../sharing/trade/market.ts';
+import { jointUse } from '../sharing/trade/markets.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../sharing/trade/offer-workflow.ts';
 import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
-import { endOf } from '../sharing/trade/tools.ts';
+import { endOf, type TradeTools } from '../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
 import { datasetNamed, datasets } from './datasets.ts';
@@ -131,8 +132,11 @@ export async function proveReadings(
   datasetId: Hex,
   watch: Watch = {},
   positions?: readonly number[],
+  market?: Hex,
 ): Promise<void> {
-  const { trade, keysOf, prover } = participant;
+  const { keysOf, prover } = participant;
+  const tools = tradeTools(participant, watch, market);
+  const { trade } = tools;
   const dataset = await readyTable(participant, datasetId);
   const tables = await participant.tables;
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
@@ -164,26 +168,25 @@ export async function proveReadings(
       const proved = await proveSegments({ tables, prover }, { datasetId, position, proofs, from, until }, watch.signal, () =>
         watch.onProgress?.({ step: 'prove', done: ++done, total }),
       );
-      await unlessAway(() => sendReadings(participant, dataset, position, from, proved, watch), undefined);
+      await unlessAway(() => sendReadings(tools, dataset, position, from, proved), undefined);
     }
   }
   if (away !== undefined) throw away;
 }
 
 async function sendReadings(
-  { outbox, keysOf, transfer }: Participant,
+  { outbox, keysOf, transfer, place }: TradeTools,
   dataset: ReadyDataset,
   position: number,
   from: number,
   proved: readonly ProvedStatement[],
-  { signal = transfer.signal }: Watch,
 ): Promise<void> {
   const shown = proved.map(({ publicSignals: [summary, before, next], proof }) => ({ summary, before, next, proof }));
   await outbox.perform(
-    `readings-${dataset.datasetId.slice(2)}-${position}-${from}`,
+    `readings-${place.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`,
     keysOf(dataset.pseudonymIndex).account,
     { contract: 'tradeMarket', method: 'proveReadings', arguments: [shown] },
-    signal,
+    transfer.signal,
   );
 }
 
@@ -196,6 +199,7 @@ export interface KnownRequest {
 const seenPrefix = 'seen-request-';
 const seenSchema = z.strictObject({
   version: z.literal(1),
+  market: hexOfLength(20),
   buyer: hexOfLength(20),
   price: z.string(),
   deadline: z.string(),
@@ -216,9 +220,10 @@ export async function requestNamed(participant: Participant, requestId: Hex): Pr
     if (request === null) throw unknown('REQUIREMENT_UNKNOWN', say`request`, requestId);
     const words = await trade.requestWords(requestId);
     const known = await understood(request, words);
-    const { buyer, price, deadline, exclusiveUntil, everyReading, requirementHash } = request;
+    const { market, buyer, price, deadline, exclusiveUntil, everyReading, requirementHash } = request;
     const seen = {
       version: 1 as const,
+      market,
       buyer,
       price: String(price),
       deadline: String(deadline),
@@ -241,10 +246,10 @@ export async function requestNamed(participant: Participant, requestId: Hex): Pr
 async function requestSeen({ documents }: Participant, requestId: Hex): Promise<KnownRequest | undefined> {
   const seen = await documents.load(`${seenPrefix}${requestId.slice(2)}`, seenSchema);
   if (seen === undefined) return undefined;
-  const { buyer, everyReading } = seen;
+  const { market, buyer, everyReading } = seen;
   const [price, deadline, exclusiveUntil] = [BigInt(seen.price), BigInt(seen.deadline), BigInt(seen.exclusiveUntil)];
   const requirementHash = BigInt(seen.requirementHash);
-  return understood({ requestId, buyer, everyReading, price, deadline, exclusiveUntil, requirementHash }, seen.words);
+  return understood({ market, requestId, buyer, everyReading, price, deadline, exclusiveUntil, requirementHash }, seen.words);
 }
 
 /** All requests that this home has seen. */
@@ -332,12 +337,12 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
   // The market knows each dataset alone; the same file may have been recorded twice.
   const copies = await copiesOf(participant, datasetId);
   // An offer whose time is over counts until somebody settles it.
-  for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant))
-    if (state === 'offered' && copies.includes(offered))
-      await endOf(tradeTools(participant), BigInt(offerId), participant.keysOf(pseudonymIndex).account);
+  for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
+    const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
+    if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
+  }
   const uses = await Promise.all(copies.map((copy) => trade.usageOf(copy)));
-  const [exclusiveUntil = 0n] = uses.map((each) => each.exclusiveUntil).sort((left, right) => (left < right ? 1 : -1));
-  const use = { exclusiveUntil, sold: uses.some(({ sold }) => sold), running: uses.reduce((sum, { running }) => sum + running, 0) };
+  const use = jointUse(uses);
   const refuse = (what: Sentence, remedy: Sentence) => {
     throw new AppError('OFFER_EXCLUSIVE', { what, consequence: 'Nothing was proved, offered or sent.', remedy }, { data: { datasetId } });
   };
@@ -385,14 +390,14 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   const dataset = await readyTable(participant, work.datasetId);
   const tables = await participant.tables;
   const { request } = await requestNamed(participant, work.requestId);
-  const machine = saleMachine(tradeTools(participant, watch), {
+  const machine = saleMachine(tradeTools(participant, watch, request.market), {
     dataset,
     request,
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
     leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
     proveReadings: async ({ positions }) => {
-      if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions);
+      if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
     },
   });
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
@@ -422,7 +427,7 @@ export async function sendSale(
     proveReadings: async () => undefined,
     leaveTerms: async () => undefined,
   };
-  return advance(saleMachine(tradeTools(participant), ports), work);
+  return advance(saleMachine(tradeTools(participant, {}, request.market), ports), work);
 }
 
 async function proveAnswer(
@@ -454,7 +459,8 @@ async function proveAnswer(
 export async function takeBack(participant: Participant, offerId: string): Promise<void> {
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
-  await participant.outbox.performAgain(`take-back-${offerId}`, account, {
+  const { request } = await requestNamed(participant, work.requestId);
+  await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {
     contract: 'tradeMarket',
     method: 'takeBack',
     arguments: [offerId],

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { asking } from '../adapters/chain/contract-events.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
-import { createEthersTrade } from '../adapters/chain/ethers-trade.ts';
+import { createEthersMarkets } from '../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
@@ -29,9 +29,10 @@ import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
-import { readNetworkFile } from '../sharing/network-file.ts';
 import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
+import { FollowedNetwork } from './network-following.ts';
+import { networkIn } from './network-renewal.ts';
 import type { ProxyStorage } from './proxy.ts';
 import type { ValidatorConfig } from './validator.ts';
 
@@ -210,16 +211,16 @@ async function startKeyed(
   store: HomeStore,
   log: ServiceLog,
 ): Promise<Running> {
-  const networkFile = await textFile(join(home, 'network.json'), say`the file of the network in this home`);
-  const { network } = readNetworkFile(networkFile);
+  const followed = new FollowedNetwork(home, await networkIn(home));
+  const { network } = followed;
   const { chainId, confirmations } = network.chain;
   const provider = providerOf(network);
   const engine = await createMclEngine();
-  const market = network.markets.at(-1);
-  const trade = createEthersTrade(provider, network.contracts, confirmations);
+  const hasMarket = network.markets.length > 0;
+  const trade = createEthersMarkets(provider, followed);
   const common = {
     listen: await listenAddress(description.listen, store),
-    networkFile,
+    networkFile: () => followed.text,
     home,
     documents: homeDocuments(store),
     engine,
@@ -230,6 +231,7 @@ async function startKeyed(
     log,
   };
   const putAway = async (running: RunningService): Promise<void> => {
+    await followed.stop();
     await running.stop();
     provider.destroy();
     await store.close();
@@ -240,9 +242,10 @@ async function startKeyed(
     const coinsOf = asking((account: string) => provider.getBalance(account));
     const pkg = await startPkg({
       ...common,
-      ...(market === undefined ? {} : { sales: { market, trade, sender, coinsOf, certificateAuthority: network.authority } }),
+      ...(hasMarket && { sales: { trade, sender, coinsOf, certificateAuthority: network.authority } }),
       operatorKey: description.operatorKey,
     });
+    followed.start('pkg', log);
     return { name: 'pkg', url: pkg.url, stop: () => putAway(pkg) };
   }
   const { startProxy } = await import('./proxy.ts');
@@ -256,9 +259,10 @@ async function startKeyed(
   const proxy = await startProxy({
     ...common,
     artifactsFolder,
-    ...(market === undefined ? {} : { sales: { market, trade } }),
+    ...(hasMarket && { sales: { trade } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
+  followed.start('proxy', log);
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => putAway(proxy) };
 }
 

@@ -65,8 +65,8 @@ export async function termsText(participant: Participant, hash: Hex, pseudonymIn
   if (licence !== null) return licences[licence];
   const kept = await participant.documents.load(textDocument(hash), termsSchema);
   if (kept !== undefined) return kept.text;
-  const { proxies } = catalogueSources(participant, pseudonymIndex);
-  for await (const answer of answersOf(proxies, (proxy, _, signal) => proxy.terms(hash, signal)))
+  const { proxies, retired = [] } = catalogueSources(participant, pseudonymIndex);
+  for await (const answer of answersOf([...proxies, ...retired], (proxy, _, signal) => proxy.terms(hash, signal)))
     if ('value' in answer && termsHash(answer.value) === hash) return answer.value;
   throw new AppError('TERMS_OF_USE_MISSING', {
     what: 'No storage node gives the text of these terms of use.',

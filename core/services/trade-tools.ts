@@ -1,17 +1,25 @@
 /** What the workflows of version 2 get from an open home. */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
+import type { ContractCall } from '../sharing/chain.ts';
 import type { TradeTools } from '../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
-/** The tools of a home whose network trades by version 2. */
-export function tradeTools(participant: Participant, watch: Watch = {}): TradeTools {
-  const { documents, network, engine, parameters, chain, trade, outbox, pkg, proxies, keysOf, random } = participant;
-  const market = network.markets.at(-1);
-  assert(market !== undefined, 'the network trades by version 2');
+/** The tools for the market with this address; for the newest unless given. */
+export function tradeTools(participant: Participant, watch: Watch = {}, address = participant.network.contracts.tradeMarket): TradeTools {
+  const { documents, network, engine, parameters, chain, pkg, keysOf, random } = participant;
+  const market = network.markets.find((known) => known.address === address);
+  assert(market !== undefined, 'the network has this market of version 2');
   const place = { chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords, market };
   const transfer = transferOf(participant, watch);
+  const trade = participant.trade.at(market.address);
+  const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
+  const here = (call: ContractCall) => (call.contract === 'tradeMarket' ? { ...call, address: market.address } : call);
+  const outbox: TradeTools['outbox'] = {
+    perform: (name, account, call, ...rest) => participant.outbox.perform(name, account, here(call), ...rest),
+    performAgain: (name, account, call, ...rest) => participant.outbox.performAgain(name, account, here(call), ...rest),
+  };
   return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, keysOf, random, transfer };
 }
 

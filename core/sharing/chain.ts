@@ -20,6 +20,8 @@ export function addressOf(addresses: ContractAddresses, name: ContractName): Hex
 /** A call of a contract's function, by the names of its ABI. */
 export interface ContractCall {
   readonly contract: ContractName;
+  /** Of a contract that the network has several times; the newest unless given. */
+  readonly address?: Hex;
   readonly method: string;
   readonly arguments: readonly unknown[];
   /** Coins sent along, in wei. */

@@ -19,6 +19,7 @@ import { type ContractAddresses, noContract } from './chain.ts';
 export const NETWORK_FILE_VERSION = 2;
 /** A network file larger than this is refused before it is parsed. */
 export const NETWORK_FILE_BYTES_MAX = 1 << 20;
+export const MARKETS_MAX = 64;
 
 const hexOf = (byteLength: number) =>
   z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
@@ -98,16 +99,6 @@ const firstVersion = z.strictObject({
   circuits,
 });
 
-/** A market of version 2, with the circuits and proxies that belong to it. */
-const market = z.object({
-  version: z.literal(2),
-  address: hexOf(20),
-  verifier: hexOf(20),
-  circuits,
-  threshold,
-  /** `account` signs the proxy's receipts. */
-  proxies: proxiesOf(z.object({ ...proxy, account: hexOf(20) })),
-});
 const authority = z.object({
   /** The only host for which it is trusted. */
   host: z.string().min(1).max(253),
@@ -118,6 +109,21 @@ const authority = z.object({
 });
 /** The certificate authority of a network that has its own. */
 export type NetworkAuthority = z.infer<typeof authority>;
+
+/** `account` signs the proxy's receipts. `authority` is trusted for this proxy in place of the network's. */
+export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: authority.optional() });
+/** A proxy of either version. */
+export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
+
+/** A market of version 2, with the circuits and proxies that belong to it. */
+const market = z.object({
+  version: z.literal(2),
+  address: hexOf(20),
+  verifier: hexOf(20),
+  circuits,
+  threshold,
+  proxies: proxiesOf(marketProxy),
+});
 
 // Members that a later program adds are ignored.
 const secondVersion = z.object({
@@ -134,7 +140,7 @@ const secondVersion = z.object({
     /** Those of version 1, in a network that began with it. Its trades end there. */
     groth16Verifier: hexOf(20).optional(),
     sharingMarket: hexOf(20).optional(),
-    markets: z.array(market).min(1).max(64),
+    markets: z.array(market).min(1).max(MARKETS_MAX),
   }),
 });
 const contentSchema = z.discriminatedUnion('version', [firstVersion, secondVersion]);
@@ -145,7 +151,8 @@ export type TradeMarket = z.infer<typeof market>;
 export type NetworkContent = z.infer<typeof contentSchema>;
 
 /** A network, whatever the version of its file. Proxies, threshold and circuits are those of the market that takes new trades. */
-export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 'contracts'> {
+export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 'contracts' | 'proxies'> {
+  readonly proxies: NetworkProxy[];
   readonly contracts: ContractAddresses;
   /** 0 for a file of version 1. */
   readonly serial: number;

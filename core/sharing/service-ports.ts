@@ -13,6 +13,7 @@ const passingServiceErrors: readonly string[] = [
   'SERVICE_BUSY',
   'SERVICE_STOPPING',
   'REQUEST_RATE_LIMITED',
+  'PROXY_MARKET_UNKNOWN',
 ];
 
 /** Errors that pass when the network is back, or a service is whole again: what failed for one of them goes on by itself. */

@@ -6,7 +6,7 @@ import type { Hex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import type { FirstHome } from './home.ts';
+import { type FirstHome, withFirstProxies } from './home.ts';
 import type { MarketOffer } from './market.ts';
 import { type PurchaseWork, purchaseDocument, purchaseMachine, purchaseWorkSchema } from './purchase-workflow.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
@@ -65,7 +65,8 @@ export async function advancePurchase(
   decided: { readonly accept: boolean; readonly confirm: boolean },
   watch: Watch = {},
 ): Promise<PurchaseWork> {
-  const { documents, network, engine, parameters, chain, market, outbox, pkg, proxies, keysOf } = home;
+  const { documents, engine, parameters, chain, market, outbox, pkg, keysOf } = home;
+  const { network, proxies } = withFirstProxies(home);
   const firstFiles = await home.firstFiles;
   const files = {
     ciphertextPath: (datasetId: Hex) => datasetPaths.ciphertext(home.home, datasetId),

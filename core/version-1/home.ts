@@ -8,6 +8,7 @@ import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import type { ChainReader } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import type { Network } from '../sharing/network-file.ts';
+import { firstProxies } from '../sharing/network-proxies.ts';
 import type { Outbox } from '../sharing/outbox.ts';
 import type { PkgPort, Proxies, TransferOptions } from '../sharing/service-ports.ts';
 import type { FirstWorkshop } from './dataset-work.ts';
@@ -24,11 +25,17 @@ export interface FirstHome {
   readonly market: MarketReader;
   readonly outbox: Outbox;
   readonly pkg: PkgPort;
-  readonly proxies: Proxies;
+  readonly proxies: (keys: PseudonymKeys, listed: Network['proxies']) => ReturnType<Proxies>;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly random: Random;
   readonly transfer: TransferOptions;
   readonly pseudonyms: readonly { readonly index: number; readonly address: Hex }[];
   readonly firstFiles: Promise<FirstWorkshop>;
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
+}
+
+/** Trades of version 1 keep the first proxies, whichever the newest market has. */
+export function withFirstProxies(home: FirstHome): { readonly network: Network; readonly proxies: Proxies } {
+  const network = { ...home.network, ...firstProxies(home.network) };
+  return { network, proxies: (keys) => home.proxies(keys, network.proxies) };
 }

@@ -5,7 +5,7 @@ import { say } from '../base/sentence.ts';
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../sharing/dataset-record.ts';
 import { supervision, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import type { FirstHome } from './home.ts';
+import { type FirstHome, withFirstProxies } from './home.ts';
 import { type OfferWork, offerDocument, offerMachine, offerWorkSchema } from './offer-workflow.ts';
 
 /** The home's offers. */
@@ -45,7 +45,8 @@ export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pi
 
 /** Takes an offer as far as it goes: once it is accepted, grants and delivers. */
 export async function advanceOffer(home: FirstHome, offerId: string, watch: Watch = {}): Promise<OfferWork> {
-  const { documents, network, engine, parameters, market, outbox, proxies, keysOf, random } = home;
+  const { documents, engine, parameters, market, outbox, keysOf, random } = home;
+  const { network, proxies } = withFirstProxies(home);
   const work = await offerNamed(home, offerId);
   const dataset = await offeredDataset(home, work);
   const signal = watch.signal ? { signal: watch.signal } : {};

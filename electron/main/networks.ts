@@ -9,6 +9,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import { networkFolders } from '../../core/services/network-folders.ts';
+import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { type OwnNetworkView, ownNetworkView, progressView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
@@ -212,7 +213,8 @@ export class Networks {
     const { network } = await networkOf(text);
     const known = await this.idOfFile(text);
     if (known !== null) throw hereAlready(this.nameOf(known));
-    const { name, development, proxies, threshold } = network;
+    const { name, development } = network;
+    const { proxies, threshold } = firstProxies(network);
     const record: NetworkRecord = {
       ...{ id, name, development, threshold, proxies: proxies.length, groups: [...groups] },
       ...{ wanted: true, lastBackupAtMs: Date.now() },

@@ -18,6 +18,7 @@ import { type NetworkOperator, openNetworkOperator, type ValidatorChange } from 
 import { upgradeNetwork } from '../../core/services/network-upgrade.ts';
 import type { ProxyStorage } from '../../core/services/proxy.ts';
 import { type Network, readNetworkFile } from '../../core/sharing/network-file.ts';
+import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import { contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
 import { type ProgressView, type ProxyStorageView, secondsMax } from '../views.ts';
@@ -124,7 +125,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       'ownNetwork.misbehaviour': misbehaviour,
       'ownNetwork.pace': pace,
       ...memberHandlers({ operator: async () => (await operating()).operator, changed, log, signal: stopping.signal }),
-      'ownNetwork.proxies': async () => Promise.all((await operating()).network.proxies.map(({ index }) => storageOf(peer, index))),
+      'ownNetwork.proxies': async () => ownStorage(peer, (await operating()).network),
     },
     async stop() {
       stopping.abort();
@@ -199,6 +200,10 @@ async function storageOf(peer: Surroundings['peer'], index: number): Promise<Pro
   const answer = await Promise.race([asked.catch(() => null), late]); // shown as not reachable
   const { grants = [], ...counts } = answer?.storage ?? nothingKnown;
   return { index, reachable: answer !== null, ...counts, grants: grants.map(grantView) };
+}
+
+function ownStorage(peer: Surroundings['peer'], network: Network): Promise<ProxyStorageView[]> {
+  return Promise.all(firstProxies(network).proxies.map(({ index }) => storageOf(peer, index)));
 }
 
 function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]): ProxyStorageView['grants'][number] {

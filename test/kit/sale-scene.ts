@@ -18,7 +18,8 @@ import { tradeOfferId } from '../../core/proofs/conditions/identifiers.ts';
 import { type ChainDataRecord, entityRoles } from '../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../core/sharing/network-file.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
-import type { SaleState, TradeOffer, TradeReader, TradeRequest } from '../../core/sharing/trade/market.ts';
+import type { SaleState, TradeOffer, TradeRequest } from '../../core/sharing/trade/market.ts';
+import { acrossMarkets, type Markets } from '../../core/sharing/trade/markets.ts';
 import { freshPseudonym, network, type World } from './services-scene.ts';
 
 export const DAY = 24n * 3600n;
@@ -42,8 +43,12 @@ export class MemoryTrade {
   blockSeconds = async () => this.now;
   timeSeconds = this.blockSeconds;
 
-  get reader(): TradeReader {
-    return this as unknown as TradeReader;
+  /** As the only market of a network. */
+  readerOf(market: TradeMarket): Markets {
+    return acrossMarkets(
+      () => [market],
+      () => this as unknown as Markets,
+    );
   }
 }
 
@@ -105,7 +110,7 @@ export function askOnChain(world: World, trade: MemoryTrade, buyer = freshPseudo
   world.enrolOnChain(buyer, entityRoles.consumer);
   const requestId = toHex(systemRandom.bytes(32));
   const terms = { price: 1000n, deadline: trade.now + 7n * DAY, exclusiveUntil: 0n, everyReading: false, requirementHash: 1n };
-  trade.requests.set(requestId, { requestId, buyer: buyer.account.address, ...terms });
+  trade.requests.set(requestId, { market: marketOfOne().address, requestId, buyer: buyer.account.address, ...terms });
   return { requestId, buyer };
 }
 export type AskedRequest = ReturnType<typeof askOnChain>;
@@ -120,7 +125,16 @@ export function setOffer(
 ) {
   const offerId = tradeOfferId(requestId, record.datasetId);
   const { datasetId, owner } = record;
-  trade.offers.set(offerId, { offerId, state, owner, buyer: buyer.account.address, dueAt, requestId, datasetId });
+  trade.offers.set(offerId, {
+    market: marketOfOne().address,
+    offerId,
+    state,
+    owner,
+    buyer: buyer.account.address,
+    dueAt,
+    requestId,
+    datasetId,
+  });
   return offerId;
 }
 

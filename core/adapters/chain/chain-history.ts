@@ -2,7 +2,7 @@
 
 import { Contract, zeroPadValue } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import type { ContractAddresses } from '../../sharing/chain.ts';
+import type { Network } from '../../sharing/network-file.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
@@ -49,15 +49,16 @@ export interface ChainHistory {
   saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
 }
 
-/** The history over one provider; `confirmations` is the network's. */
-export function createChainHistory(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): ChainHistory {
+/** The history over one provider. */
+export function createChainHistory(provider: ChainProvider, { contracts: addresses, markets, chain }: Network): ChainHistory {
   const open = (name: 'sharingMarket' | 'dataRecords') => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('sharingMarket'), open('dataRecords')];
-  const { tradeMarket } = addresses;
-  const trade = tradeMarket === undefined ? null : new Contract(tradeMarket, loadContractArtifact('tradeMarket').abi, provider);
+  const trades = markets.map(({ address }) => new Contract(address, loadContractArtifact('tradeMarket').abi, provider));
 
   const events = (contract: Contract, event: string, indexed: readonly (Hex | null)[]) =>
-    finalEvents(provider, contract, [topicOf(contract, event), ...indexed], confirmations);
+    finalEvents(provider, contract, [topicOf(contract, event), ...indexed], chain.confirmations);
+  const tradeEvents = async (event: string, indexed: readonly (Hex | null)[]) =>
+    (await Promise.all(trades.map((trade) => events(trade, event, indexed)))).flat();
   const word = (address: Hex): Hex => zeroPadValue(address, 32) as Hex;
 
   return {
@@ -83,14 +84,14 @@ export function createChainHistory(provider: ChainProvider, addresses: ContractA
       (await events(market, 'OfferAccepted', [null, null, word(consumer)])).map(({ args }) => BigInt(args.offerId)),
     ),
     requests: asking(async (buyer) =>
-      (trade === null ? [] : await events(trade, 'Published', [null, word(buyer)])).map(({ args, blockNumber, transactionHash }) => ({
+      (await tradeEvents('Published', [null, word(buyer)])).map(({ args, blockNumber, transactionHash }) => ({
         requestId: hex(args.requestId),
         blockNumber,
         transactionHash,
       })),
     ),
-    sales: asking(async (owner) => offerIds(trade === null ? [] : await events(trade, 'Offered', [null, null, word(owner)]))),
-    bought: asking(async (buyer) => offerIds(trade === null ? [] : await events(trade, 'Bought', [null, word(buyer)]))),
+    sales: asking(async (owner) => offerIds(await tradeEvents('Offered', [null, null, word(owner)]))),
+    bought: asking(async (buyer) => offerIds(await tradeEvents('Bought', [null, word(buyer)]))),
     saltIn: asking(async (transactionHash, fits) => {
       const transaction = await provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);

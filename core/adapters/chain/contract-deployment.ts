@@ -29,6 +29,8 @@ interface Deployment {
   readonly onStep?: (step: Sentence) => void;
 }
 
+type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep'> & { readonly confirmations?: number };
+
 /** Deploys the contracts of a new network and gives the addresses. A failure leaves unused contracts behind and nothing that names them. */
 export async function deployContracts(deployment: Deployment): Promise<Record<Exclude<ContractName, 'sharingMarket'>, Hex>> {
   const { enrolmentAccount, parametersHash, development } = deployment;
@@ -44,10 +46,15 @@ export async function deployNextMarket(
   known: { readonly entityRegistry: Hex; readonly dataRecords: Hex },
 ): Promise<Record<'groth16Verifier' | 'tradeMarket', Hex>> {
   const groth16Verifier = await deployVerifier(deployment);
-  const { proxies, threshold } = deployment;
-  const { entityRegistry, dataRecords } = known;
-  const market = [entityRegistry, dataRecords, groth16Verifier, proxies, threshold];
-  return { groth16Verifier, tradeMarket: await deployerOf(deployment)('tradeMarket', ...market) };
+  return { groth16Verifier, tradeMarket: await deployMarket(deployment, { ...known, groth16Verifier }) };
+}
+
+/** Deploys a market for contracts that are there. */
+export function deployMarket(
+  deployment: Deployer & Pick<Deployment, 'proxies' | 'threshold'>,
+  { entityRegistry, dataRecords, groth16Verifier }: Readonly<Record<'entityRegistry' | 'dataRecords' | 'groth16Verifier', Hex>>,
+): Promise<Hex> {
+  return deployerOf(deployment)('tradeMarket', entityRegistry, dataRecords, groth16Verifier, deployment.proxies, deployment.threshold);
 }
 
 /** A verifier that takes proofs of these circuits and no others. */
@@ -66,12 +73,17 @@ async function deployVerifier(deployment: Deployment): Promise<Hex> {
   return verifier;
 }
 
-function deployerOf({ provider, deployerKey, onStep }: Deployment): (name: ContractName, ...values: unknown[]) => Promise<Hex> {
+function deployerOf({
+  provider,
+  deployerKey,
+  onStep,
+  confirmations = 0,
+}: Deployer): (name: ContractName, ...values: unknown[]) => Promise<Hex> {
   const wallet = new Wallet(toHex(deployerKey), provider);
   return async (name, ...values) => {
     const artifact = loadContractArtifact(name);
     const creation = await new ContractFactory(artifact.abi, artifact.bytecode).getDeployTransaction(...values);
-    const { contractAddress } = await sendAndWait(provider, wallet, creation, 0);
+    const { contractAddress } = await sendAndWait(provider, wallet, creation, confirmations);
     const address = (contractAddress as string).toLowerCase() as Hex;
     onStep?.(say`${name} at ${address}`);
     return address;

@@ -3,8 +3,10 @@
 import { Contract, type Result, zeroPadValue } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { addressOf, type ContractAddresses } from '../../sharing/chain.ts';
+import type { Network } from '../../sharing/network-file.ts';
 import type { TimelineEntry } from '../../sharing/timeline.ts';
 import { saleStates, type TradeOffer, type TradeReader, type TradeRequest } from '../../sharing/trade/market.ts';
+import { acrossMarkets, type Markets } from '../../sharing/trade/markets.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalBlock, finalEvents, hex, newestSeconds, topicOf } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
@@ -14,7 +16,16 @@ const integer = (value: unknown): bigint => BigInt(String(value));
 const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`;
 const zeroAddress = `0x${'0'.repeat(40)}`;
 
-/** A reader of the market over one provider; `confirmations` is the network's. */
+/** A reader of all markets that the network has at the time of a question. */
+export function createEthersMarkets(provider: ChainProvider, held: { readonly network: Network }): Markets {
+  const { contracts, chain } = held.network;
+  return acrossMarkets(
+    () => held.network.markets,
+    (tradeMarket) => createEthersTrade(provider, { ...contracts, tradeMarket }, chain.confirmations),
+  );
+}
+
+/** A reader of one market over one provider; `confirmations` is the network's. */
 export function createEthersTrade(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): TradeReader {
   const open = (name: 'tradeMarket' | 'dataRecords') => new Contract(addressOf(addresses, name), loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('tradeMarket'), open('dataRecords')];
@@ -27,7 +38,7 @@ export function createEthersTrade(provider: ChainProvider, addresses: ContractAd
 
   async function request(requestId: Hex): Promise<TradeRequest | null> {
     const held = await read('requestOf', requestId);
-    return hex(held.buyer) === zeroAddress ? null : tradeRequest(requestId, held);
+    return hex(held.buyer) === zeroAddress ? null : tradeRequest(hex(market.target), requestId, held);
   }
 
   async function offer(offerId: bigint): Promise<TradeOffer | null> {
@@ -36,8 +47,8 @@ export function createEthersTrade(provider: ChainProvider, addresses: ContractAd
     if (state === undefined || state === 'none') return null;
     const requestId = hex(held.requestId);
     const asked = await read('requestOf', requestId);
-    const { owner, dueAt, datasetId } = held;
-    return { offerId, state, owner: hex(owner), buyer: hex(asked.buyer), dueAt: integer(dueAt), requestId, datasetId: hex(datasetId) };
+    const ids = { market: hex(market.target), offerId, requestId, datasetId: hex(held.datasetId) };
+    return { ...ids, state, owner: hex(held.owner), buyer: hex(asked.buyer), dueAt: integer(held.dueAt) };
   }
 
   return {
@@ -91,8 +102,13 @@ export function createEthersTrade(provider: ChainProvider, addresses: ContractAd
   };
 }
 
-function tradeRequest(requestId: Hex, { buyer, deadline, everyReading, price, exclusiveUntil, requirementHash }: Result): TradeRequest {
+function tradeRequest(
+  market: Hex,
+  requestId: Hex,
+  { buyer, deadline, everyReading, price, exclusiveUntil, requirementHash }: Result,
+): TradeRequest {
   return {
+    market,
     requestId,
     buyer: hex(buyer),
     deadline: integer(deadline),

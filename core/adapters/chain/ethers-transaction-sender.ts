@@ -115,8 +115,12 @@ export class EthersTransactionSender implements TransactionSender {
     return to?.toLowerCase() === asked.to && data === asked.data && value === asked.value;
   }
 
-  #encoded({ contract, method, arguments: values, value = 0n }: ContractCall) {
-    return { to: addressOf(this.#addresses, contract), data: this.#abis[contract].encodeFunctionData(method, [...values]), value };
+  #encoded({ contract, address, method, arguments: values, value = 0n }: ContractCall) {
+    return {
+      to: address ?? addressOf(this.#addresses, contract),
+      data: this.#abis[contract].encodeFunctionData(method, [...values]),
+      value,
+    };
   }
 
   async prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction> {

@@ -23,6 +23,8 @@ export interface RequestTerms {
 }
 
 export interface TradeRequest extends RequestTerms {
+  /** Address of the market where it was published. */
+  readonly market: Hex;
   readonly requestId: Hex;
   readonly buyer: Hex;
   /** h' */
@@ -30,6 +32,7 @@ export interface TradeRequest extends RequestTerms {
 }
 
 export interface TradeOffer {
+  readonly market: Hex;
   readonly offerId: bigint;
   readonly state: SaleState;
   readonly owner: Hex;

@@ -28,8 +28,9 @@ export interface TradeTools {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
+  /** Reader, outbox and proxies are those of the place's market. */
   readonly trade: TradeReader;
-  readonly outbox: Outbox;
+  readonly outbox: Pick<Outbox, 'perform' | 'performAgain'>;
   readonly pkg: TradePkg;
   readonly proxies: SaleProxies;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;

@@ -55,7 +55,7 @@ describe('a proxy', () => {
   let asked: AskedRequest;
   let client: ProxyClient;
 
-  const start = (limits: ProxyConfig['limits'] = {}) => world.startProxy({ sales: { market, trade: trade.reader }, limits });
+  const start = (limits: ProxyConfig['limits'] = {}) => world.startProxy({ sales: { trade: trade.readerOf(market) }, limits });
   beforeEach(async () => {
     service = await start();
     const anybody = await world.proxyClient(service.url);
@@ -121,10 +121,6 @@ describe('a proxy', () => {
     const otherMarket = { ...market, address: network.sharingMarket };
     const other = recordDataset(world, world.publicParameters, { owner: dataset.owner });
     const refused: [string, Parameters<typeof makeGrant>[4]][] = [
-      [
-        'another market',
-        { context: { contract: otherMarket.address, receiverIdentity: receiverIn(otherMarket, asked.buyer.account.address, offerIdOf()) } },
-      ],
       ['another buyer', { context: { receiverIdentity: receiverIn(market, stranger.account.address, offerIdOf()) } }],
       ['another dataset', { context: { ownerIdentity: other.context.ownerIdentity } }],
       ['another header', { context: { headerHash: other.record.headerHash } }],
@@ -132,6 +128,11 @@ describe('a proxy', () => {
       ['other proxies', { signingKey: toHex(stranger.requestKey.publicKey) }],
     ];
     for (const [name, change] of refused) expect([name, await codeOf(sign(change))]).toEqual([name, 'PROXY_GRANT_REFUSED']);
+    const elsewhere = {
+      contract: otherMarket.address,
+      receiverIdentity: receiverIn(otherMarket, asked.buyer.account.address, offerIdOf()),
+    };
+    expect(await codeOf(sign({ context: elsewhere }))).toBe('PROXY_MARKET_UNKNOWN');
     expect(await codeOf(sign({ share: 'other' }))).toBe('PROXY_SHARE_REFUSED');
     const made = await makeGrant(world, market, dataset, asked);
     expect(await codeOf(client.keepGrant(5n, made))).toBe('PROXY_GRANT_REFUSED');
@@ -289,11 +290,10 @@ describe('the PKG', () => {
   let asked: AskedRequest;
 
   beforeEach(async () => {
-    const sales = { market, trade: trade.reader, sender: {} as TransactionSender, coinsOf: async () => 0n };
-    const networkOfSales = { ...network, tradeMarket: market.address };
+    const sales = { trade: trade.readerOf(market), sender: {} as TransactionSender, coinsOf: async () => 0n };
     // The chain names its parameters once they are known.
     world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is away.', consequence: 'None.', remedy: 'Wait.' });
-    const service = await world.startPkg({ sales, network: networkOfSales });
+    const service = await world.startPkg({ sales });
     const info = await world.pkgClient(service.url, '0x').info();
     [world.chain.failure, world.chain.parameters] = [null, info.parametersHash];
     url = service.url;

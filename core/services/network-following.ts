@@ -1,0 +1,58 @@
+/** Keeps the network file of a running PKG or proxy current, so that it serves a new market without a restart. */
+import type { ServiceLog } from '../adapters/http/http-service.ts';
+import type { Network } from '../sharing/network-file.ts';
+import { type HeldNetwork, mayReplace, networkIn, renewNetworkFile } from './network-renewal.ts';
+
+/** Between two looks for a newer file. */
+export const FOLLOW_MS = 10_000;
+
+export class FollowedNetwork {
+  readonly #home: string;
+  readonly #stopped = new AbortController();
+  #held: HeldNetwork;
+  #timer: NodeJS.Timeout | undefined;
+  #looking: Promise<void> | undefined;
+
+  constructor(home: string, held: HeldNetwork) {
+    this.#home = home;
+    this.#held = held;
+  }
+
+  get network(): Network {
+    return this.#held.network;
+  }
+
+  get text(): string {
+    return this.#held.text;
+  }
+
+  start(service: 'pkg' | 'proxy', log: ServiceLog): void {
+    // A service gets the routes of version 2 only when it starts.
+    if (this.network.markets.length === 0) return;
+    const look = () => {
+      this.#looking ??= this.#look(service, log)
+        .catch((error: unknown) => log({ event: 'network-file-not-used', data: { reason: String(error) } }))
+        .finally(() => {
+          this.#looking = undefined;
+        });
+    };
+    this.#timer = setInterval(look, FOLLOW_MS);
+    look();
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#stopped.abort();
+    await this.#looking;
+  }
+
+  async #look(service: 'pkg' | 'proxy', log: ServiceLog): Promise<void> {
+    // The operator may have put a newer file into the home.
+    let stored = await networkIn(this.#home);
+    const asking = { isPkg: service === 'pkg', signal: this.#stopped.signal };
+    if (!mayReplace(this.#held, stored) && (await renewNetworkFile(this.#home, this.#held, asking))) stored = await networkIn(this.#home);
+    if (!mayReplace(this.#held, stored)) return;
+    this.#held = stored;
+    log({ event: 'network-file-renewed', data: { serial: stored.network.serial } });
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Changes the proxies of a network (docs/storage-nodes.md). A market's proxies are fixed, so this deploys a new market beside the old ones.
+ *
+ * Invariant: the operator stores the new file before any service sees it. So a repeated change never publishes two files with one serial.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { deployMarket } from '../adapters/chain/contract-deployment.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
+import { HomeStore } from '../adapters/home/home-store.ts';
+import { loopbackHosts } from '../adapters/http/http-service.ts';
+import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
+import { AppError } from '../base/app-error.ts';
+import { assert } from '../base/assert.ts';
+import { fromHex, utf8 } from '../base/bytes.ts';
+import { type Sentence, say } from '../base/sentence.ts';
+import type { DocumentLock } from '../crypto/sealed-document.ts';
+import {
+  MARKETS_MAX,
+  type Network,
+  type NetworkContent,
+  readNetworkFile,
+  type SignedNetwork,
+  signNetworkFile,
+  type TradeMarket,
+} from '../sharing/network-file.ts';
+import { firstProxies, proxiesOfAll } from '../sharing/network-proxies.ts';
+import { networkFolders } from './network-folders.ts';
+import { FOLLOW_MS } from './network-following.ts';
+import { openOperatorKeys } from './network-operator.ts';
+import { type HeldNetwork, networkAt, networkIn, renewNetworkFile } from './network-renewal.ts';
+import { proxyClients } from './proxy-clients.ts';
+import type { ProxyFile } from './proxy-creation.ts';
+import { requireUpgraded } from './trade-tools.ts';
+
+export interface ProxyChange {
+  readonly join: readonly ProxyFile[];
+  /** Addresses of proxies that the new market leaves out. */
+  readonly retire: readonly string[];
+  readonly threshold?: number | undefined;
+}
+
+type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
+
+/** Harmless to repeat. @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `CHAIN_*`, `SERVICE_*` */
+export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    // A folder that was restored from a backup may have an older file than the services.
+    await renewNetworkFile(home, await networkIn(home));
+    const known = await networkIn(home);
+    requireUpgraded(known);
+    const group = nextProxies(known, change);
+    if (group !== null) await requireAnswering(known.network, group, change);
+    const text = group === null ? known.text : await addMarket(known, group, operator);
+    const { network } = readNetworkFile(text);
+    const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
+    for (const folder of [home, ...proxies, pkg].filter(existsSync)) await writeFileAtomically(join(folder, 'network.json'), utf8(text));
+    return { network, isNew: group !== null };
+  } finally {
+    await operator.close();
+  }
+}
+
+/** Proxies and threshold of the next market; null if the newest market has them. @throws AppError `NETWORK_PLAN_INVALID` */
+export function nextProxies({ network, signer }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
+  const { retire, threshold = network.threshold } = change;
+  const known: ProxyFile['proxy'][] = proxiesOfAll(network.markets);
+  for (const url of retire) if (!known.some((proxy) => proxy.url === url)) refuse(say`The network has no storage node at ${url}.`);
+  const isJoining = (key: string) => change.join.some(({ proxy }) => proxy.signingKey === key);
+  const staying = known.slice(0, network.proxies.length).filter(({ url, signingKey }) => !retire.includes(url) || isJoining(signingKey));
+  const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
+  for (const { networkSigner, proxy } of change.join) {
+    const { url, signingKey, messageKey, account } = proxy;
+    if (networkSigner !== signer) refuse(say`The storage node at ${url} was made for another network.`);
+    if (isLocal(url) && !isLocal(network.pkg.url)) refuse(say`Other machines cannot reach the storage node at ${url}.`);
+    const isSame = (other: typeof proxy) =>
+      other.url === url && other.signingKey === signingKey && other.messageKey === messageKey && other.account === account;
+    if (staying.some(isSame)) continue;
+    const sharesKey = (other: typeof proxy) => !isSame(other) && (other.signingKey === signingKey || other.account === account);
+    if ([...known, ...staying].some(sharesKey) || staying.some((other) => other.url === url))
+      refuse(say`The storage node at ${url} has the address or a key of another one.`);
+    staying.push(proxy);
+  }
+  const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
+  if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
+  if (staying.length > 32) refuse(say`A network has 1 to 32 proxies.`);
+  if (threshold < 1) refuse(say`The threshold lies between 1 and the number of proxies.`);
+  if (staying.length < 2 * threshold - 1)
+    refuse(say`With the threshold ${threshold}, a network has at least ${2 * threshold - 1} proxies.`);
+  if (network.markets.length >= MARKETS_MAX) refuse(say`A network has at most ${MARKETS_MAX} markets.`);
+  return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
+}
+
+async function requireAnswering(network: Network, { proxies }: ProxyGroup, change: ProxyChange): Promise<void> {
+  const joining = proxies.filter(({ signingKey }) => change.join.some(({ proxy }) => proxy.signingKey === signingKey));
+  for (const [position, client] of proxyClients(network, joining).entries()) {
+    const { url, signingKey, messageKey, account } = joining[position] as ProxyGroup['proxies'][number];
+    const info = await client.info();
+    if (info.signingKey !== signingKey || info.messageKey !== messageKey || (await client.account()) !== account)
+      refuse(say`The storage node at ${url} answers with other keys than its file names.`);
+  }
+}
+
+/** Gives the signed file. Verifier and circuits stay, so the proofs of readings that owners have kept hold on the new market. */
+async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, operator: HomeStore): Promise<string> {
+  const content = (JSON.parse(text) as { network: NetworkContent }).network;
+  const newest = network.markets.at(-1);
+  assert(content.version === 2 && newest !== undefined, 'the network trades by version 2');
+  const { treasuryKey, networkKey } = await openOperatorKeys(operator);
+  const provider = providerOf(network);
+  try {
+    const deployer = { provider, deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
+    const address = await deployMarket(
+      { ...deployer, proxies: group.proxies.map(({ account }) => account), threshold: group.threshold },
+      { ...network.contracts, groth16Verifier: newest.verifier },
+    );
+    const contracts = { ...content.contracts, markets: [...network.markets, { ...newest, ...group, address }] };
+    return signNetworkFile({ ...content, serial: content.serial + 1, contracts }, fromHex(networkKey));
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** Waits until the running services have this file. Gives the addresses of those that do not answer, or still have an older one. */
+export async function servicesBehind(network: Network): Promise<string[]> {
+  const signal = AbortSignal.timeout(6 * FOLLOW_MS);
+  const behind = [network.pkg, ...network.proxies].map(async (service) => {
+    for (;;) {
+      const served = await networkAt(service, network, signal);
+      if (served === null) return [service.url];
+      if (served.network.serial >= network.serial) return [];
+      await wait(1000);
+    }
+  });
+  return (await Promise.all(behind)).flat();
+}
+
+function refuse(what: Sentence): never {
+  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}

@@ -1,0 +1,15 @@
+/** Clients for proxies of a network. A proxy of another company may have a certificate authority of its own. */
+import { ProxyClient } from '../adapters/http/proxy-client.ts';
+import { systemClock } from '../adapters/system/system-clock.ts';
+import { systemRandom } from '../adapters/system/system-random.ts';
+import type { PseudonymKeys } from '../crypto/key-derivation.ts';
+import type { Network, NetworkProxy } from '../sharing/network-file.ts';
+
+/** Without `keys` they ask only what needs no signature. */
+export function proxyClients(network: Network, proxies: readonly NetworkProxy[], keys?: PseudonymKeys): ProxyClient[] {
+  const signing = keys && { signer: { keyId: keys.account.address, key: keys.requestKey } };
+  return proxies.map(
+    ({ url, index, signingKey, authority = network.authority }) =>
+      new ProxyClient({ url, authority, index, signingKey, clock: systemClock, random: systemRandom, ...signing }),
+  );
+}

@@ -1,0 +1,88 @@
+/** Makes the home of a proxy that is to join a network, and `proxy.json`, which tells the operator who it is. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { homeDocuments } from '../adapters/home/home-documents.ts';
+import { lockFileName } from '../adapters/home/home-lock.ts';
+import { HomeStore, homeExists } from '../adapters/home/home-store.ts';
+import { addressFor } from '../adapters/http/http-service.ts';
+import { type CertificateFiles, readCertificate } from '../adapters/http/service-certificate.ts';
+import { ArtifactStore } from '../adapters/proving/artifact-store.ts';
+import { partialSuffix, writeFileAtomically } from '../adapters/system/atomic-file.ts';
+import { systemRandom } from '../adapters/system/system-random.ts';
+import { AppError } from '../base/app-error.ts';
+import { toHex, utf8 } from '../base/bytes.ts';
+import { type Sentence, say } from '../base/sentence.ts';
+import type { DocumentLock } from '../crypto/sealed-document.ts';
+import { hexOfLength } from '../sharing/enrolment.ts';
+import { marketProxy, readNetworkFile } from '../sharing/network-file.ts';
+import { certifyServices } from './network-certificates.ts';
+import { renewNetworkFile } from './network-renewal.ts';
+import { proxyClients } from './proxy-clients.ts';
+import { openProxyKeys } from './proxy-state.ts';
+import { type ServicePlace, writeServiceDescription } from './service-home.ts';
+import { requireUpgraded } from './trade-tools.ts';
+
+/** What `proxy.json` holds. Nothing in it is secret. */
+export const proxyFileSchema = z.object({
+  version: z.literal(1),
+  networkSigner: hexOfLength(32),
+  proxy: marketProxy.omit({ index: true }),
+});
+export type ProxyFile = z.infer<typeof proxyFileSchema>;
+
+interface ProxyPlan {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  /** Text of the network's file. */
+  readonly networkFile: string;
+  readonly port: number;
+  /** How other machines reach it. Without `tls` it makes its own authority, which the network file will pin. */
+  readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
+}
+
+/** An interrupted creation goes on. @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`, `SERVICE_*` */
+export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
+  const { home, lock, networkFile } = plan;
+  const known = readNetworkFile(networkFile);
+  const listen = placeOf(plan);
+  if ((await HomeStore.exists(home)) && !isUnfinishedProxy(home)) throw homeExists(home);
+  const store = await HomeStore.openOrCreate(home, lock);
+  try {
+    await writeFileAtomically(join(home, 'network.json'), utf8(networkFile));
+    const network = (await renewNetworkFile(home, known)) ?? known.network;
+    requireUpgraded({ network });
+    // Members fetch the proving keys from any proxy.
+    const artifacts = new ArtifactStore(join(home, 'artifacts'), network, proxyClients(network, network.proxies));
+    for (const circuit of Object.keys(network.circuits)) await artifacts.filesOf(circuit, {});
+    const { signing, message, account } = await openProxyKeys(homeDocuments(store), systemRandom);
+    const url = addressFor(listen);
+    const trusted = listen.tls === 'sealed' ? { authority: await certifyServices([store], new URL(url).hostname) } : {};
+    const keys = { signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address };
+    const file: ProxyFile = { version: 1, networkSigner: known.signer, proxy: { url, ...keys, ...trusted } };
+    await writeFileAtomically(join(home, 'proxy.json'), utf8(`${JSON.stringify(file, null, 2)}\n`));
+    // Last: without it the folder is no home of a service.
+    await writeServiceDescription(home, { version: 1, service: 'proxy', listen, artifactsFolder: 'artifacts' });
+    return file;
+  } finally {
+    await store.close();
+  }
+}
+
+function placeOf({ port, reach }: ProxyPlan): ServicePlace {
+  const invalid = (what: Sentence) =>
+    new AppError('PROXY_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
+  if (!(port >= 1 && port <= 65_535)) throw invalid(say`A port is a number from 1 to 65535.`);
+  if (reach === undefined) return { host: '127.0.0.1', port };
+  const address = /^[0-9A-Za-z.-]{1,253}$/.test(reach.host) ? URL.parse(`https://${reach.host}:${port}`) : null;
+  if (address === null) throw invalid(say`"${reach.host}" is neither the name of a machine nor an IPv4 address.`);
+  if (reach.tls !== undefined) readCertificate(reach.tls);
+  return { host: '0.0.0.0', port, publicHosts: [address.host], tls: reach.tls ?? 'sealed' };
+}
+
+/** Whether the home holds nothing but what this module writes before `service.json`. */
+function isUnfinishedProxy(home: string): boolean {
+  const sealed = ['home-key', 'proxy-keys', 'proxy-account', 'certificate'].map((name) => `${name}.sealed`);
+  const written = [...sealed, 'network.json', 'proxy.json', 'artifacts'];
+  return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));
+}

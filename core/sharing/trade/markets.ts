@@ -1,0 +1,83 @@
+/**
+ * All markets of a network, read as one (docs/storage-nodes.md). Other proxies mean another market, and a request stays where it was published.
+ *
+ * Invariant: ids of requests and offers derive from their market's address, so at most one market knows an id.
+ */
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { noContract } from '../chain.ts';
+import type { TradeMarket } from '../network-file.ts';
+import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
+
+/** Lists, balances and uses span all markets. Proofs of readings are those of the newest. */
+export interface Markets extends TradeReader {
+  /** Oldest first. */
+  markets(): readonly TradeMarket[];
+  /** One market alone. */
+  at(address: Hex): TradeReader;
+}
+
+/** `markets` is called for every read, because a running service learns of new ones. */
+export function acrossMarkets(markets: () => readonly TradeMarket[], open: (address: Hex) => TradeReader): Markets {
+  const readers = new Map<Hex, TradeReader>();
+  const at = (address: Hex): TradeReader => {
+    const reader = readers.get(address) ?? open(address);
+    readers.set(address, reader);
+    return reader;
+  };
+  const newest = () => at(markets().at(-1)?.address ?? noContract);
+  const ofAll = <Value>(ask: (market: TradeReader) => Promise<Value>) => Promise.all(markets().map(({ address }) => ask(at(address))));
+  const found = async <Value>(ask: (market: TradeReader) => Promise<Value | null>) =>
+    (await ofAll(ask)).find((value) => value !== null) ?? null;
+  const holderOf = async (ask: (market: TradeReader) => Promise<{ readonly market: Hex } | null>) => {
+    const held = markets().length > 1 ? await found(ask) : null;
+    return held === null ? newest() : at(held.market);
+  };
+  return {
+    markets,
+    at,
+    request: (requestId) => found((market) => market.request(requestId)),
+    requestWords: async (requestId) => (await holderOf((market) => market.request(requestId))).requestWords(requestId),
+    requestIds: async (filter) => (await ofAll((market) => market.requestIds(filter))).flat(),
+    offer: (offerId) => found((market) => market.offer(offerId)),
+    offerWords: async (offerId) => (await holderOf((market) => market.offer(offerId))).offerWords(offerId),
+    offerIds: async (filter) => (await ofAll((market) => market.offerIds(filter))).flat(),
+    soldOffers: async () => (await ofAll((market) => market.soldOffers())).flat().sort((left, right) => Number(left.dueAt - right.dueAt)),
+    usageOf: async (datasetId) => jointUse(await ofAll((market) => market.usageOf(datasetId))),
+    isProved: (summary) => newest().isProved(summary),
+    readingsOf: (prover, summary) => newest().readingsOf(prover, summary),
+    balanceOf: async (account) => (await ofAll((market) => market.balanceOf(account))).reduce((sum, wei) => sum + wei, 0n),
+    blockSeconds: () => newest().blockSeconds(),
+    timeSeconds: () => newest().timeSeconds(),
+    timeline: async (offer) => (await holderOf((market) => market.request(offer.requestId))).timeline(offer),
+  };
+}
+
+export function jointUse(uses: readonly DatasetUse[]): DatasetUse {
+  return {
+    running: uses.reduce((sum, { running }) => sum + running, 0),
+    sold: uses.some(({ sold }) => sold),
+    exclusiveUntil: uses.map((use) => use.exclusiveUntil).sort((left, right) => Number(right - left))[0] ?? 0n,
+  };
+}
+
+/**
+ * A contract knows only its own exclusive sales. Proxies check the other markets before they sign, and buyers before they pay.
+ * @throws AppError `OFFER_EXCLUSIVE`
+ */
+export async function requireFreeElsewhere(trade: Markets, request: TradeRequest, datasetId: Hex): Promise<void> {
+  const others = trade.markets().filter(({ address }) => address !== request.market);
+  if (others.length === 0) return;
+  const use = jointUse(await Promise.all(others.map(({ address }) => trade.at(address).usageOf(datasetId))));
+  const isTaken = (await trade.timeSeconds()) <= use.exclusiveUntil;
+  if (!isTaken && (request.exclusiveUntil === 0n || (!use.sold && use.running === 0))) return;
+  throw new AppError(
+    'OFFER_EXCLUSIVE',
+    {
+      what: 'This dataset was offered or sold on another market of the network, and one of its buyers must be the only one.',
+      consequence: 'No money was locked by this step.',
+      remedy: 'Use another dataset, or try again when the owner has taken the other offer back.',
+    },
+    { data: { datasetId } },
+  );
+}

@@ -1,0 +1,176 @@
+/** Other companies' proxies replace most of the operator's while trades are in every state: nobody loses money or data. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import type { Hex } from '../../core/base/bytes.ts';
+import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
+import { listDataset, readCatalogue } from '../../core/services/catalogue.ts';
+import { networkIn } from '../../core/services/network-renewal.ts';
+import type { Participant } from '../../core/services/participant.ts';
+import { createParticipant } from '../../core/services/participant-home.ts';
+import { restoreHome } from '../../core/services/restore.ts';
+import { advanceSale, advanceTable, draftSale, importTable, takeBack } from '../../core/services/selling.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
+
+const DAY = 24 * 3600;
+const PRICE = 10n ** 18n;
+const DEPOSIT = PRICE / 10n;
+const warm: Requirement = {
+  version: 2,
+  slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'least', atLeast: '0' }] }],
+  keywords: [],
+};
+const all = { buy: true, confirm: true };
+const paid = { state: 'ended', outcome: 'paid' };
+
+let net: TradeNetwork;
+let owner: Participant;
+let buyer: Participant;
+let firstFile: string;
+let shared: Hex;
+let promised: Hex;
+let before: { open: bigint; sold: bigint; exclusive: bigint; draft: Hex };
+let newRequest: Hex;
+const events: string[] = [];
+
+const at = (...names: string[]) => join(net.folder, ...names);
+const run = (...words: string[]) => vouchsafe(words, { passphrase: net.lock.passphrase });
+const init = (name: string, ...words: string[]) =>
+  run('proxy', 'init', '--home', at(name), '--network', at('network', 'network.json'), ...words);
+const upgrade = (...words: string[]) => run('network', 'upgrade', '--home', at('network'), ...words);
+
+async function recorded(name: string, rows: number): Promise<Hex> {
+  const { datasetId } = await importTable(owner, writeReadings(at(name), rows), { pseudonymIndex: 0, units: new Map() });
+  await advanceTable(owner, datasetId);
+  return datasetId;
+}
+
+async function drafted(isExclusive = false): Promise<Hex> {
+  const deadline = Number(await buyer.trade.timeSeconds()) + 5 * DAY;
+  const terms = { price: String(PRICE), deadline, exclusiveUntil: isExclusive ? deadline + DAY : 0, everyReading: true };
+  return (await askFor(buyer, warm, terms, 0)).requestId;
+}
+
+async function offered(requestId: Hex, datasetId: Hex, breaksExclusive = false): Promise<bigint> {
+  await publishRequest(buyer, requestId);
+  const { offerId } = await draftSale(owner, requestId, datasetId, { breaksExclusive });
+  await advanceSale(owner, offerId);
+  return BigInt(offerId);
+}
+
+async function expectData(person: Participant, offerId: bigint): Promise<void> {
+  const copy = `${person.home}-${offerId}.csv`;
+  await saveBought(person, String(offerId), copy);
+  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(at('shared.csv'), 'utf8'));
+}
+
+beforeAll(async () => {
+  net = await startTradeNetwork((event) => events.push(event));
+  ({ owner, buyer } = net);
+  firstFile = (await networkIn(at('network'))).text;
+  [shared, promised] = [await recorded('shared.csv', 50), await recorded('promised.csv', 40)];
+  before = {
+    open: await offered(await drafted(), shared),
+    sold: await offered(await drafted(), shared),
+    exclusive: await offered(await drafted(true), promised),
+    draft: await drafted(),
+  };
+  await advanceBuying(buyer, before.sold, { buy: true, confirm: false });
+  await listDataset(owner, shared, { title: 'Listed before' });
+});
+afterAll(() => net.end());
+
+test('running services and members learn of the new market by themselves', async () => {
+  const [first, second] = await freePorts(2);
+  expect(await init('acme', '--port', String(first))).toMatchObject({ code: 0 });
+  expect(await init('globex', '--port', String(second), '--host', '127.0.0.1')).toMatchObject({ code: 0 });
+  expect((await init('acme', '--port', String(first))).errors).toContain('HOME_EXISTS');
+  expect(readdirSync(at('acme', 'artifacts'))).toEqual(expect.arrayContaining(readdirSync(at('network', 'artifacts'))));
+  const retired = net.network.proxies.slice(0, 3).map(({ url }) => url);
+  const change = ['--proxy', at('acme', 'proxy.json'), '--proxy', at('globex', 'proxy.json'), '--retire', ...retired];
+  expect((await upgrade(...change)).errors).toContain('SERVICE_UNREACHABLE');
+  expect((await upgrade('--proxy', at('acme', 'service.json'))).errors).toContain('is not a proxy.json');
+
+  for (const name of ['acme', 'globex']) await net.start(at(name));
+  expect(await upgrade(...change)).toMatchObject({ code: 0, output: expect.stringContaining('All services have it') });
+  expect(JSON.parse((await upgrade(...change, '--json')).output)).toMatchObject({ upgraded: false, retired, behind: [] });
+  for (const person of [owner, buyer]) {
+    expect(await person.renewNetwork(true)).toBe(true);
+    await person.close();
+  }
+  [owner, buyer] = [await net.reopen('owner'), await net.reopen('buyer')];
+  expect(owner.network.markets.map(({ proxies }) => proxies.length)).toEqual([4, 3]);
+  expect((await networkIn(at('globex'))).network.serial).toBe(2);
+});
+
+test('an open offer of the old market is bought and delivered by its proxies', async () => {
+  events.length = 0;
+  expect(await advanceBuying(buyer, before.open, all)).toMatchObject(paid);
+  expect(events.filter((event) => event === 'fragment-served').length).toBeGreaterThanOrEqual(2);
+  await expectData(buyer, before.open);
+  expect(await readCatalogue(buyer)).toMatchObject([{ title: 'Listed before' }]);
+});
+
+test('old data is sold on the new market without the retired proxies, and its readings are not proved again', async () => {
+  const retired = net.services.proxies.slice(0, 3);
+  for (const proxy of retired) await net.stop(proxy);
+  const proved = vi.spyOn(await owner.tables, 'keepReadings');
+  newRequest = await drafted();
+  const offerId = await offered(newRequest, shared);
+  expect(proved).not.toHaveBeenCalled();
+  expect((await buyer.trade.offer(offerId))?.market).toBe(buyer.network.markets[1]?.address);
+  await net.stop(net.services.proxies[3] as string);
+  await net.stop(at('acme'));
+  expect(await net.withOperator((operator) => operator.judge(offerId, false))).toEqual({ ok: true });
+  await net.start(at('acme'));
+  expect(await advanceBuying(buyer, offerId, all)).toMatchObject(paid);
+  await expectData(buyer, offerId);
+  for (const proxy of net.services.proxies) await net.start(proxy);
+});
+
+test('an exclusive offer of the old market binds on the new one until it is taken back', async () => {
+  await expect(offered(newRequest, promised)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
+  await expect(offered(newRequest, promised, true)).rejects.toThrow('on another market');
+  await takeBack(owner, String(before.exclusive));
+  await takeBack(owner, String(await offered(newRequest, promised)));
+});
+
+test('a draft is published on the old market, where offers run out and the judge decides', async () => {
+  const offerId = await offered(before.draft, shared);
+  expect((await buyer.trade.offer(offerId))?.market).toBe(net.network.contracts.tradeMarket);
+  await net.wait(6 * DAY);
+  expect(await advanceSale(owner, String(offerId))).toMatchObject({ state: 'ended', outcome: 'unsold' });
+  await net.stop(net.services.pkg);
+  await net.start(net.services.pkg);
+  await expect.poll(() => events, { timeout: 300_000 }).toContain('sale-paid');
+  expect(await advanceSale(owner, String(before.sold))).toMatchObject(paid);
+});
+
+test('a recovery phrase and the first network file bring back the trades of both markets', async () => {
+  const config = { home: at('restored'), lock: net.lock, artifactFolder: at('network', 'artifacts') };
+  await (await createParticipant({ ...config, networkFile: firstFile, phrase: buyer.phrase })).participant.close();
+  const { participant } = await restoreHome(config);
+  try {
+    expect(await participant.documents.list('request-')).toHaveLength(5);
+    expect(await participant.documents.list('bought-')).toHaveLength(3);
+    await expectData(participant, before.sold);
+    const offer = await participant.trade.offer(before.sold);
+    const history = offer && (await participant.trade.timeline(offer));
+    expect(history?.map(({ event }) => event)).toEqual(['DataRecorded', 'Published', 'Offered', 'Bought', 'Ended']);
+  } finally {
+    await participant.close();
+  }
+});
+
+test('the balances of both markets are paid out', async () => {
+  const { account } = owner.keysOf(0);
+  const receiver: Hex = `0x${'77'.repeat(20)}`;
+  // Later deposits were taken from the balance.
+  const earned = 3n * PRICE + 4n * DEPOSIT;
+  expect(await owner.credit(account.address)).toBe(earned);
+  await owner.withdraw(account, receiver);
+  expect([await owner.credit(account.address), await owner.market.balance(receiver)]).toEqual([0n, earned]);
+});

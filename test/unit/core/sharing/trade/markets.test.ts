@@ -1,0 +1,27 @@
+/** Many buyers or one exclusive buyer, also when they trade on different markets. */
+import { expect, test } from 'vitest';
+import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import type { DatasetUse, TradeReader, TradeRequest } from '../../../../../core/sharing/trade/market.ts';
+import { acrossMarkets, requireFreeElsewhere } from '../../../../../core/sharing/trade/markets.ts';
+
+const NOW = 100n;
+const markets = [{ address: '0x01' }, { address: '0x02' }] as unknown as TradeMarket[];
+
+test.each<[string, boolean, string, Partial<DatasetUse>]>([
+  ['unused', true, 'free', {}],
+  ['sold', true, 'OFFER_EXCLUSIVE', { sold: true }],
+  ['offered', true, 'OFFER_EXCLUSIVE', { running: 1 }],
+  ['sold and offered', false, 'free', { sold: true, running: 1 }],
+  ['promised until now', false, 'OFFER_EXCLUSIVE', { sold: true, exclusiveUntil: NOW }],
+  ['promised until a second ago', false, 'free', { sold: true, exclusiveUntil: NOW - 1n }],
+])('a dataset that is %s elsewhere, asked for exclusively (%s): %s', async (_, isExclusive, expected, elsewhere) => {
+  const own = { running: 1, exclusiveUntil: 2n ** 64n - 1n };
+  const open = (address: string) => {
+    const use = { running: 0, sold: false, exclusiveUntil: 0n, ...(address === '0x01' ? elsewhere : own) };
+    return { usageOf: async () => use, timeSeconds: async () => NOW } as unknown as TradeReader;
+  };
+  const request = { market: '0x02', exclusiveUntil: isExclusive ? 2n * NOW : 0n } as unknown as TradeRequest;
+  const trade = acrossMarkets(() => markets, open);
+  const result = await requireFreeElsewhere(trade, request, '0x03').catch(({ code }) => code);
+  expect(result ?? 'free').toBe(expected);
+});
