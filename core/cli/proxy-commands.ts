@@ -1,8 +1,9 @@
-/** `vouchsafe proxy ...`: run a storage node, and make one for the network of somebody else. */
+/** `vouchsafe proxy ...`: run a storage node, make one for the network of somebody else, choose where it keeps files. */
 import { Command } from 'commander';
 import { metricsOption } from './metrics-option.ts';
 
 const actions = () => import('./proxy-actions.ts');
+const storageActions = () => import('./storage-actions.ts');
 
 /** The command group. */
 export function proxyCommand(): Command {
@@ -29,5 +30,20 @@ export function proxyCommand(): Command {
     .option('--certificate <file>', 'certificate for that name (PEM, with those above it); without it the node makes its own authority')
     .option('--private-key <file>', 'its key (PEM)')
     .action(async (options) => (await actions()).init(options));
+  const storage = proxy.command('storage').description('where a storage node keeps encrypted files; stop the node first');
+  inHome(storage.command('show'))
+    .description('say where the files are')
+    .action(async (options) => (await storageActions()).show(options));
+  inHome(storage.command('s3'))
+    .description('move the files to a bucket of an S3-compatible service, or change its credentials')
+    .requiredOption('--endpoint <url>', 'address of the service')
+    .requiredOption('--region <name>', 'region of the bucket; us-east-1 where the service has none')
+    .requiredOption('--bucket <name>', 'a bucket that exists')
+    .option('--virtual-hosted', "put the bucket's name into the host instead of the path")
+    .option('--credentials-fd <number>', 'read access key and secret key from this file descriptor, a line each')
+    .action(async (options) => (await storageActions()).toBucket(options));
+  inHome(storage.command('disk'))
+    .description("copy the files from the bucket into the node's home, and keep them there")
+    .action(async (options) => (await storageActions()).toDisk(options));
   return proxy;
 }

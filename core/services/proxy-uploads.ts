@@ -18,7 +18,7 @@ import { inTransaction } from '../adapters/home/service-database.ts';
 import { blobNameOf, sendBlob } from '../adapters/http/blob-answer.ts';
 import type { BlobStore } from '../adapters/http/blob-store.ts';
 import { bodyBytes, type ServiceLog } from '../adapters/http/http-service.ts';
-import { AppError } from '../base/app-error.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { type Hex, isHex } from '../base/bytes.ts';
 import type { Clock } from '../base/ports.ts';
@@ -93,6 +93,8 @@ export class ProxyUploads {
   readonly #tus: TusServer;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
+  /** Files that are being removed. A bucket still shows them meanwhile. */
+  readonly #removing = new Map<Hex, Promise<void>>();
   /** Uploads of which a chunk is being written, one entry a chunk. */
   readonly #writing = new Set<UploadRow>();
 
@@ -117,7 +119,10 @@ export class ProxyUploads {
   static async open(options: UploadsOptions): Promise<ProxyUploads> {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
-    await uploads.#recover();
+    await uploads.#recover().catch((error: unknown) => {
+      // The failure is in the log. Fragments need no bucket, and an upload is finished when its owner asks again.
+      if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
+    });
     return uploads;
   }
 
@@ -129,6 +134,8 @@ export class ProxyUploads {
     app.head<Route>(route, async (request, reply) => {
       const upload = this.#uploadOf(request.params.id, await authenticateOwner(request));
       await this.#settled(upload.id);
+      // Every byte is here if storing the file has failed before.
+      if ((await this.#written(upload)) === upload.size) await this.#finish(upload);
       return this.#passToTus(request, reply, upload.id);
     });
     /** Uploads of requests whose chunk is on its way: nobody but an owner makes the proxy hold one in memory. */
@@ -231,11 +238,11 @@ export class ProxyUploads {
     const known = new Set(
       (database.prepare('SELECT sha256 FROM ciphertext').all() as unknown as { sha256: Hex }[]).map(({ sha256 }) => sha256),
     );
-    for (const sha256 of await blobs.list()) if (!known.has(sha256)) await blobs.remove(sha256);
+    for (const sha256 of (await blobs.list?.()) ?? []) if (!known.has(sha256)) await blobs.remove(sha256);
   }
 
   #logRecovery(upload: UploadRow, error: unknown): void {
-    if (!(error instanceof AppError)) throw error;
+    if (!isAppError(error) || error.code === 'PROXY_BUCKET_FAILED') throw error;
     this.#options.log({ event: 'upload-dropped', data: { sha256: upload.sha256, code: error.code } });
   }
 
@@ -246,12 +253,13 @@ export class ProxyUploads {
     const sha256 = announcedHash(request.headers['upload-metadata']);
     const id = uploadIdOf(owner.pseudonym, sha256);
     await this.#settled(id);
+    await this.#removing.get(sha256);
     if ((await blobs.size(sha256)) === size) {
       // Another owner may have brought it: from now on it stays until both have taken it away.
       inTransaction(database, () => {
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
-        this.#hold({ id, owner: owner.pseudonym, sha256, size });
+        this.#hold({ owner: owner.pseudonym, sha256, size });
       });
       throw new AppError('PROXY_CIPHERTEXT_EXISTS', {
         what: 'The proxy has this file already.',
@@ -387,9 +395,12 @@ export class ProxyUploads {
     });
   }
 
-  /** Whether the file of a dataset is here for its owner, and on the disk with the length that the chain names. */
+  /** Whether the file of a dataset is here for its owner, and stored with the length that the chain names. */
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
-    return this.holds(owner, ciphertextHash) && BigInt((await this.#options.blobs.size(ciphertextHash)) ?? -1) === ciphertextSize;
+    if (this.#removing.has(ciphertextHash)) return false;
+    const size = await this.#options.blobs.size(ciphertextHash);
+    // Asked last: the owner may delete the file while a bucket answers.
+    return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
   }
 
   /** Whether a file was stored for its owner. */
@@ -397,7 +408,7 @@ export class ProxyUploads {
     return this.#options.database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND owner = ?').get(sha256, owner) !== undefined;
   }
 
-  #hold({ sha256, owner, size }: UploadRow): void {
+  #hold({ sha256, owner, size }: Omit<UploadRow, 'id'>): void {
     const { database, clock } = this.#options;
     database
       .prepare('INSERT INTO ciphertext (sha256, owner, size, stored_ms) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
@@ -413,9 +424,16 @@ export class ProxyUploads {
     const { database, blobs } = this.#options;
     if (!this.holds(owner, sha256)) throw uploadUnknown();
     await this.#options.requireFree(sha256);
-    database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ?').run(sha256, owner);
-    // After a crash here the blob is one that nobody holds, which the next start removes.
-    if (database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) === undefined) await blobs.remove(sha256);
+    const held = database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ? RETURNING size').get(sha256, owner);
+    // After a crash here the blob is one that nobody holds, which the next start removes from a disk.
+    if (held === undefined || database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) !== undefined) return;
+    const removal = blobs.remove(sha256).catch((error: unknown) => {
+      // The owner can ask again.
+      this.#hold({ sha256, owner, size: Number(held.size) });
+      throw error;
+    });
+    this.#removing.set(sha256, removal);
+    await removal.finally(() => this.#removing.delete(sha256));
   }
 }
 

@@ -36,6 +36,7 @@ import { type HeaderLimits, ProxyHeaders } from './proxy-headers.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './proxy-sales.ts';
 import { ProxyShares } from './proxy-shares.ts';
 import { openProxyKeys, proxySchema } from './proxy-state.ts';
+import { bucketOf, openBlobs } from './proxy-storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './proxy-uploads.ts';
 import { type EntityTerms, RequestAuthentication } from './request-authentication.ts';
 
@@ -95,6 +96,7 @@ const statuses = {
   PROXY_QUOTA_EXCEEDED: 403,
   PROXY_STORAGE_FULL: 507,
   PROXY_WRITE_FAILED: 507,
+  PROXY_BUCKET_FAILED: 502,
   PROXY_HEADER_HASH_MISMATCH: 422,
   PROXY_HEADER_NOT_YOURS: 403,
   PROXY_HEADER_UNKNOWN: 404,
@@ -158,8 +160,8 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const { clock, random, chain, network, engine, log } = config;
   const limits = { ...defaultProxyLimits, ...config.limits };
   const keys = await openProxyKeys(config.documents, random);
-  const blobs = new DiskBlobStore(join(config.home, 'ciphertexts'));
-  await blobs.prepare();
+  const blobs = await openBlobs(config.home, await bucketOf(config.documents), log);
+  app.addHook('onClose', async () => blobs.close?.());
   const authentication = new RequestAuthentication({
     serviceName: say`proxy`,
     clock,

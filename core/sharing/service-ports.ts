@@ -14,6 +14,7 @@ const passingServiceErrors: readonly string[] = [
   'SERVICE_STOPPING',
   'REQUEST_RATE_LIMITED',
   'PROXY_MARKET_UNKNOWN',
+  'PROXY_BUCKET_FAILED',
 ];
 
 /** Errors that pass when the network is back, or a service is whole again: what failed for one of them goes on by itself. */

@@ -23,16 +23,16 @@ function blobMissing(): AppError {
 export async function sendBlob(request: FastifyRequest, reply: FastifyReply, blobs: BlobStore, sha256: Hex): Promise<FastifyReply> {
   const size = await blobs.size(sha256);
   if (size === null) throw blobMissing();
+  const range = rangeOf(request.headers.range, size);
+  // Before the headers, which would not fit an error.
+  const bytes = request.method === 'HEAD' ? undefined : await blobs.read(sha256, range ?? undefined);
   reply
     .header('accept-ranges', 'bytes')
     .header('etag', `"${sha256.slice(2)}"`)
     .type('application/octet-stream');
-  const range = rangeOf(request.headers.range, size);
   if (range !== null) reply.code(206).header('content-range', `bytes ${range.start}-${range.end}/${size}`);
   reply.header('content-length', range === null ? size : range.end - range.start + 1);
-  // An empty stream would lose the content-length of a HEAD answer; the header alone is what was asked for.
-  if (request.method === 'HEAD') return reply.send();
-  return reply.send(blobs.read(sha256, range ?? undefined));
+  return reply.send(bytes);
 }
 
 function rangeOf(field: string | undefined, size: number): ByteRange | null {

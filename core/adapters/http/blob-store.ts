@@ -1,6 +1,5 @@
 /**
- * Ciphertexts and artifacts, each under the SHA-256 of its content. The interface asks for no more than an
- * S3-compatible store has (put a file, read a range, remove, list), so one can take the disk's place.
+ * Ciphertexts and artifacts, each under the SHA-256 of its content. bucket-blob-store.ts keeps them at an S3-compatible service.
  *
  * Invariant: a blob that is there is whole; its name was checked against its bytes before it got it.
  */
@@ -22,12 +21,14 @@ export interface BlobStore {
   /** Bytes of the blob, or null if it is not there. */
   size(sha256: Hex): Promise<number | null>;
   /** The bytes of the blob, which is there. */
-  read(sha256: Hex, range?: ByteRange): Readable;
+  read(sha256: Hex, range?: ByteRange): Promise<Readable>;
   /** Takes over the local file at `path`, whose SHA-256 the caller has checked. Durable when it returns; the file is gone from `path`. */
   adopt(sha256: Hex, path: string): Promise<void>;
   /** Removes the blob if it is there. */
   remove(sha256: Hex): Promise<void>;
-  list(): Promise<Hex[]>;
+  /** For removing strays. A bucket has no list: it may hold files that are newer than a restored database. */
+  list?(): Promise<Hex[]>;
+  close?(): void;
 }
 
 const fileNamePattern = /^[0-9a-f]{64}$/;
@@ -58,7 +59,7 @@ export class DiskBlobStore implements BlobStore {
     }
   }
 
-  read(sha256: Hex, range?: ByteRange): Readable {
+  async read(sha256: Hex, range?: ByteRange): Promise<Readable> {
     return createReadStream(this.#path(sha256), range === undefined ? {} : { start: range.start, end: range.end });
   }
 

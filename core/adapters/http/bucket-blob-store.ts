@@ -1,0 +1,102 @@
+/**
+ * Blobs as objects of a bucket at an S3-compatible service. Import this file only where a bucket is used: the SDK is large.
+ *
+ * Invariant: the SDK gets endpoint, region, credentials and modes from here, so it never looks for them at a metadata service.
+ */
+import { createReadStream } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import type { Readable } from 'node:stream';
+import { DeleteObjectCommand, GetObjectCommand, HeadObjectCommand, NotFound, S3Client, S3ServiceException } from '@aws-sdk/client-s3';
+import { Upload } from '@aws-sdk/lib-storage';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say, verbatim } from '../../base/sentence.ts';
+import type { BlobStore, ByteRange } from './blob-store.ts';
+import { newAgent } from './outgoing.ts';
+
+export interface Bucket {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly name: string;
+  /** The names of all objects begin with it. */
+  readonly prefix: string;
+  /** Whether the bucket's name is part of the host instead of the path. */
+  readonly virtualHosted: boolean;
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+}
+
+/** An upload holds four parts in memory. */
+const PART_BYTES = 8 * 2 ** 20;
+
+/** Every method throws AppError `PROXY_BUCKET_FAILED`, and tells `onFailure` the reason. */
+export class BucketBlobStore implements BlobStore {
+  readonly #client: S3Client;
+  readonly #object: (sha256: Hex) => { readonly Bucket: string; readonly Key: string };
+  readonly #onFailure: ((reason: string) => void) | undefined;
+
+  constructor(bucket: Bucket, onFailure?: (reason: string) => void) {
+    const { endpoint, region, name, prefix, virtualHosted, accessKeyId, secretAccessKey } = bucket;
+    const agent = newAgent({ url: endpoint });
+    this.#client = new S3Client({
+      endpoint,
+      region,
+      credentials: { accessKeyId, secretAccessKey },
+      // The environment could ask for the mode "auto", which asks the metadata service.
+      defaultsMode: 'standard',
+      useFipsEndpoint: false,
+      useDualstackEndpoint: false,
+      forcePathStyle: !virtualHosted,
+      // Some services refuse the checksum trailer that the SDK sends otherwise.
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      responseChecksumValidation: 'WHEN_REQUIRED',
+      // With "Expect: 100-continue" the SDK would not use this agent.
+      expectContinueHeader: false,
+      requestHandler: { httpAgent: agent, httpsAgent: agent, connectionTimeout: 10_000, socketTimeout: 60_000 },
+    });
+    this.#object = (sha256) => ({ Bucket: name, Key: `${prefix}${sha256.slice(2)}` });
+    this.#onFailure = onFailure;
+  }
+
+  size(sha256: Hex): Promise<number | null> {
+    return this.#client.send(new HeadObjectCommand(this.#object(sha256))).then(
+      ({ ContentLength }) => ContentLength ?? null,
+      (error: unknown) => (error instanceof NotFound ? null : this.#fail(error)),
+    );
+  }
+
+  async read(sha256: Hex, range?: ByteRange): Promise<Readable> {
+    const command = new GetObjectCommand({ ...this.#object(sha256), Range: range && `bytes=${range.start}-${range.end}` });
+    return (await this.#client.send(command).catch(this.#fail)).Body as Readable;
+  }
+
+  async adopt(sha256: Hex, path: string): Promise<void> {
+    const file = createReadStream(path);
+    const upload = new Upload({ client: this.#client, params: { ...this.#object(sha256), Body: file }, partSize: PART_BYTES });
+    await upload
+      .done()
+      .catch(this.#fail)
+      .finally(() => file.destroy());
+    await rm(path);
+  }
+
+  async remove(sha256: Hex): Promise<void> {
+    await this.#client.send(new DeleteObjectCommand(this.#object(sha256))).catch(this.#fail);
+  }
+
+  close(): void {
+    this.#client.destroy();
+  }
+
+  /** Keeps the error's name only. Members read this, and a service's own words can quote the access key. */
+  readonly #fail = (error: unknown): never => {
+    const { name, code = name } = error as NodeJS.ErrnoException;
+    const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;
+    this.#onFailure?.(reason);
+    throw new AppError('PROXY_BUCKET_FAILED', {
+      what: say`The storage node cannot use its bucket (${verbatim(reason)}).`,
+      consequence: 'This step was not done. What was saved before is safe.',
+      remedy: 'Try again later. If this stays, the operator of the node must check endpoint, region, bucket and credentials.',
+    });
+  };
+}

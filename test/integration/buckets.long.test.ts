@@ -1,0 +1,114 @@
+/**
+ * A proxy's storage on MinIO and SeaweedFS. To get them:
+ *
+ *     micromamba create -y -p ./build/bucket-servers -c conda-forge minio-server seaweedfs
+ */
+import { once } from 'node:events';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { type BucketChoice, moveStorage } from '../../core/services/proxy-storage.ts';
+import { advanceTable, importTable } from '../../core/services/selling.ts';
+import { startBucketServer } from '../kit/bucket-servers.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { codeOf } from '../kit/services-scene.ts';
+import { storageScene, storageSuite } from '../kit/storage-suite.ts';
+import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
+
+/** Another endpoint of the same bucket, which drops requests with the methods in `failing`. */
+async function relayTo(bucket: BucketChoice) {
+  const failing = new Set<string | undefined>();
+  const server = createServer((asked, answer) => {
+    const { method, url, headers } = asked;
+    if (failing.has(method)) return void asked.socket.destroy();
+    const passed = request(`${bucket.endpoint}${url}`, { method, headers });
+    passed.on('response', (given) => given.pipe(answer.writeHead(given.statusCode ?? 502, given.headers)));
+    asked.pipe(passed).on('error', (error) => answer.destroy(error));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => void server.close());
+  return { failing, relayed: { ...bucket, endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } };
+}
+
+describe.each(['minio', 'weed'] as const)('on %s', (program) => {
+  let bucket: BucketChoice;
+  beforeAll(async () => {
+    const server = await startBucketServer(program);
+    bucket = server.bucket;
+    return server.stop;
+  });
+
+  storageSuite(() => bucket);
+
+  test('refuses a wrong secret', async () => {
+    await expect(storageScene({ ...bucket, secretAccessKey: 'wrong' })).rejects.toThrow('HTTP 403');
+  });
+
+  test('starts while the bucket is away, and finishes an upload and a deletion when it is back', async () => {
+    const { failing, relayed } = await relayTo(bucket);
+    const scene = await storageScene(relayed);
+    failing.add('PUT');
+    expect(await codeOf(scene.upload())).toBe('PROXY_BUCKET_FAILED');
+    await scene.whileStopped(async () => failing.add('HEAD'));
+    expect((await scene.ask('GET')).status).toBe(502);
+    failing.clear();
+    await scene.upload();
+    failing.add('DELETE');
+    expect([(await scene.ask('DELETE')).status, await scene.isServed()]).toEqual([502, true]);
+    failing.clear();
+    expect((await scene.ask('DELETE')).status).toBe(204);
+  });
+
+  test('keeps its files when the bucket gets another endpoint and the old one is gone', async () => {
+    const { failing, relayed } = await relayTo(bucket);
+    const scene = await storageScene(relayed);
+    await scene.upload();
+    failing.add('HEAD').add('GET');
+    expect(await scene.whileStopped(() => moveStorage(scene, bucket))).toEqual({ files: 1, lost: [] });
+    expect(await scene.isServed()).toBe(true);
+  });
+
+  test('is chosen on the command line, and a restored backup serves older and newer files', async () => {
+    const net = await startTradeNetwork();
+    onTestFinished(() => net.end());
+    const [home = '', ...others] = net.services.proxies;
+    const { passphrase } = net.lock;
+    const record = async (name: string) => {
+      const file = writeReadings(join(net.folder, name), 20);
+      const { datasetId } = await importTable(net.owner, file, { pseudonymIndex: 0, units: new Map() });
+      return (await advanceTable(net.owner, datasetId)).datasetId;
+    };
+    const older = await record('older.csv');
+    const place = ['--endpoint', bucket.endpoint, '--region', bucket.region, '--bucket', bucket.name, '--credentials-fd', '3'];
+    const lines = [passphrase, bucket.accessKeyId, bucket.secretAccessKey].join('\n');
+    const choose = () => vouchsafe(['proxy', 'storage', 's3', '--home', home, ...place], { passphrase: lines });
+    expect((await choose()).errors).toContain('HOME_IN_USE');
+    await net.stop(home);
+    const chosen = await choose();
+    expect(chosen).toMatchObject({ code: 0, errors: '', output: expect.stringMatching(/files +1/) });
+    const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+    const readable = [chosen.output, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'))];
+    expect(readable.some((text) => text.includes(bucket.secretAccessKey) || text.includes(bucket.accessKeyId))).toBe(false);
+
+    const backup = (verb: string) =>
+      vouchsafe(['backup', verb, join(net.folder, 'saved'), '--home', home, '--backup-passphrase-fd', '3'], {
+        passphrase: `${passphrase}\n${passphrase}`,
+      });
+    expect(await backup('save')).toMatchObject({ code: 0 });
+    await net.start(home);
+    const newer = await record('newer.csv');
+    for (const proxy of [home, ...others]) await net.stop(proxy);
+    rmSync(home, { recursive: true });
+    expect(await backup('restore')).toMatchObject({ code: 0 });
+    await net.start(home);
+    const [client] = net.owner.proxies(net.owner.keysOf(0));
+    for (const datasetId of [older, newer]) {
+      const { ciphertextHash: sha256, ciphertextSize } = (await net.owner.chain.dataRecord(datasetId))!;
+      const destination = join(net.folder, sha256);
+      await client?.downloadCiphertext({ sha256, bytes: Number(ciphertextSize), destination });
+      expect(readFileSync(destination)).toEqual(readFileSync((await net.owner.tables).ciphertextPath(datasetId)));
+    }
+  });
+});

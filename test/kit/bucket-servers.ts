@@ -1,0 +1,61 @@
+/** MinIO and SeaweedFS on loopback, each with an empty bucket. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
+import { vi } from 'vitest';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import type { BucketChoice } from '../../core/services/proxy-storage.ts';
+
+const installed = fileURLToPath(new URL('../../build/bucket-servers/bin', import.meta.url));
+const howToGet = 'micromamba create -y -p ./build/bucket-servers -c conda-forge minio-server seaweedfs';
+const credentials = { accessKeyId: 'access-key-of-a-test', secretAccessKey: 'secret-key-of-a-test' };
+
+const argumentsOf = {
+  minio: (folder: string, [port]: readonly number[]) => ['server', '--address', `127.0.0.1:${port}`, join(folder, 'data')],
+  weed(folder: string, ports: readonly number[]) {
+    const keys = [{ accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }];
+    const identities = [{ name: 'test', credentials: keys, actions: ['Admin', 'Read', 'Write', 'List'] }];
+    writeFileSync(join(folder, 's3.json'), JSON.stringify({ identities }));
+    return [
+      ...['server', '-ip=127.0.0.1', '-ip.bind=127.0.0.1', `-dir=${folder}`, '-s3', '-s3.config=s3.json', '-s3.port.iceberg=0'],
+      ...['-volume.max=100', '-master.volumeSizeLimitMB=64', '-master.telemetry=false'],
+      ...['s3', 'master', 'volume', 'filer'].flatMap((part, at) => [`-${part}.port=${ports[at]}`, `-${part}.port.grpc=${ports[at + 4]}`]),
+    ];
+  },
+};
+
+export async function startBucketServer(program: keyof typeof argumentsOf): Promise<{ bucket: BucketChoice; stop(): Promise<void> }> {
+  const folder = mkdtempSync(join(tmpdir(), 'bucket-'));
+  const ports = await freePorts(8);
+  const env = {
+    PATH: `${installed}${delimiter}${process.env.PATH}`,
+    HOME: folder,
+    MINIO_ROOT_USER: credentials.accessKeyId,
+    MINIO_ROOT_PASSWORD: credentials.secretAccessKey,
+    MINIO_UPDATE: 'off',
+    MINIO_BROWSER: 'off',
+  };
+  const child = spawn(program, argumentsOf[program](folder, ports), { cwd: folder, env, stdio: 'ignore' });
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  const stop = async () => {
+    if (child.pid !== undefined) child.kill('SIGKILL');
+    await closed;
+    rmSync(folder, { recursive: true, force: true });
+  };
+  const place = { endpoint: `http://127.0.0.1:${ports[0]}`, region: 'us-east-1' };
+  const client = new S3Client({ ...place, credentials: { ...credentials }, defaultsMode: 'standard', forcePathStyle: true });
+  try {
+    await once(child, 'spawn');
+    await vi.waitFor(() => client.send(new CreateBucketCommand({ Bucket: 'files' })), { timeout: 180_000, interval: 500 });
+  } catch (cause) {
+    await stop();
+    throw new Error(`${program} does not start. Put it on the PATH, or get it with: ${howToGet}`, { cause });
+  } finally {
+    client.destroy();
+  }
+  return { bucket: { ...place, ...credentials, name: 'files', virtualHosted: false }, stop };
+}
