@@ -57,8 +57,16 @@ export async function packageApp(words) {
   if (process.platform === 'linux' && asked === undefined) {
     const archive = path.join(outputFolder, `vouchsafe-${version}-linux-${process.arch}.tar.gz`);
     await ended('packing the unpacked app', async () => {
-      const rename = `--transform=s,^${unpacked},vouchsafe-${version},`;
-      return (await run('tar', ['-C', outputFolder, rename, '--owner=0', '--group=0', '-cf', archive, '-I', 'gzip -1', unpacked])).code;
+      const top = `vouchsafe-${version}`;
+      const names = {
+        [`${unpacked}/vouchsafe$`]: `${top}/vouchsafe-app`,
+        [unpacked]: top,
+        'scripts/.*/start-unpacked': `${top}/vouchsafe`,
+        scripts: top,
+      };
+      const renames = Object.entries(names).map(([from, to]) => `--transform=s,^${from},${to},`);
+      const files = ['scripts/package/linux/start-unpacked', 'scripts/check-sandbox.sh', '-C', outputFolder, unpacked];
+      return (await run('tar', [...renames, '--owner=0', '--group=0', '-cf', archive, '-I', 'gzip -1', ...files])).code;
     });
   }
   await printTable();
