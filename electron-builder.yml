@@ -16,7 +16,7 @@ electronLanguages: [en-US, de]
 files:
   - package.json
   - LICENSE
-  - electron/**/*.ts
+  - electron/**/*.{ts,json}
   - "!electron/build.ts"
   - "!electron/preload/**"
   - "!electron/main/**"
