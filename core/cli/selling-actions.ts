@@ -93,7 +93,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   addResult({ datasetId });
   print(`dataset ${datasetId}`);
   printColumns(await (await participant.tables).document(datasetId));
-  for (const line of decided) print(line);
+  for (const line of decided) tell(line);
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
