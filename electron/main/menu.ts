@@ -72,11 +72,11 @@ export function setMenu({ words, command, lock }: MenuPorts): () => void {
         label: words(say`Go`),
         submenu: [
           { label: words(say`Home`), accelerator: 'CmdOrCtrl+1', click: () => command('home') },
-          { label: words(say`Datasets`), accelerator: 'CmdOrCtrl+2', click: () => command('datasets') },
-          { label: words(say`Open requirements`), accelerator: 'CmdOrCtrl+3', click: () => command('open-requirements') },
-          { label: words(say`Requirements`), accelerator: 'CmdOrCtrl+4', click: () => command('requirements') },
-          { label: words(say`Received`), accelerator: 'CmdOrCtrl+5', click: () => command('received') },
-          { label: words(say`Activity`), accelerator: 'CmdOrCtrl+6', click: () => command('activity') },
+          { label: words(say`My data`), accelerator: 'CmdOrCtrl+2', click: () => command('datasets') },
+          { label: words(say`Requests`), accelerator: 'CmdOrCtrl+3', click: () => command('open-requirements') },
+          { label: words(say`My requests`), accelerator: 'CmdOrCtrl+4', click: () => command('requirements') },
+          { label: words(say`Received data`), accelerator: 'CmdOrCtrl+5', click: () => command('received') },
+          { label: words(say`Coins and history`), accelerator: 'CmdOrCtrl+6', click: () => command('activity') },
         ],
       },
       {
