@@ -2,7 +2,9 @@
  * What an offer means to the one who asked for the data: whether it meets the requirement, whose turn it is, and which
  * actions there are now. The screen shows this and decides nothing itself.
  */
+
 import { isPast } from '../../../core/sharing/terms.ts';
+import { turnOf } from '../../../core/sharing/trade/turn.ts';
 import type { OfferView } from '../../../electron/views.ts';
 
 /** Everything that a buyer can do with an offer. */
@@ -14,7 +16,7 @@ export type TurnKey =
   | 'openLate'
   | 'sold'
   | 'refused'
-  | 'judging'
+  | 'soldLate'
   | 'at-fault'
   | 'no-verdict'
   | 'unsold'
@@ -63,13 +65,8 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
     case 'proving':
       return waiting('proving');
     case 'open':
-      if (late) return waiting('openLate');
-      // A purchase that was decided on goes on by itself.
-      return workState === null || workState === 'fetched' ? mine('open', 'buy', []) : waiting('sold');
     case 'sold':
-      if (workState === 'refused') return waiting('refused');
-      if (offer.received) return mine('received', 'confirm', []);
-      return late ? waiting('judging') : mine('sold', 'receive', []);
+      return saleTurn(offer, chainState, nowSeconds);
     case 'verified':
       if (late) return waiting('expired');
       if (workState === 'keyed') return mine('checked', 'accept', []);
@@ -95,6 +92,17 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
     case 'unsold':
       return over(chainState);
   }
+}
+
+/** Core says what can be done. This adds how far the purchase has come on this computer. */
+function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
+  const now = Math.floor(nowSeconds);
+  const { actions } = turnOf('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
+  if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
+  // A purchase that was decided on goes on by itself.
+  if (actions.includes('buy')) return workState === null || workState === 'fetched' ? mine('open', 'buy', []) : waiting('sold');
+  if (workState === 'refused') return waiting('refused');
+  return received ? mine('received', 'confirm', []) : mine('sold', 'receive', []);
 }
 
 function waiting(turn: TurnKey): BuyerTurn {

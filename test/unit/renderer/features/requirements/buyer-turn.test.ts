@@ -36,7 +36,7 @@ describe('whose turn it is', () => {
     [{ chainState: 'sold', workState: 'bought' }, 'sold', 'receive', []],
     [{ chainState: 'sold', workState: 'received', received: true }, 'received', 'confirm', []],
     [{ chainState: 'sold', workState: 'refused' }, 'refused', null, []],
-    [{ chainState: 'sold', workState: 'bought', dueAt: NOW - 1 }, 'judging', null, []],
+    [{ chainState: 'sold', workState: 'bought', dueAt: NOW - 1 }, 'soldLate', null, []],
     [{ chainState: 'at-fault' }, 'at-fault', null, []],
     [{ chainState: 'unsold' }, 'unsold', null, []],
     [{ chainState: 'proving' }, 'proving', null, []],
