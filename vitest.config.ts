@@ -6,6 +6,8 @@ import { defineConfig } from 'vitest/config';
 
 const long = ['test/**/*.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
+/** These tests of the set-up call programs of Linux. */
+const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,linux-*}.test.ts'];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];
 const network = ['test/integration/*.test.ts'];
 const ownPorts = ['test/integration/own-ports/*.test.ts'];
@@ -25,7 +27,7 @@ export default defineConfig({
         test: {
           name: 'light',
           include: ['test/**/*.test.ts'],
-          exclude: [...heavy, ...network, ...ownPorts, ...endToEnd, ...long],
+          exclude: [...heavy, ...network, ...ownPorts, ...endToEnd, ...long, ...(process.platform === 'linux' ? [] : linuxTools)],
           maxWorkers: 2,
           testTimeout: 300_000,
           hookTimeout: 300_000,

@@ -1,4 +1,5 @@
 /** The known answers of dataset.json, by the product and, for the sample's root, by the plain twin. */
+import { fileURLToPath } from 'node:url';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -60,7 +61,7 @@ test('the root of the sample', async () => {
   const home = await mkdtemp(join(tmpdir(), 'dataset-vectors-'));
   const schema = { columns: [sample.column] };
   const reading = { delimiter: ',', header: true, decimalMark: '.', time: { format: 'calendar', zoneOffsetMinutes: 0 } } as const;
-  const document = await importCsv(new URL(`../../${sample.file}`, import.meta.url).pathname, schema, reading, join(home, 'sample'));
+  const document = await importCsv(fileURLToPath(new URL(`../../${sample.file}`, import.meta.url)), schema, reading, join(home, 'sample'));
   expect(document).toMatchObject({ rows: sample.rows, file: { sha256: sample.fileHash } });
   const folder = await DatasetFolder.open(join(home, 'sample'));
   const facts = { ...sample, schema, totalRows: document.rows };

@@ -136,14 +136,7 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
 /** Renames a file or folder so that the new name survives a power cut. Windows refuses to replace a file that is open. */
 export async function renameDurably(from: string, to: string): Promise<void> {
   await retryWhileHeld(() => rename(from, to));
-  if (process.platform !== 'win32') return flushFolder(dirname(to));
-  // Windows writes the new name with a flush of what was renamed, which needs the right to write.
-  const handle = await retryWhileHeld(() => open(to, 'r+'));
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await flushFolder(dirname(to));
 }
 
 /** On Windows, virus scanners and indexers hold new files for moments. Repeats the step for about ten seconds there. */
@@ -159,14 +152,17 @@ export async function retryWhileHeld<T>(step: () => Promise<T>, platform = proce
   }
 }
 
-/** Makes new and removed names in `folder` durable, except on Windows. On macOS it also empties the cache of the drive. */
+/** Makes new and removed names in `folder` durable. On macOS it also empties the cache of the drive. */
 export async function flushFolder(folder: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const handle = await open(folder, 'r');
+  const isWindows = process.platform === 'win32';
   try {
-    await handle.sync();
-  } finally {
-    await handle.close();
+    // Windows flushes only through a handle that may write.
+    const handle = await open(folder, isWindows ? 'r+' : 'r');
+    await handle.sync().finally(() => handle.close());
+  } catch (error) {
+    // Some shares and folders on Windows refuse this, and offer no other way.
+    if (!isWindows || !['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      throw error;
   }
 }
 

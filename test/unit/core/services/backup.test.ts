@@ -1,4 +1,5 @@
 /** Backups: what comes back is what went in, and whatever an enemy or a failing disk does to the file is refused before anything is restored. */
+
 import { createHash, randomBytes } from 'node:crypto';
 import {
   appendFileSync,
@@ -28,6 +29,7 @@ import { encodeFileHeader, FileSealer } from '../../../../core/crypto/file-strea
 import { openDocument, sealDocument } from '../../../../core/crypto/sealed-document.ts';
 import { clearInterruptedRestores, rehearseBackup, restoreBackup, saveBackup } from '../../../../core/services/backup.ts';
 import { signNetworkFile } from '../../../../core/sharing/network-file.ts';
+import { shownMode } from '../../../kit/file-mode.ts';
 import { operatorKey, paperNetwork } from '../../../kit/network-file.ts';
 
 const passphrase = 'correct horse battery';
@@ -102,9 +104,9 @@ describe('a backup', () => {
     await restored.close();
     for (const part of ['datasets', 'received', 'ciphertexts'])
       expect(contents(at('restored', part))).toEqual(contents(at('home', part)).filter((line) => isOfHome(line)));
-    expect(statSync(at('restored')).mode & 0o777).toBe(0o700);
-    expect(statSync(at('restored', 'identity.sealed')).mode & 0o777).toBe(0o600);
-    expect(statSync(at('restored', 'datasets', dataset, 'original')).mode & 0o777).toBe(0o400);
+    expect(statSync(at('restored')).mode & 0o777).toBe(shownMode(0o700));
+    expect(statSync(at('restored', 'identity.sealed')).mode & 0o777).toBe(shownMode(0o600));
+    expect(statSync(at('restored', 'datasets', dataset, 'original')).mode & 0o777).toBe(shownMode(0o400));
     expect(existsSync(at('restored', 'unknown.txt'))).toBe(false);
   });
   test('what a restoration left that was ended by force is removed, and nothing else', async () => {

@@ -140,8 +140,10 @@ describe('ciphertexts at a proxy', () => {
     await client.uploadCiphertext(file);
     const download = (name: string) =>
       codeOf(client.downloadCiphertext({ sha256: file.sha256, bytes: file.bytes, destination: join(world.folder, name) }));
-    symlinkSync('/dev/full', join(world.folder, 'full.download'));
-    expect(await download('full')).toBe('DISK_FULL');
+    if (process.platform === 'linux') {
+      symlinkSync('/dev/full', join(world.folder, 'full.download'));
+      expect(await download('full')).toBe('DISK_FULL');
+    }
     expect(await download('absent/received')).toBe('DISK_NOT_WRITABLE');
     expect(await codeOf(client.uploadCiphertext({ ...sourceFile(10), path: join(world.folder, 'gone') }))).toBe('FILE_NOT_READABLE');
   });

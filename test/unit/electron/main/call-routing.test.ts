@@ -90,6 +90,7 @@ test('a file goes to the service as its path, and comes back as the token that t
   const inspection = {
     header: [],
     rows: 1,
+    layout: { sheets: [], tables: [], hasLines: true, names: [], time: [], sensor: [] },
     columns: [],
     preview: { columns: [], hidden: 0, first: [], troubles: [] },
     time: null,

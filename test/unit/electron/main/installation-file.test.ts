@@ -1,4 +1,5 @@
 /** Main's small files: whole or absent, for this user alone, and a window's place that is lost does no harm. */
+
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { emptyInstallation } from '../../../../electron/main/installation.ts';
 import { openInstallationFile } from '../../../../electron/main/installation-file.ts';
 import { chosenTheme, keepPlace, keptPlace } from '../../../../electron/main/window-state-file.ts';
+import { shownMode } from '../../../kit/file-mode.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -20,7 +22,7 @@ test('the installation is read back as it was written, and a disk that refuses i
   expect(store.read()).toBeUndefined();
   store.write(emptyInstallation);
   expect(openInstallationFile(folder).store.read()).toEqual(emptyInstallation);
-  expect(statSync(join(folder, 'installation.json')).mode & 0o777).toBe(0o600);
+  expect(statSync(join(folder, 'installation.json')).mode & 0o777).toBe(shownMode(0o600));
   const occupied = join(folder, 'file');
   writeFileSync(occupied, '');
   expect(() => openInstallationFile(occupied)).toThrow(expect.objectContaining({ code: 'DISK_NOT_WRITABLE' }));

@@ -1,4 +1,5 @@
 /** A home on disk: what is sealed, who may open it, damage, and processes killed while saving. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -8,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
+import { shownMode } from '../../../../kit/file-mode.ts';
 
 const cost = { memoryKibibytes: 64, passes: 1, lanes: 1 };
 const lock = { passphrase: 'a test passphrase', cost };
@@ -51,9 +53,9 @@ describe('a home', () => {
     await again.close();
     for (const file of await readdir(folder)) {
       expect((await readFile(join(folder, file))).includes('secret')).toBe(false);
-      if (file.endsWith('.sealed')) expect((await stat(join(folder, file))).mode & 0o777).toBe(0o600);
+      if (file.endsWith('.sealed')) expect((await stat(join(folder, file))).mode & 0o777).toBe(shownMode(0o600));
     }
-    expect((await stat(folder)).mode & 0o777).toBe(0o700);
+    expect((await stat(folder)).mode & 0o777).toBe(shownMode(0o700));
   });
 
   test('the last of several saves under way at once is the one that stays', async () => {

@@ -75,44 +75,45 @@ describe('from a file descriptor', () => {
   });
 });
 
-describe('at a terminal', () => {
-  test('typed without echo; backspace and Ctrl-U correct', async () => {
-    const screen = await type('wrong\u0015corrrect\u007f\u007f\u007f\u007fect höfse\u007f\u007f\u007frse\r');
-    expect(screen).toContain('length 13');
-    expect(screen).toContain('digest equal');
-    expect(screen).not.toMatch(/corr|wrong/);
-  });
-
-  test('editing keys edit, and no other key becomes part of the secret', async () => {
-    // Up, function key 5, Home, Delete, End, left, right, Tab, Alt-x.
-    expect(await type('\u001b[A\u001b[15~Xcorrect hrse\u001b[H\u001b[3~\u001b[F\u001b[D\u001b[D\u001b[Dö\u001b[C\t\u001bx\r')).toContain(
-      'digest equal',
-    );
-  });
-
-  test('a new one is asked for twice, until both are the same', async () => {
-    const screen = await type('correct hörse\rcorect hörse\rcorrect hörse\rcorrect hörse\r', 'new');
-    expect(screen).toContain('These were two different ones');
-    expect(screen).toContain('digest equal');
-  });
-
-  test('a phrase may be typed on several lines', async () => {
-    expect(await type(`${words.slice(0, 6).join(' ')}\r${words.slice(6).join(' ')}\r`, 'phrase')).toContain(`${words.length} words`);
-  });
-
-  test('Ctrl-C is an answer of its own', async () => {
-    expect(await type('half\u0003')).toContain('PASSPHRASE_CANCELLED');
-  });
-
-  test('without a terminal and without a descriptor nothing is asked', async () => {
-    const child = spawn(process.execPath, [fileURLToPath(new URL('./passphrase-input-child.ts', import.meta.url))], {
-      stdio: ['ignore', 'pipe', 'inherit'],
+if (process.platform === 'linux')
+  describe('at a terminal', () => {
+    test('typed without echo; backspace and Ctrl-U correct', async () => {
+      const screen = await type('wrong\u0015corrrect\u007f\u007f\u007f\u007fect höfse\u007f\u007f\u007frse\r');
+      expect(screen).toContain('length 13');
+      expect(screen).toContain('digest equal');
+      expect(screen).not.toMatch(/corr|wrong/);
     });
-    let output = '';
-    child.stdout.on('data', (text: Buffer) => {
-      output += text.toString();
+
+    test('editing keys edit, and no other key becomes part of the secret', async () => {
+      // Up, function key 5, Home, Delete, End, left, right, Tab, Alt-x.
+      expect(await type('\u001b[A\u001b[15~Xcorrect hrse\u001b[H\u001b[3~\u001b[F\u001b[D\u001b[D\u001b[Dö\u001b[C\t\u001bx\r')).toContain(
+        'digest equal',
+      );
     });
-    await once(child, 'close');
-    expect(output).toContain('PASSPHRASE_UNAVAILABLE');
+
+    test('a new one is asked for twice, until both are the same', async () => {
+      const screen = await type('correct hörse\rcorect hörse\rcorrect hörse\rcorrect hörse\r', 'new');
+      expect(screen).toContain('These were two different ones');
+      expect(screen).toContain('digest equal');
+    });
+
+    test('a phrase may be typed on several lines', async () => {
+      expect(await type(`${words.slice(0, 6).join(' ')}\r${words.slice(6).join(' ')}\r`, 'phrase')).toContain(`${words.length} words`);
+    });
+
+    test('Ctrl-C is an answer of its own', async () => {
+      expect(await type('half\u0003')).toContain('PASSPHRASE_CANCELLED');
+    });
+
+    test('without a terminal and without a descriptor nothing is asked', async () => {
+      const child = spawn(process.execPath, [fileURLToPath(new URL('./passphrase-input-child.ts', import.meta.url))], {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+      let output = '';
+      child.stdout.on('data', (text: Buffer) => {
+        output += text.toString();
+      });
+      await once(child, 'close');
+      expect(output).toContain('PASSPHRASE_UNAVAILABLE');
+    });
   });
-});

@@ -24,17 +24,19 @@ test('a hidden part of a file is removed once nobody writes to it, and nothing e
   }
 });
 
-test('a folder that is gone in the middle is named', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
-  const file = await AtomicFile.create(join(folder, 'pkg.backup'));
-  rmSync(folder, { recursive: true });
-  writeFileSync(folder, '');
-  try {
-    await expect(file.discard()).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
-  } finally {
-    rmSync(folder);
-  }
-});
+// Windows may refuse to remove a folder with an open file.
+if (process.platform !== 'win32')
+  test('a folder that is gone in the middle is named', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
+    const file = await AtomicFile.create(join(folder, 'pkg.backup'));
+    rmSync(folder, { recursive: true });
+    writeFileSync(folder, '');
+    try {
+      await expect(file.discard()).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
+    } finally {
+      rmSync(folder);
+    }
+  });
 
 test.each([
   ['win32', 'EPERM', 3, 'done after 4'],

@@ -1,4 +1,5 @@
 /** Files encrypted to disk and back: the snapshot rule, cancelling, bad disks, and a process killed in the middle. */
+
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -10,6 +11,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AtomicFile, clearPartialFiles, writing } from '../../../../../core/adapters/system/atomic-file.ts';
 import { decryptToFile, encryptToFile, fileSource } from '../../../../../core/adapters/system/encrypted-file.ts';
 import { utf8 } from '../../../../../core/base/bytes.ts';
+import { shownMode } from '../../../../kit/file-mode.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -37,7 +39,7 @@ describe('files encrypted to disk', () => {
     const onProgress = (done: number) => progress.push(done);
     await encryptToFile({ source: fileSource(path), outputPath, encapsulatedKey: key, label, plaintextSha256, onProgress });
     expect(progress).toEqual([1 << 20, 2 << 20, bytes]);
-    expect((await stat(outputPath)).mode & 0o777).toBe(0o600);
+    expect((await stat(outputPath)).mode & 0o777).toBe(shownMode(0o600));
     await decryptToFile({ inputPath: outputPath, outputPath: join(folder, 'back'), encapsulatedKey: key, label });
     expect(Buffer.compare(await readFile(join(folder, 'back')), content)).toBe(0);
   });
@@ -119,12 +121,13 @@ describe('files encrypted to disk', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  test('a full disk is named: /dev/full answers every write with ENOSPC', async () => {
-    const full = await open('/dev/full', 'w');
-    const step = writing(join(folder, 'out'), () => full.write(new Uint8Array(10)));
-    await expect(step).rejects.toMatchObject({ code: 'DISK_FULL', data: { reason: 'ENOSPC' } });
-    await full.close();
-  });
+  if (process.platform === 'linux')
+    test('a full disk is named: /dev/full answers every write with ENOSPC', async () => {
+      const full = await open('/dev/full', 'w');
+      const step = writing(join(folder, 'out'), () => full.write(new Uint8Array(10)));
+      await expect(step).rejects.toMatchObject({ code: 'DISK_FULL', data: { reason: 'ENOSPC' } });
+      await full.close();
+    });
 
   test('discarding twice is harmless, and what had the name stays', async () => {
     await writeFile(join(folder, 'out'), 'earlier');

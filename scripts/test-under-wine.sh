@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# Runs tests on Node for Windows under Wine. What passes here may still fail on Windows. Arguments go to vitest.
+#   apt-get install --no-install-recommends wine wine64 xvfb xauth gcc-mingw-w64-x86-64-win32
+#   WINDOWS_NODE=/path/to/node.exe scripts/test-under-wine.sh [FILE ...]
+# node.exe (22.19 or newer) comes from nodejs.org, or: micromamba create --platform win-64 -p DIR -c conda-forge nodejs
+set -euo pipefail
+node_exe=$(realpath "${WINDOWS_NODE:?must name node.exe; the top of this script says where to get it}")
+cd "$(dirname "$0")/.."
+work=${XDG_CACHE_HOME:-$HOME/.cache}/vouchsafe/wine
+export WINEPREFIX=$work/prefix WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml='
+mkdir -p "$work/project"
+
+# Modules written in Rust need this library, which Wine 8 lacks.
+library=$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll
+if [ ! -e "$library" ]; then
+  xvfb-run -a sh -c 'wineboot -i && wine winecfg -v win10'
+  x86_64-w64-mingw32-gcc -shared -o "$library" -x c - -ladvapi32 <<'C'
+#include <windows.h>
+BOOLEAN WINAPI SystemFunction036(PVOID, ULONG);
+__declspec(dllexport) BOOL WINAPI ProcessPrng(BYTE *bytes, SIZE_T count) { return SystemFunction036(bytes, count); }
+C
+fi
+# It lacks TCP keep-alive, too.
+echo "require('node:net').Socket.prototype.setKeepAlive = function () { return this; };" >"$work/keep-alive.cjs"
+
+# Any command builds the contracts.
+node scripts/run.mjs vouchsafe --version >/dev/null
+find "$work/project" -mindepth 1 -maxdepth 1 ! -name node_modules -exec rm -r {} +
+{ git ls-files --cached --others --exclude-standard; echo build/contracts; } | tar -c --ignore-failed-read -T - | tar -x -C "$work/project"
+cd "$work/project"
+if ! cmp -s package-lock.json node_modules/installed-lock.json; then
+  npm ci --os=win32 --cpu=x64 --loglevel=error
+  cp package-lock.json node_modules/installed-lock.json
+fi
+
+[ $# -gt 0 ] || set -- test/unit/core test/unit/electron test/vectors
+# The package `electron` would download its program, which these tests do not run.
+export ELECTRON_OVERRIDE_DIST_PATH=unused
+# Node for Windows cannot write to a pipe of Linux.
+: >"$work/output"
+NODE_OPTIONS="--no-warnings --require \"Z:$work/keep-alive.cjs\"" wine "$node_exe" node_modules/vitest/vitest.mjs run --project light "$@" \
+  >>"$work/output" 2>&1 </dev/null &
+tail -n +1 -f --pid $! "$work/output"
+wait $!
