@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
+import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { vi } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import type { BucketChoice } from '../../core/services/proxy-storage.ts';
@@ -51,6 +51,8 @@ export async function startBucketServer(program: keyof typeof argumentsOf): Prom
   try {
     await once(child, 'spawn');
     await vi.waitFor(() => client.send(new CreateBucketCommand({ Bucket: 'files' })), { timeout: 180_000, interval: 500 });
+    // A fresh SeaweedFS holds one of its first writes for longer than a proxy's clients wait.
+    for (let write = 0; write < 20; write++) await client.send(new PutObjectCommand({ Bucket: 'files', Key: `warm-${write}`, Body: 'up' }));
   } catch (cause) {
     await stop();
     throw new Error(`${program} does not start. Put it on the PATH, or get it with: ${howToGet}`, { cause });
