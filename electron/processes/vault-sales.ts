@@ -141,7 +141,7 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
     workState: (sale ?? bought)?.state ?? null,
     chainState: offer?.state ?? 'none',
     waitsFor: waitsFor(side, turn, bought),
-    dueAt: turn?.until == null ? null : secondsView(turn.until),
+    dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
     owner: offer?.owner ?? dataset?.owner ?? nobody,
     consumer: offer?.buyer ?? known?.request.buyer ?? nobody,
     price: String(price),
