@@ -59,6 +59,12 @@ export async function importTable(participant: Participant, files: Inputs, choic
     pseudonymIndex,
     ...choices
   } = choice;
+  if (name.length > DATASET_NAME_LENGTH_MAX)
+    throw new AppError('DATASET_NAME_TOO_LONG', {
+      what: say`The name of the dataset has ${name.length} characters.`,
+      consequence: 'Nothing was imported.',
+      remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
+    });
   const owner = participant.keysOf(pseudonymIndex).account.address;
   const salt = toHex(random.bytes(32));
   const datasetId = datasetIdOf(owner, salt);

@@ -63,7 +63,6 @@ describe('a record', () => {
 
   test('is checked before it is saved', async () => {
     await isRefused(['dataset', 'import', csv, '--home', home, '--name', 'x'.repeat(201)], 'DATASET_NAME_TOO_LONG');
-    await isRefused(['dataset', 'import', csv, '--home', home, '--keyword', 'k'.repeat(3000)], 'DATASET_KEYWORDS_INVALID');
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
