@@ -26,7 +26,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 cpSync(join(projectRoot, 'scripts/package/linux/vouchsafe'), join(folder, 'bin/vouchsafe'));
 writeFileSync(join(folder, 'vouchsafe'), '#!/bin/sh\nfor word; do echo "$word"; done\n', { mode: 0o755 });
 symlinkSync(join(folder, 'bin/vouchsafe'), join(folder, 'link'));
-const headless = process.getuid?.() === 0 ? ['--no-sandbox', '--headless'] : ['--headless'];
+const headless = [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), '--log-level=3', '--headless'];
 
 test.each([
   [[], []],
