@@ -260,7 +260,8 @@ export class Profiles {
     const { installation } = this.#ports;
     installation.profile(profileId);
     installation.update({ activeProfile: profileId });
-    await this.startVault(profileId);
+    // An idle vault looks at the chain seldom, and would not know what the profile before has just done.
+    await this.#ports.services.call(await this.startVault(profileId), 'refresh', {});
   }
 
   /** Removes an own network and the profiles on it, which are nobody without it. @throws AppError `NETWORK_UNKNOWN` */

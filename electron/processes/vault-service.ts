@@ -217,7 +217,7 @@ function handlersOf(vault: Vault, watched: WatchedFiles): Handlers {
   const { changed } = vault;
   const answers = { ...answersOf(vault, watched), ...watched.answers };
   const sending: readonly string[] = ['requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
-  return Object.fromEntries(
+  const channels = Object.fromEntries(
     Object.entries(answers).map(([name, answer]) => [
       name,
       async (value: unknown, context: CallContext) => {
@@ -233,6 +233,11 @@ function handlersOf(vault: Vault, watched: WatchedFiles): Handlers {
       },
     ]),
   );
+  const refresh = () => {
+    changed('offers', 'requirements', 'identity', 'activity');
+    return {};
+  };
+  return { ...channels, refresh };
 }
 
 function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${string}`> {

@@ -118,7 +118,7 @@ try {
   const begun = performance.now();
   await window.getByRole('button', { name: /^Choose/ }).click();
   await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).click();
-  await window.getByRole('tab', { name: 'Data' }).waitFor();
+  await window.getByRole('tab', { name: 'Rows' }).waitFor();
   const seconds = (performance.now() - begun) / 1000;
   row('event loop, time away', 'median', '99 of 100', 'longest', `over ${longMs} ms`);
   report(`importing ${(statSync(file).size / 1e9).toFixed(2)} GB`, await stallsOf(window));
@@ -126,7 +126,7 @@ try {
   process.stdout.write(`  the import took ${seconds.toFixed(0)} s, with a look at the whole file before it\n\n`);
   await twin.close();
 
-  await window.getByRole('tab', { name: 'Data' }).click();
+  await window.getByRole('tab', { name: 'Rows' }).click();
   const table = window.getByRole('grid', { name: 'Rows of the dataset' });
   await table.getByText('all is well', { exact: false }).first().waitFor();
   const { datasetId } = (await ask(window, 'dataset.list', {})).find((each) => each.rows === rows) ?? { datasetId: '' };

@@ -20,7 +20,6 @@ afterAll(() => running.close());
 /** Follows the checklist to a step, through another profile if it says so. Gives the words that the step quotes. */
 async function reach(guide: Locator, step: number): Promise<string[]> {
   const onHome = guide.getByText(`${step - 1} of 5 done`);
-  await onHome.or(guide.getByText(`Step ${step} of 5`)).waitFor({ timeout: PATIENCE_MS });
   const button = guide.getByRole('button').first();
   const other = /^Continue as (.*)/.exec(await button.innerText())?.[1];
   if (other !== undefined) {
@@ -54,6 +53,7 @@ test('a newcomer takes data from Ada to Carl', async () => {
   };
   const { press, agree, type } = handsAt(window);
   const guide = window.getByRole('region', { name: 'Your first trade' });
+  const told = (words: string) => guide.getByText(words).waitFor({ timeout: PATIENCE_MS });
 
   await step('Try with sample data', async () => {
     await window.getByRole('button', { name: /^Try with sample data/ }).click();
@@ -67,18 +67,21 @@ test('a newcomer takes data from Ada to Carl', async () => {
     await type({ 'At least': least, 'At most': most, Price: price });
     await press(publish);
     await agree(publish);
+    await told('Step 2 of 5');
   });
   await step('Ada encrypts and records', async () => {
     for (const words of await reach(guide, 2)) await press(words);
+    await told('Step 3 of 5');
   });
   await step('Ada offers', async () => {
     for (const words of await reach(guide, 3)) await press(words);
+    await told('Step 4 of 5');
   });
   await step('Carl buys', async () => {
     const [buy = ''] = await reach(guide, 4);
     await press(buy);
     await agree(buy);
-    await guide.getByText('Your first trade is complete.').waitFor({ timeout: PATIENCE_MS });
+    await told('Your first trade is complete.');
   });
   await step('Ada is paid', async () => {
     await guide.getByRole('button', { name: 'Continue as Ada' }).click();

@@ -159,3 +159,21 @@ test('the search finds requests, settings and people, and the statement uses the
     expect(readFileSync(path, 'utf8')).toMatch(line);
   }
 });
+
+test('the paid offer leads to its buyer, and the price can be paid out', async () => {
+  for (const notice of (await hands.button('Dismiss').all()).reverse()) await notice.waitFor({ state: 'detached' });
+  await hands.open('My offers');
+  await hands.choose(/North pump.*Paid/);
+  await hands.button('See earnings').waitFor();
+  await look('offer');
+  await hands.press('Name the buyer');
+  await hands.button('Rename Waterworks').waitFor();
+  await look('people');
+  await search('pay out', /Pay out/);
+  await look('coins');
+  await hands.pick('More actions for pseudonym 1', 'Pay out to an address');
+  await see('13.75 coins of this balance come from trades');
+  await hands.agree('Pay out');
+  await see('The coins are paid out.');
+  expect((await ask(window, 'identity.get', {})).pseudonyms[0]?.credit).toBe('0');
+});

@@ -101,7 +101,7 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
   const target = next ?? { by: last.by, to: `/${result}` };
   const isThere = screenOf(target.to) === screenOf(path);
   return (
-    <section aria-label={t('first')} className={styles.guide}>
+    <section aria-label={t('first')} className={styles.guide} data-done={next === undefined}>
       <div className={styles.words} aria-live="polite">
         <Text strong>
           {next === undefined
