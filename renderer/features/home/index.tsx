@@ -18,6 +18,7 @@ import { useProfile } from '../../app/state.tsx';
 import { hasText, useTexts } from '../../app/texts.ts';
 import { Card, classNames, Due, ErrorPanel, LinkButton, Page, PageHeader, Skeleton, Text, Timeline } from '../../ui/index.ts';
 import { activityEntries } from '../activity/activity-entries.ts';
+import { useEventWords } from '../activity/coins.tsx';
 import { TaskRow } from '../tasks/index.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
 import styles from './home.module.css';
@@ -143,6 +144,7 @@ function Running() {
 function Happened() {
   const t = useTexts('home');
   const words = useTexts('activity');
+  const eventWords = useEventWords();
   const activity = useCall('activity.list', {});
   const entries = activityEntries(activity.data ?? []).slice(0, 5);
   return (
@@ -160,6 +162,9 @@ function Happened() {
               ? words(`event.${newest.event}`, { count: events.length, segments: events.length })
               : newest.event,
             at: newest.atSeconds,
+            detail: eventWords(newest)
+              .filter((part) => part !== '')
+              .join(' · '),
           }))}
         />
       )}

@@ -89,9 +89,7 @@ function Person({ person }: { readonly person: PersonView }) {
           </div>
         )}
         <Copyable text={person.address} label={t('address')}>
-          <Text as="span" size="small" tone="quiet">
-            {t('addressTitle')}
-          </Text>
+          <span aria-hidden="true">{t('copyAddress')}</span>
         </Copyable>
       </div>
       <div className={styles.roles}>
