@@ -3,7 +3,7 @@ import { formatCoins } from '../base/coins.ts';
 import { typedHex } from '../base/typed-text.ts';
 import { type MonthlyStatement, monthPattern, noteLengthMax } from '../sharing/settlement.ts';
 import { argumentInvalid } from './arguments.ts';
-import { print } from './output.ts';
+import { addEntries, print } from './output.ts';
 import { asOperator } from './service-actions.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';
 
@@ -33,8 +33,17 @@ export async function settlement(options: SettlementOptions): Promise<void> {
       await books.mark(month, member, paid === undefined || line === undefined ? null : { paid: String(line.owed), note });
     }
     const statements = await wanted();
+    addEntries(statements.flatMap(entriesOf));
     if (statements.length === 0) print('There is nothing to settle.');
     for (const statement of statements) printStatement(statement);
+  });
+}
+
+function entriesOf({ month, isOver, lines }: MonthlyStatement): object[] {
+  return lines.map((line) => {
+    const { applicationId, name, contact, note } = line;
+    const figures = Object.fromEntries(amounts.map((amount) => [amount, formatCoins(line[amount])]));
+    return { month, isOver, applicationId, name, contact, ...figures, note };
   });
 }
 

@@ -98,6 +98,7 @@ test('buys the data, and prints no key of the purchase', async () => {
   const { owner, events } = await ada(`activity ${offerId}`);
   expect(events.at(-1)).toMatchObject({ event: 'Ended' });
   expect(await ada(`identity withdraw --to ${owner}`)).toMatchObject({ coins: '5.5' });
+  expect(await network('settlement')).toContainEqual(expect.objectContaining({ bought: '5', owed: '-5' }));
   expect(await ada(`backup save ${at('backup')} --backup-passphrase-fd 3`)).toMatchObject({ kind: 'person', datasets: 1, savedAt: time });
 });
 
