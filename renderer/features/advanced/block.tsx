@@ -12,7 +12,6 @@ import {
   KeyValueList,
   LinkButton,
   Notice,
-  PersonName,
   Query,
   Row,
   Section,
@@ -118,13 +117,13 @@ function TransactionEntry({
       <div className={styles.facts}>
         <Copyable text={hash} label={t('hash')} />
         <span>
-          {t('from')} <PersonName address={from} />
+          {t('from')} <Copyable label={t('address')} text={from} />
         </span>
         {to !== null && (
           <span>
             {t('to')}{' '}
             {call.contract === null ? (
-              <PersonName address={to} />
+              <Copyable label={t('address')} text={to} />
             ) : (
               <Copyable text={to} label={t('address')}>
                 {t(`contract.${call.contract}`)}

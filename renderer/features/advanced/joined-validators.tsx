@@ -12,6 +12,7 @@ import {
   EmptyState,
   ErrorPanel,
   LinkButton,
+  Menu,
   Query,
   Row,
   Section,
@@ -107,9 +108,19 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
           </LinkButton>
         )}
         {!isMember && (
-          <Button size="small" kind="quiet" icon={<Trash2 />} busy={removing.running} onPress={() => setAsking(true)}>
-            {t('forgetValidator')}
-          </Button>
+          <Menu
+            label={t('validatorActions')}
+            items={[
+              {
+                id: 'remove',
+                label: t('forgetValidator'),
+                icon: <Trash2 />,
+                danger: true,
+                isDisabled: removing.running,
+                onAction: () => setAsking(true),
+              },
+            ]}
+          />
         )}
       </Row>
       <TaskProgress task={starting} />

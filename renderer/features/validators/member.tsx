@@ -72,7 +72,7 @@ export function Member({ member, seen, onChange, onClose }: MemberProps) {
               ...(['received', 'sent', 'dropped', 'refused'] as const).map((counter) => ({
                 id: counter,
                 header: t(`messages.${counter}`),
-                width: '6rem',
+                width: '5.5rem',
                 align: 'end' as const,
                 secondary: true,
                 cell: (peer: Peer) => <Count value={peer[counter]} />,

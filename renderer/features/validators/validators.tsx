@@ -135,6 +135,7 @@ function Group({ networkId, group, members, seen, service, onChange }: GroupProp
             id: 'role',
             header: t('role'),
             width: '6rem',
+            secondary: true,
             cell: ({ role }: MemberView) => (role === null ? '–' : t(`role.${role}`)),
           },
           {
