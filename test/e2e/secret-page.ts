@@ -62,6 +62,9 @@ export async function enterPhrase(app: ElectronApplication, phrase: string): Pro
 /** Answers a question, and waits until its window is gone. */
 export async function answered(page: Page, answer: () => Promise<unknown>): Promise<void> {
   const closed = page.waitForEvent('close');
-  await answer();
+  await answer().catch((error: unknown) => {
+    // The window can close between the press of a key and its release.
+    if (!String(error).includes('has been closed')) throw error;
+  });
   await closed;
 }
