@@ -74,10 +74,16 @@ export class Search {
       start = offset === 0 ? bytes.readUInt32LE(0) : (start >>> 8) | ((bytes[offset + startBytes - 1] as number) << 24);
       if (filter[slotOf(start)] === 0) continue;
       for (const pattern of this.#byStart.get(start >>> 0) ?? []) {
-        if (bytes.subarray(offset, offset + pattern.bytes.length).equals(pattern.bytes)) found(pattern, offset);
+        if (standsAt(bytes, offset, pattern.bytes)) found(pattern, offset);
       }
     }
   }
+}
+
+/** It allocates nothing and compares from the end: patterns that begin with zeros are tried at most places of a memory. */
+function standsAt(bytes: Buffer, offset: number, pattern: Buffer): boolean {
+  for (let at = pattern.length - 1; at >= 0; at--) if (bytes[offset + at] !== pattern[at]) return false;
+  return true;
 }
 
 function slotOf(start: number): number {
