@@ -280,7 +280,7 @@ describe('the command line', () => {
     await isRefused(creating('--first-port 0 --threshold 4'), 'NETWORK_PLAN_INVALID');
     expect(existsSync(place)).toBe(false);
     await isRefused(`network create --home ${csv(rows)} --first-port 0`, 'DISK_NOT_WRITABLE');
-    await isRefused(creating('--host vouchsafe.example.org'), 'ARGUMENT_INVALID');
+    await isRefused(creating('--host localhost --certificate alone.pem'), 'ARGUMENT_INVALID');
     await isRefused(creating('--host localhost --certificate none.pem --private-key none.pem'), 'SERVICE_CERTIFICATE_UNUSABLE');
   });
 
