@@ -160,7 +160,7 @@ export const appPlaces: readonly AllowedPlace[] = [
 
   // The data, and the key and seed of one dataset with the work that needs them
   {
-    file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/files\.(commit|encrypt|dryRun|proveSegment|proveWhole|unpack|description|import|recompute)\/(request|answer)$/,
+    file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/tables\.work\/(request|answer)$/,
     secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,
     reason: 'work on files, with the seed or the key of the one dataset that it is about, or the bounds of a dry run',
     mustHold: true,
@@ -185,10 +185,9 @@ export const appPlaces: readonly AllowedPlace[] = [
   },
   { file: /^data\.csv$/, secret: readings, reason: "the owner's own file, before it is imported", mustHold: true },
   {
-    file: /^user-data\/profiles\/[a-z0-9]+\/datasets\/[0-9a-f]{64}\//,
-    secret: readings,
-    reason: "the owner's copy of its own data: a file like any other of this user",
-    mustHold: true,
+    file: /^crashes\/data$/,
+    secret: /^a reading as text$/,
+    reason: "the processor's registers in a core file: the last bytes that were copied",
   },
   {
     file: /^user-data\/profiles\/[a-z0-9]+\/received\/\d+\//,

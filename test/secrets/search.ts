@@ -16,7 +16,7 @@ const startBytes = 4;
 const filterBits = 20;
 
 export class Search {
-  readonly #byStart = new Map<number, Pattern[]>();
+  readonly #byStart = new Map<number, { readonly pattern: Pattern; readonly zeros: number }[]>();
   /** One entry a hash of four bytes: nearly every place in a file is dismissed by it. */
   readonly #filter = new Uint8Array(1 << filterBits);
   readonly #longest: number;
@@ -24,8 +24,10 @@ export class Search {
   constructor(patterns: readonly Pattern[]) {
     for (const pattern of patterns) {
       if (pattern.bytes.length < startBytes) throw new Error(`${pattern.secret.name} is too short to look for`);
-      const start = pattern.bytes.readUInt32LE(0);
-      this.#byStart.set(start, [...(this.#byStart.get(start) ?? []), pattern]);
+      // Memory is mostly zeros, so a pattern is known by the bytes after its first zeros.
+      const zeros = pattern.bytes.findIndex((byte, at) => byte !== 0 || at === pattern.bytes.length - startBytes);
+      const start = pattern.bytes.readUInt32LE(zeros);
+      this.#byStart.set(start, [...(this.#byStart.get(start) ?? []), { pattern, zeros }]);
       this.#filter[slotOf(start)] = 1;
     }
     this.#longest = Math.max(...patterns.map(({ bytes }) => bytes.length));
@@ -73,14 +75,14 @@ export class Search {
     for (let offset = 0; offset <= end; offset++) {
       start = offset === 0 ? bytes.readUInt32LE(0) : (start >>> 8) | ((bytes[offset + startBytes - 1] as number) << 24);
       if (filter[slotOf(start)] === 0) continue;
-      for (const pattern of this.#byStart.get(start >>> 0) ?? []) {
-        if (standsAt(bytes, offset, pattern.bytes)) found(pattern, offset);
+      for (const { pattern, zeros } of this.#byStart.get(start >>> 0) ?? []) {
+        if (standsAt(bytes, offset - zeros, pattern.bytes)) found(pattern, offset - zeros);
       }
     }
   }
 }
 
-/** It allocates nothing and compares from the end: patterns that begin with zeros are tried at most places of a memory. */
+/** It allocates nothing, because it runs millions of times. */
 function standsAt(bytes: Buffer, offset: number, pattern: Buffer): boolean {
   for (let at = pattern.length - 1; at >= 0; at--) if (bytes[offset + at] !== pattern[at]) return false;
   return true;
