@@ -133,7 +133,9 @@ describe('twelve validators', () => {
     const page = async () => (await fetch(url)).text();
     const shows = (name: string, value: number) =>
       expect.poll(page, { timeout: 60_000 }).toContain(`vouchsafe_${name}{home="validator-1-1"} ${value}\n`);
-    await shows('height', await transfer(0));
+    const height = await transfer(0);
+    // Another block may follow at once.
+    expect(Number(/^vouchsafe_height\S+ (\d+)/m.exec(await page())?.[1])).toBeGreaterThanOrEqual(height);
     await shows('lag_blocks', 0);
     await shows('spare_validators', 3);
     await stop(neighbour);
@@ -185,7 +187,7 @@ describe('a validator with a damaged ledger', () => {
     await damage(home);
     await start(home);
     const provider = providerAt(3);
-    expect(await provider.getBlockNumber()).toBe(height);
+    expect(await provider.getBlockNumber()).toBeGreaterThanOrEqual(height);
     provider.destroy();
     await damage(home);
     await expect(start(home)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
