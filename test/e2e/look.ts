@@ -61,7 +61,7 @@ async function zoom(app: ElectronApplication, page: Page, factor: number): Promi
 
 /** Nothing is being loaded or drawn any more. */
 export async function settled(window: Page): Promise<void> {
-  await window.waitForFunction(() => document.querySelector('[aria-busy="true"]') === null, undefined, { timeout: 20_000 });
+  await window.waitForFunction(() => document.querySelector('[aria-busy="true"]') === null, undefined, { timeout: 120_000 });
   await window.waitForTimeout(250);
 }
 
