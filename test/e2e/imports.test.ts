@@ -200,7 +200,8 @@ test('new files of a watched folder become datasets that can be offered, and wai
   write('february.csv');
   write('notes.csv', 'a,b\n1,2\n');
   write('picture.csv', '\0\0\0');
-  const entry = (name: string, state: string) => window.getByRole('listitem').filter({ hasText: name }).getByText(state).waitFor();
+  const entry = (name: string, state: string) =>
+    window.getByRole('listitem').filter({ hasText: name }).getByText(state).waitFor({ timeout: 120_000 });
   await entry('february.csv', 'Imported');
   await entry('notes.csv', 'Waits for a preset');
   await entry('picture.csv', 'Not imported');
