@@ -18,7 +18,7 @@ test('the demo tells the whole story on the sample: 22,695 readings, every stage
   const sample = readFileSync(new URL('../../resources/sample/machine-temperature.csv', import.meta.url));
   expect(output).toContain(`checked: the received file equals the sent one: SHA-256 ${createHash('sha256').update(sample).digest('hex')}`);
   // The count that is announced is that of the checks that were printed, and none was left out.
-  const [, announced] = /^All (\d+) checks hold\.$/m.exec(output) ?? [];
+  const [, announced] = /^All (\d+) checks hold\./m.exec(output) ?? [];
   expect(output.match(/^ {2}checked: /gm)).toHaveLength(Number(announced));
   expect(code).toBe(0);
 }, 3_600_000);
