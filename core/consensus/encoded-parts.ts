@@ -8,7 +8,7 @@ import { groupMembersMax, groupsMax, publicKeyBytes } from './limits.ts';
 import type { Members } from './membership.ts';
 import type { Proposal, ProposedBlock } from './proposal.ts';
 import type { MemberSignature } from './signing.ts';
-import type { EpochStart, LockedBlock, NewView, ProvenStatement, ViewStatement } from './view-change.ts';
+import type { EpochStart, LockedBlock, NewView, ProvenViewChange, ViewChange } from './view-change.ts';
 import type { Certificate, GroupVote, MemberVote, Phase } from './vote.ts';
 
 /** Bytes of a block in the ledger's encoding: its transactions, and room for its header and their lengths. */
@@ -43,7 +43,7 @@ export const certificate = fields<Certificate>({
 });
 export const proposal = fields<Proposal>({ member: memberId, height: counter, view: counter, blockHash: hash, signature });
 
-export const statement = fields<ViewStatement>({
+export const viewChange = fields<ViewChange>({
   member: memberId,
   newView: counter,
   finalHeight: counter,
@@ -51,14 +51,14 @@ export const statement = fields<ViewStatement>({
   lock: optional(fields<LockedBlock>({ view: counter, blockHash: hash })),
   signature,
 });
-export const provenStatement = fields<ProvenStatement>({
-  statement,
+export const provenViewChange = fields<ProvenViewChange>({
+  viewChange,
   finalCertificate: optional(certificate),
   lockCertificate: optional(certificate),
 });
 export const newView = fields<NewView>({
   view: counter,
-  statements: list(statement, membersMax),
+  viewChanges: list(viewChange, membersMax),
   finalCertificate: optional(certificate),
   lockCertificate: optional(certificate),
 });
@@ -67,7 +67,7 @@ export const newView = fields<NewView>({
 export const evidence = alternatives<Evidence>({
   'two-votes': [1, fields<{ first: MemberVote; second: MemberVote }>({ first: memberVote, second: memberVote })],
   'two-proposals': [2, fields<{ first: Proposal; second: Proposal }>({ first: proposal, second: proposal })],
-  amnesia: [3, fields<{ commit: MemberVote; statement: ViewStatement }>({ commit: memberVote, statement })],
+  amnesia: [3, fields<{ commit: MemberVote; viewChange: ViewChange }>({ commit: memberVote, viewChange })],
 });
 
 /** The keys of each group's members. */

@@ -15,10 +15,10 @@ import {
   proposal,
   proposedBlock,
   proposedBlockBytesMax,
-  provenStatement,
+  provenViewChange,
   signatureBytes,
   signatures,
-  statement,
+  viewChange,
 } from './encoded-parts.ts';
 import {
   appendEntriesMax,
@@ -30,7 +30,7 @@ import {
   stateValueBytesMax,
 } from './limits.ts';
 import type { RaftMessage } from './raft/raft.ts';
-import type { CertifiedBlock, LogEntry, Message, Offer, PastBlock, StateEntry } from './rbft/message.ts';
+import type { CertifiedBlock, LogEntry, Message, PastBlock, PrePrepare, StateEntry } from './rbft/message.ts';
 import type { Envelope } from './runtime.ts';
 
 /** Bytes of one encoded envelope: the largest block with its certificate and the receipts that its gas allows, and room. */
@@ -50,13 +50,13 @@ type Rest<Union extends { readonly kind: string }, Kind extends Union['kind']> =
 type RaftRest<Kind extends RaftMessage<LogEntry>['kind']> = Rest<RaftMessage<LogEntry>, Kind>;
 type MessageRest<Kind extends Message['kind']> = Rest<Message, Kind>;
 
-const offer = fields<Offer>({ proposal, block: proposedBlock, groupVote: optional(groupVote) });
-const offerFields = fields<MessageRest<'offer'>>({ offer });
+const prePrepare = fields<PrePrepare>({ proposal, block: proposedBlock, groupVote: optional(groupVote) });
+const prePrepareFields = fields<MessageRest<'pre-prepare'>>({ prePrepare });
 const certificateFields = fields<MessageRest<'certificate'>>({ certificate });
 const newViewFields = fields<MessageRest<'new-view'>>({ newView });
 
 const logEntry = alternatives<LogEntry>({
-  offer: [1, offerFields],
+  'pre-prepare': [1, prePrepareFields],
   certificate: [2, certificateFields],
   'new-view': [3, newViewFields],
 });
@@ -85,8 +85,8 @@ const message: Format<Message> = alternatives<Message>({
   raft: [1, fields<MessageRest<'raft'>>({ message: raftMessage })],
   vote: [2, fields<MessageRest<'vote'>>({ vote: memberVote })],
   'group-vote': [3, fields<MessageRest<'group-vote'>>({ vote: groupVote })],
-  statement: [4, fields<MessageRest<'statement'>>({ proven: provenStatement })],
-  offer: [5, offerFields],
+  'view-change': [4, fields<MessageRest<'view-change'>>({ proven: provenViewChange })],
+  'pre-prepare': [5, prePrepareFields],
   certificate: [6, certificateFields],
   'new-view': [7, newViewFields],
   leading: [8, fields<MessageRest<'leading'>>({ term: counter, votes: signatures })],
@@ -109,7 +109,7 @@ const message: Format<Message> = alternatives<Message>({
       finalCertificate: optional(certificate),
       lockCertificate: optional(certificate),
       votes: list(memberVote, knownVotesMax),
-      statement: optional(statement),
+      viewChange: optional(viewChange),
       proposals: list(proposal, knownVotesMax),
     }),
   ],

@@ -7,7 +7,7 @@
 import type { Committee, MemberId } from './committee.ts';
 import { isProposal, type Proposal } from './proposal.ts';
 import type { Verify } from './signing.ts';
-import { isStatementSigned, type ViewStatement } from './view-change.ts';
+import { isViewChangeSigned, type ViewChange } from './view-change.ts';
 import { isMemberVote, type MemberVote } from './vote.ts';
 
 export type Evidence =
@@ -16,7 +16,7 @@ export type Evidence =
   /** One member's proposals of two hashes for one height and view. */
   | { readonly kind: 'two-proposals'; readonly first: Proposal; readonly second: Proposal }
   /** A COMMIT in a view below that of a statement by the same member, which should name that block or a later lock. */
-  | { readonly kind: 'amnesia'; readonly commit: MemberVote; readonly statement: ViewStatement };
+  | { readonly kind: 'amnesia'; readonly commit: MemberVote; readonly viewChange: ViewChange };
 
 /** Whom a proof accuses. */
 export function accusedBy(evidence: Evidence): MemberId {
@@ -51,18 +51,18 @@ export function isProof(committee: Committee, verify: Verify, evidence: Evidence
     }
     case 'amnesia':
       return (
-        forgets(evidence.statement, evidence.commit) &&
+        forgets(evidence.viewChange, evidence.commit) &&
         isMemberVote(committee, verify, evidence.commit) &&
-        isStatementSigned(committee, verify, evidence.statement)
+        isViewChangeSigned(committee, verify, evidence.viewChange)
       );
   }
 }
 
 /** Whether a statement of a view above that of a COMMIT by the same member forgets the block that was committed to. */
-export function forgets(statement: ViewStatement, commit: MemberVote): boolean {
+export function forgets(viewChange: ViewChange, commit: MemberVote): boolean {
   const { phase, member, height, view, blockHash } = commit;
-  if (phase !== 'commit' || member !== statement.member || view >= statement.newView) return false;
-  const { finalHeight, lock } = statement;
+  if (phase !== 'commit' || member !== viewChange.member || view >= viewChange.newView) return false;
+  const { finalHeight, lock } = viewChange;
   if (finalHeight >= height) return false;
   if (finalHeight < height - 1 || lock === null) return true;
   return lock.view < view || (lock.view === view && lock.blockHash !== blockHash);

@@ -16,9 +16,9 @@ export const viewTimeoutMs = 1_500;
 /** What the view timer never exceeds. */
 export const viewTimeoutMaxMs = 30_000;
 /** How long the view timer runs at least after a vote for a block. */
-export const advanceMs = 500;
+export const voteGraceMs = 500;
 /** How old an obligation may be before a leader who ignores it is deposed. */
-export const obligationMs = 500;
+export const replicationTimeoutMs = 500;
 /** How often a member without news asks somebody of another group. */
 export const pollMs = 250;
 /** The shortest time between two answers to polls of one member. */
@@ -28,7 +28,7 @@ export const heartbeatMs = 100;
 /** The shortest time without a leader after which a follower stands for election; each draws up to twice as long. */
 export const electionMs = 500;
 /** Election timeouts without a leader after which a deposed one may lead again. */
-export const deposedTimeouts = 3;
+export const cooldownTimeouts = 3;
 /** How often votes and statements that were answered by nothing are sent again. */
 export const resendMs = 1_000;
 /** After this long without being final, a transaction goes to every member. */
@@ -53,17 +53,17 @@ export const appendBytesMax = 4_194_304;
 /** How far ahead of the last leader's a term may be that a pre-vote is given for, and how much further with each tick without one. */
 export const termLeapMax = 1_000;
 /** Places (phase, height, view) in which one member's, or one group's, votes are remembered: the highest. */
-export const votePlacesMax = 16;
+export const voteSlotsMax = 16;
 /** Votes, and proposals, in an answer to a member that asks for its own. */
 export const knownVotesMax = 32;
 /** Different votes of one member in one place that are remembered: two, which prove that it is faulty. */
-export const rivalVotesMax = 2;
+export const conflictingVotesMax = 2;
 /** Own votes and proposals at one height that are remembered to be sent again; older ones are below the own view. */
 export const ownVotesMax = 64;
 /** Heights above the last final one that votes and offers are kept for: the next, and the one that others may already be at. */
 export const heightsAheadMax = 2;
 /** Offers of one proposer that are kept for a height or view about to be reached. */
-export const offersPerProposerMax = 2;
+export const prePreparesPerProposerMax = 2;
 /** Bodies of blocks that are not final, kept by hash, and their bytes together, but for those that are needed to go on. */
 export const bodiesMax = 256;
 export const bodiesBytesMax = 67_108_864;
@@ -72,7 +72,7 @@ export const verdictsMax = 64;
 /** Bodies that are asked for at a time. */
 export const wantedBodiesMax = 8;
 /** What a leader owes its group, and what it appended, that is remembered. */
-export const obligationsMax = 256;
+export const expectedEntriesMax = 256;
 /** Proofs of misbehaviour kept by one member until they are recorded: one a signer and kind. */
 export const proofsMax = 256;
 /** Blocks in one answer to a member that lags, and their bytes together: one at least. */

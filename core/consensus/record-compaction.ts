@@ -61,7 +61,7 @@ function viewRecords(records: readonly DurableRecord[]): number[] {
   const last = (isMeant: (record: DurableRecord) => boolean) => records.findLastIndex((record) => isMeant(record));
   return [
     risenAt,
-    last(({ kind }) => kind === 'statement'),
+    last(({ kind }) => kind === 'view-change'),
     last((record) => record.kind === 'entry' && record.view === view),
     // A block that is final in the view enters it too.
     last((record) => record.kind === 'final' && record.certificate.view === view),
@@ -74,8 +74,8 @@ function viewOf(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':
       return record.vote.view;
-    case 'statement':
-      return record.proven.statement.newView;
+    case 'view-change':
+      return record.proven.viewChange.newView;
     case 'proposal':
       return record.proposal.view;
     case 'lock':
@@ -104,7 +104,7 @@ function heightOf(record: DurableRecord): number | null {
       return record.certificate.height;
     case 'body':
       return record.block.height;
-    case 'statement':
+    case 'view-change':
     case 'entry':
     case 'asked':
     case 'raft':

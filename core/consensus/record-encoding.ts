@@ -10,7 +10,7 @@ import {
   newView,
   proposal,
   proposedBlock,
-  provenStatement,
+  provenViewChange,
 } from './encoded-parts.ts';
 import type { RaftState } from './raft/raft.ts';
 import type { DurableRecord } from './record.ts';
@@ -19,7 +19,7 @@ type Rest<Kind extends DurableRecord['kind']> = Omit<Extract<DurableRecord, { re
 
 const durableRecord = alternatives<DurableRecord>({
   vote: [1, fields<Rest<'vote'>>({ vote: memberVote })],
-  statement: [2, fields<Rest<'statement'>>({ proven: provenStatement })],
+  'view-change': [2, fields<Rest<'view-change'>>({ proven: provenViewChange })],
   proposal: [3, fields<Rest<'proposal'>>({ proposal })],
   lock: [4, fields<Rest<'lock'>>({ certificate })],
   entry: [5, fields<Rest<'entry'>>({ view: counter, newView: optional(newView) })],

@@ -32,7 +32,7 @@ export interface ConsensusLedger {
   execute(block: ProposedBlock, isFresh: boolean, done: (isValid: boolean) => void): void;
   /** Builds a block on the head; null if nothing is to be put into one, or the head is another. */
   build(
-    place: { readonly height: number; readonly view: number; readonly parentHash: Hex; readonly mayBeEmpty: boolean },
+    slot: { readonly height: number; readonly view: number; readonly parentHash: Hex; readonly mayBeEmpty: boolean },
     done: (block: ProposedBlock | null) => void,
   ): void;
   commit(block: ProposedBlock, certificate: Certificate, done: () => void): void;
@@ -73,9 +73,9 @@ interface RuntimeOptions {
   /** What was written before the last stop, in its order. */
   readonly restored: readonly DurableRecord[];
   /** Whether that may not be all that was signed, because the log was cut or restored: then others are asked before anything is signed. */
-  readonly mustAsk: boolean;
+  readonly needsRecovery: boolean;
   /** Others were asked and know of nothing that was forgotten: the log may be relied on again. */
-  readonly onAsked: () => void;
+  readonly onRecovered: () => void;
   /** Others know of a vote that is not in the log: nothing is signed any more, and a membership transaction must replace the key. */
   readonly onVotesLost: () => void;
   readonly log: VoteLog;
@@ -86,6 +86,8 @@ interface RuntimeOptions {
   readonly onRefused: (from: Hex, kind: Message['kind']) => void;
   /** Told of proofs of misbehaviour, to have them recorded. */
   readonly onEvidence: (evidence: Evidence, epoch: number) => void;
+  /** Receives one log line for each change of role, term, view, epoch or recovery state. */
+  readonly onTransition?: (line: string) => void;
 }
 
 export class Runtime {
@@ -98,7 +100,7 @@ export class Runtime {
   /** How far a node that is no member has followed the chain. */
   #followed: EpochStart;
   #isEpochOver = false;
-  #mustAsk: boolean;
+  #needsRecovery: boolean;
   #hasLostVotes = false;
   #isPumping = false;
   #now = 0;
@@ -113,7 +115,7 @@ export class Runtime {
   constructor(options: RuntimeOptions) {
     this.#options = options;
     this.#isAuthentic = options.isAuthentic ?? isAuthentic;
-    this.#mustAsk = options.mustAsk;
+    this.#needsRecovery = options.needsRecovery;
     const { genesisHash, members, ledger, restored } = options;
     this.#transactions = new TransactionSpread((transaction) => ledger.isPending(transaction));
     let start: EpochStart = { height: 0, blockHash: genesisHash };
@@ -141,7 +143,7 @@ export class Runtime {
       for (const [hash, body] of bodies) if (body.height <= height) bodies.delete(hash);
       if (block === undefined) continue;
       // The ledger may have been behind the log.
-      if (block.height > ledger.height) ledger.commit(block, record.certificate, () => this.tellExecutable());
+      if (block.height > ledger.height) ledger.commit(block, record.certificate, () => this.notifyExecutable());
       if (block.nextMembers === null) continue;
       committee = new Committee(genesisHash, committee.epoch + 1, block.nextMembers);
       start = followed;
@@ -193,7 +195,7 @@ export class Runtime {
     const authentic = messages.filter((message) => {
       // Blocks prove themselves, whoever brings them.
       if (member === undefined && message.kind !== 'blocks') return false;
-      if (!this.#isOfUse(message)) return false;
+      if (!this.#isRelevant(message)) return false;
       const holds = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
       if (!holds) this.#options.onRefused(from, message.kind);
       return holds;
@@ -210,7 +212,7 @@ export class Runtime {
   }
 
   /** Whether a message can tell this node anything: whoever repeats what is settled is not to have it checked again and again. */
-  #isOfUse(message: Message): boolean {
+  #isRelevant(message: Message): boolean {
     const { height } = this.final;
     switch (message.kind) {
       case 'blocks':
@@ -241,13 +243,13 @@ export class Runtime {
   }
 
   /** The ledger's mempool or head changed. */
-  tellExecutable(): void {
+  notifyExecutable(): void {
     this.#machine?.step({ kind: 'executable', waits: this.#options.ledger.hasExecutable });
     this.#pump();
   }
 
   /** The ledger found an executable transaction left out of too many blocks that had room. */
-  tellLeftOut(): void {
+  notifyLeftOut(): void {
     this.#spreadWaiting();
     this.#machine?.step({ kind: 'left-out' });
     this.#pump();
@@ -257,7 +259,7 @@ export class Runtime {
   tick(): void {
     this.#now++;
     this.#sendSubmitted();
-    this.#sendTransactions(this.#transactions.due(this.#now), this.#everybody());
+    this.#sendTransactions(this.#transactions.due(this.#now), this.#allMembers());
     if (this.#machine === null) {
       if (this.#now - this.#polledAt >= pollMs / tickMs) this.#poll(this.#options.random(this.committee.size));
       return;
@@ -282,7 +284,7 @@ export class Runtime {
   }
 
   #sendSubmitted(): void {
-    this.#sendTransactions(this.#transactions.takeSubmitted(), this.#machine?.transactionTargets ?? this.#everybody());
+    this.#sendTransactions(this.#transactions.takeSubmitted(), this.#machine?.transactionTargets ?? this.#allMembers());
   }
 
   #sendTransactions(batches: readonly (readonly Uint8Array[])[], targets: readonly MemberId[]): void {
@@ -295,7 +297,7 @@ export class Runtime {
   #accept(transactions: readonly Uint8Array[]): boolean {
     let isNew = false;
     for (const transaction of transactions) if (this.#options.ledger.accept(transaction)) isNew = true;
-    if (isNew) this.tellExecutable();
+    if (isNew) this.notifyExecutable();
     return isNew;
   }
 
@@ -346,6 +348,7 @@ export class Runtime {
   }
 
   #pump(): void {
+    for (const line of this.#machine?.takeTransitions() ?? []) this.#options.onTransition?.(line);
     // A ledger may answer at once, within the effects of a step.
     if (this.#isPumping) return;
     this.#isPumping = true;
@@ -389,14 +392,14 @@ export class Runtime {
         this.#hasLostVotes = true;
         if (this.#machine !== null) {
           this.#followed = this.#machine.status.final;
-          this.#isEpochOver = this.#machine.status.isOver;
+          this.#isEpochOver = this.#machine.status.isEpochOver;
           this.#machine = null;
         }
         this.#options.onVotesLost();
         return;
-      case 'votes-asked':
-        this.#mustAsk = false;
-        this.#options.onAsked();
+      case 'recovered':
+        this.#needsRecovery = false;
+        this.#options.onRecovered();
         return;
       case 'report':
         this.#options.onEvidence(action.evidence, committee.epoch);
@@ -407,8 +410,8 @@ export class Runtime {
   /** A final block is durable in the log. */
   #commit(block: ProposedBlock, certificate: Certificate): void {
     // After a log was cut the ledger may be ahead of it.
-    if (block.height > this.#options.ledger.height) this.#options.ledger.commit(block, certificate, () => this.tellExecutable());
-    else this.tellExecutable();
+    if (block.height > this.#options.ledger.height) this.#options.ledger.commit(block, certificate, () => this.notifyExecutable());
+    else this.notifyExecutable();
     if (block.nextMembers !== null) this.#beginEpoch(block.nextMembers, { height: block.height, blockHash: block.hash });
   }
 
@@ -430,7 +433,10 @@ export class Runtime {
     this.#machine =
       self === undefined || this.#hasLostVotes
         ? null
-        : new RbftMachine({ committee, self, epochStart, sign, random, restored, mustAsk: this.#mustAsk });
+        : new RbftMachine({ committee, self, epochStart, sign, random, restored, needsRecovery: this.#needsRecovery });
+    const status = this.#machine?.status;
+    const start = `started in epoch ${committee.epoch} at height ${this.final.height}`;
+    this.#options.onTransition?.(status ? `member ${self} ${start}, view ${status.view}, term ${status.term}` : `observer ${start}`);
   }
 
   #trustIn(committee: Committee, epochStart: EpochStart): Trust {
@@ -438,7 +444,7 @@ export class Runtime {
     return { committee, epochStart, verify, isWellFormed };
   }
 
-  #everybody(): MemberId[] {
+  #allMembers(): MemberId[] {
     return Array.from({ length: this.committee.size }, (_, member) => member);
   }
 

@@ -5,9 +5,9 @@
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
 import { type MemberSignature, signedIn, type Verify } from './signing.ts';
-import { type Certificate, isCertificate, isPlace } from './vote.ts';
+import { type Certificate, isCertificate, isValidSlot } from './vote.ts';
 
-const statementTag = utf8('vouchsafe:rbft:statement:1');
+const viewChangeTag = utf8('vouchsafe:rbft:statement:1');
 
 /** The block that a member must not forget: a quorum of groups PREPAREd it in `view`. */
 export interface LockedBlock {
@@ -16,7 +16,7 @@ export interface LockedBlock {
 }
 
 /** What a member says and signs when it leaves its view. */
-export interface ViewStatement extends MemberSignature {
+export interface ViewChange extends MemberSignature {
   readonly newView: number;
   /** The highest block that is final to the member; 0 is the genesis block. */
   readonly finalHeight: number;
@@ -26,8 +26,8 @@ export interface ViewStatement extends MemberSignature {
 }
 
 /** A statement with what proves its fields. */
-export interface ProvenStatement {
-  readonly statement: ViewStatement;
+export interface ProvenViewChange {
+  readonly viewChange: ViewChange;
   /** The certificate of the block at `finalHeight`; null for the block that the epoch began with. */
   readonly finalCertificate: Certificate | null;
   /** The PREPARE certificate of the lock, where there is one. */
@@ -38,7 +38,7 @@ export interface ProvenStatement {
 export interface NewView {
   readonly view: number;
   /** Of a quorum of groups, a majority of members each. */
-  readonly statements: readonly ViewStatement[];
+  readonly viewChanges: readonly ViewChange[];
   /** Proves the highest final height among the statements; null where that is the block that the epoch began with. */
   readonly finalCertificate: Certificate | null;
   /** The lock of the highest view at the height after it; null where no statement has one. */
@@ -52,9 +52,9 @@ export interface EpochStart {
 }
 
 /** What a member signs for a statement. */
-export function statementBytes(committee: Committee, group: GroupId, statement: Omit<ViewStatement, 'signature'>): Uint8Array {
-  const { member, newView, finalHeight, finalHash, lock } = statement;
-  const encoder = signedIn(committee, statementTag)
+export function viewChangeBytes(committee: Committee, group: GroupId, viewChange: Omit<ViewChange, 'signature'>): Uint8Array {
+  const { member, newView, finalHeight, finalHash, lock } = viewChange;
+  const encoder = signedIn(committee, viewChangeTag)
     .uint(group, 2)
     .uint(member, 2)
     .uint(newView, 8)
@@ -66,24 +66,24 @@ export function statementBytes(committee: Committee, group: GroupId, statement: 
 }
 
 /** Whether a statement is its member's; its fields may still be lies. */
-export function isStatementSigned(committee: Committee, verify: Verify, statement: ViewStatement): boolean {
-  const { member, newView, finalHeight, signature } = statement;
+export function isViewChangeSigned(committee: Committee, verify: Verify, viewChange: ViewChange): boolean {
+  const { member, newView, finalHeight, signature } = viewChange;
   return (
     committee.has(member) &&
-    isPlace({ height: finalHeight, view: newView }) &&
-    verify(committee.publicKey(member), statementBytes(committee, committee.groupOf(member), statement), signature)
+    isValidSlot({ height: finalHeight, view: newView }) &&
+    verify(committee.publicKey(member), viewChangeBytes(committee, committee.groupOf(member), viewChange), signature)
   );
 }
 
 /** V1: whether a statement is signed and every field of it proven. One field that is not makes all of it void. */
-export function isProvenStatement(
+export function isProvenViewChange(
   committee: Committee,
   verify: Verify,
   epochStart: EpochStart,
-  { statement, finalCertificate, lockCertificate }: ProvenStatement,
+  { viewChange, finalCertificate, lockCertificate }: ProvenViewChange,
 ): boolean {
-  const { newView, finalHeight, finalHash, lock } = statement;
-  if (!isStatementSigned(committee, verify, statement)) return false;
+  const { newView, finalHeight, finalHash, lock } = viewChange;
+  if (!isViewChangeSigned(committee, verify, viewChange)) return false;
   if (!isFinal(committee, verify, epochStart, finalHeight, finalHash, finalCertificate)) return false;
   if (lock === null) return lockCertificate === null;
   return (
@@ -118,14 +118,14 @@ function isFinal(
 }
 
 /** The highest final height among statements, the hash there, and the lock of the highest view at the height after it. */
-export function summaryOf(statements: readonly ViewStatement[]): { finalHeight: number; finalHash: Hex; lock: LockedBlock | null } | null {
-  let highest: ViewStatement | undefined;
-  for (const statement of statements) if (highest === undefined || statement.finalHeight > highest.finalHeight) highest = statement;
+export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: number; finalHash: Hex; lock: LockedBlock | null } | null {
+  let highest: ViewChange | undefined;
+  for (const viewChange of viewChanges) if (highest === undefined || viewChange.finalHeight > highest.finalHeight) highest = viewChange;
   if (highest === undefined) return null;
   let lock: LockedBlock | null = null;
-  for (const statement of statements)
-    if (statement.finalHeight === highest.finalHeight && statement.lock !== null && (lock === null || statement.lock.view > lock.view))
-      lock = statement.lock;
+  for (const viewChange of viewChanges)
+    if (viewChange.finalHeight === highest.finalHeight && viewChange.lock !== null && (lock === null || viewChange.lock.view > lock.view))
+      lock = viewChange.lock;
   return { finalHeight: highest.finalHeight, finalHash: highest.finalHash, lock };
 }
 
@@ -135,19 +135,19 @@ export function summaryOf(statements: readonly ViewStatement[]): { finalHeight: 
  * another one there of that view or above.
  */
 export function isNewView(committee: Committee, verify: Verify, epochStart: EpochStart, newView: NewView): boolean {
-  const { view, statements, finalCertificate, lockCertificate } = newView;
-  if (statements.length > committee.size || new Set(statements.map(({ member }) => member)).size !== statements.length) return false;
-  if (!statements.every((statement) => statement.newView === view && isStatementSigned(committee, verify, statement))) return false;
+  const { view, viewChanges, finalCertificate, lockCertificate } = newView;
+  if (viewChanges.length > committee.size || new Set(viewChanges.map(({ member }) => member)).size !== viewChanges.length) return false;
+  if (!viewChanges.every((viewChange) => viewChange.newView === view && isViewChangeSigned(committee, verify, viewChange))) return false;
   const members = new Map<GroupId, number>();
-  for (const { member } of statements) members.set(committee.groupOf(member), (members.get(committee.groupOf(member)) ?? 0) + 1);
+  for (const { member } of viewChanges) members.set(committee.groupOf(member), (members.get(committee.groupOf(member)) ?? 0) + 1);
   if (members.size !== committee.quorum) return false;
   if (![...members].every(([group, count]) => count === committee.majority(group))) return false;
-  const summary = summaryOf(statements);
+  const summary = summaryOf(viewChanges);
   if (summary === null) return false;
   const { finalHeight, finalHash, lock } = summary;
   if (!isFinal(committee, verify, epochStart, finalHeight, finalHash, finalCertificate)) return false;
   // Two hashes at one final height: one of them is a lie, and its author's statement counts for nothing.
-  if (statements.some((statement) => statement.finalHeight === finalHeight && statement.finalHash !== finalHash)) return false;
+  if (viewChanges.some((viewChange) => viewChange.finalHeight === finalHeight && viewChange.finalHash !== finalHash)) return false;
   if (lock === null) return lockCertificate === null;
   if (
     lockCertificate === null ||
@@ -159,11 +159,11 @@ export function isNewView(committee: Committee, verify: Verify, epochStart: Epoc
     !isCertificate(committee, verify, lockCertificate)
   )
     return false;
-  return !statements.some(
-    (statement) =>
-      statement.finalHeight === finalHeight &&
-      statement.lock !== null &&
-      statement.lock.view >= lockCertificate.view &&
-      (statement.lock.view !== lockCertificate.view || statement.lock.blockHash !== lockCertificate.blockHash),
+  return !viewChanges.some(
+    (viewChange) =>
+      viewChange.finalHeight === finalHeight &&
+      viewChange.lock !== null &&
+      viewChange.lock.view >= lockCertificate.view &&
+      (viewChange.lock.view !== lockCertificate.view || viewChange.lock.blockHash !== lockCertificate.blockHash),
   );
 }

@@ -9,13 +9,13 @@ import type { Committee, MemberId } from './committee.ts';
 import { ownVotesMax } from './limits.ts';
 import { type Proposal, proposalBytes } from './proposal.ts';
 import type { Sign } from './signing.ts';
-import { type LockedBlock, type ProvenStatement, statementBytes, type ViewStatement } from './view-change.ts';
+import { type LockedBlock, type ProvenViewChange, type ViewChange, viewChangeBytes } from './view-change.ts';
 import { type Ballot, type MemberVote, voteBytes } from './vote.ts';
 
 /** What was signed. */
 export type SignedRecord =
   | { readonly kind: 'vote'; readonly vote: MemberVote }
-  | { readonly kind: 'statement'; readonly proven: ProvenStatement }
+  | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | { readonly kind: 'proposal'; readonly proposal: Proposal };
 
 /** What came of asking for a signature: a new one, to be written first; the one made before; or none. */
@@ -29,7 +29,7 @@ export class VoteBook {
   readonly #sign: Sign;
   readonly #votes = new Map<string, MemberVote>();
   readonly #proposals = new Map<string, Proposal>();
-  #statement: ViewStatement | null = null;
+  #viewChange: ViewChange | null = null;
   /** The lowest height at which may be signed. */
   #height = 0;
   #view = 0;
@@ -48,15 +48,15 @@ export class VoteBook {
     switch (record.kind) {
       case 'vote':
         this.#votes.set(ballotKey(record.vote), record.vote);
-        this.#rise(record.vote.height, record.vote.view);
+        this.#advanceTo(record.vote.height, record.vote.view);
         break;
-      case 'statement':
-        this.#statement = record.proven.statement;
-        this.#rise(0, record.proven.statement.newView);
+      case 'view-change':
+        this.#viewChange = record.proven.viewChange;
+        this.#advanceTo(0, record.proven.viewChange.newView);
         break;
       case 'proposal':
-        this.#proposals.set(placeKey(record.proposal.height, record.proposal.view), record.proposal);
-        this.#rise(record.proposal.height, record.proposal.view);
+        this.#proposals.set(slotKey(record.proposal.height, record.proposal.view), record.proposal);
+        this.#advanceTo(record.proposal.height, record.proposal.view);
         break;
     }
   }
@@ -72,8 +72,8 @@ export class VoteBook {
   }
 
   /** The newest statement. */
-  get statement(): ViewStatement | null {
-    return this.#statement;
+  get viewChange(): ViewChange | null {
+    return this.#viewChange;
   }
 
   /** Votes at a height, to be sent again. */
@@ -88,7 +88,7 @@ export class VoteBook {
 
   /** The proposal made at a height and view. */
   proposalAt(height: number, view: number): Proposal | undefined {
-    return this.#proposals.get(placeKey(height, view));
+    return this.#proposals.get(slotKey(height, view));
   }
 
   /** Others were asked what this member signed. */
@@ -103,12 +103,12 @@ export class VoteBook {
 
   /** Whether a proposal of this member, at a height that is not settled, is remembered. */
   knowsProposal({ height, view, blockHash }: Proposal): boolean {
-    return this.#proposals.get(placeKey(height, view))?.blockHash === blockHash;
+    return this.#proposals.get(slotKey(height, view))?.blockHash === blockHash;
   }
 
   /** Whether a statement of this member is the newest that is remembered, or an older one. */
-  knowsStatement({ newView, finalHeight, finalHash, lock }: ViewStatement): boolean {
-    const own = this.#statement;
+  knowsViewChange({ newView, finalHeight, finalHash, lock }: ViewChange): boolean {
+    const own = this.#viewChange;
     if (own === null || newView > own.newView) return false;
     if (newView < own.newView) return true;
     return (
@@ -128,30 +128,30 @@ export class VoteBook {
     const signature = this.#sign(voteBytes(this.#committee, this.#committee.groupOf(this.#self), ballot));
     const value = { phase, height, view, blockHash, member: this.#self, signature };
     this.#votes.set(ballotKey(ballot), value);
-    this.#rise(height, view);
+    this.#advanceTo(height, view);
     forgetLowest(this.#votes, this.#view);
     return { outcome: 'new', value };
   }
 
   /** Leaves every view below `newView` for good. */
-  state(newView: number, finalHeight: number, finalHash: Hex, lock: LockedBlock | null): Signed<ViewStatement> {
+  signViewChange(newView: number, finalHeight: number, finalHash: Hex, lock: LockedBlock | null): Signed<ViewChange> {
     if (this.#isMute || newView <= this.#view) return refused;
     const unsigned = { member: this.#self, newView, finalHeight, finalHash, lock };
-    const value = { ...unsigned, signature: this.#sign(statementBytes(this.#committee, this.#committee.groupOf(this.#self), unsigned)) };
-    this.#statement = value;
-    this.#rise(0, newView);
+    const value = { ...unsigned, signature: this.#sign(viewChangeBytes(this.#committee, this.#committee.groupOf(this.#self), unsigned)) };
+    this.#viewChange = value;
+    this.#advanceTo(0, newView);
     return { outcome: 'new', value };
   }
 
   propose(height: number, view: number, blockHash: Hex): Signed<Proposal> {
     if (this.#isMute) return refused;
-    const known = this.#proposals.get(placeKey(height, view));
+    const known = this.#proposals.get(slotKey(height, view));
     if (known !== undefined) return known.blockHash === blockHash ? { outcome: 'known', value: known } : refused;
     if (view < this.#view || height < this.#height) return refused;
     const unsigned = { member: this.#self, height, view, blockHash };
     const value = { ...unsigned, signature: this.#sign(proposalBytes(this.#committee, unsigned)) };
-    this.#proposals.set(placeKey(height, view), value);
-    this.#rise(height, view);
+    this.#proposals.set(slotKey(height, view), value);
+    this.#advanceTo(height, view);
     forgetLowest(this.#proposals, this.#view);
     return { outcome: 'new', value };
   }
@@ -163,7 +163,7 @@ export class VoteBook {
     for (const [key, { height }] of this.#proposals) if (height <= finalHeight) this.#proposals.delete(key);
   }
 
-  #rise(height: number, view: number): void {
+  #advanceTo(height: number, view: number): void {
     this.#height = Math.max(this.#height, height);
     this.#view = Math.max(this.#view, view);
   }
@@ -183,6 +183,6 @@ function ballotKey({ phase, height, view }: Omit<Ballot, 'blockHash'>): string {
   return `${phase} ${height} ${view}`;
 }
 
-function placeKey(height: number, view: number): string {
+function slotKey(height: number, view: number): string {
   return `${height} ${view}`;
 }

@@ -133,8 +133,8 @@ class Cluster {
       isWellFormed: ({ hash, bytes }) => hash === hashOf(bytes),
       random: (bound) => this.#random.below(bound),
       restored: [],
-      mustAsk: false,
-      onAsked: () => undefined,
+      needsRecovery: false,
+      onRecovered: () => undefined,
       onVotesLost: () => undefined,
       log,
       ledger,
@@ -184,7 +184,7 @@ export function countCluster(groups: readonly number[], blocks: number): Counted
   };
   until(() => all.every(({ machine }) => machine?.status.leader !== null));
   cluster.isOn = true;
-  for (const runtime of all) runtime.tellExecutable();
+  for (const runtime of all) runtime.notifyExecutable();
   until(() => height() >= warmBlocks);
   const before = { ...counts, height: height(), hops };
   until(() => height() >= before.height + blocks);
@@ -251,7 +251,7 @@ export async function measureCluster(
       await delay(tickMs);
     }
     cluster.isOn = true;
-    for (const { runtime } of nodes) runtime.tellExecutable();
+    for (const { runtime } of nodes) runtime.notifyExecutable();
     const first = nodes[0]?.runtime as Runtime;
     const view = () => first.machine?.status.view ?? 0;
     await delay(warmMs);
@@ -312,11 +312,11 @@ function countingVerifier(counts: Counts): Verify {
 
 function isOfBlock(message: Message): boolean {
   switch (message.kind) {
-    case 'offer':
+    case 'pre-prepare':
     case 'vote':
     case 'group-vote':
     case 'certificate':
-    case 'statement':
+    case 'view-change':
     case 'new-view':
       return true;
     case 'raft':

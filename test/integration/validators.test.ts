@@ -25,6 +25,7 @@ import { makeValidators, type ValidatorNetwork } from '../kit/validators.ts';
 const lock = { key: new Uint8Array(32).fill(7) };
 const folder = mkdtempSync(join(tmpdir(), 'validators-'));
 const failures: unknown[] = [];
+const transitions: unknown[] = [];
 let network: ValidatorNetwork;
 const running = new Map<string, Running>();
 
@@ -34,7 +35,7 @@ const start = async (home: string) =>
     await startService(
       home,
       lock,
-      () => undefined,
+      ({ event, data }) => void (event === 'consensus' && transitions.push(data?.line)),
       (error) => failures.push(error),
     ),
   );
@@ -99,6 +100,7 @@ describe('twelve validators', () => {
       expect(blocks).toHaveLength(12);
       expect(new Set(blocks.map((block) => JSON.stringify(block))).size).toBe(1);
     }
+    expect(transitions).toContainEqual(expect.stringMatching(/^member \d+ became leader at term \d+$/));
   });
 
   test('go on without a group and a member of every other, and those who were away catch up', async () => {

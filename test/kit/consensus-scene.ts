@@ -2,7 +2,7 @@
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
 import { type Proposal, type ProposedBlock, proposalBytes } from '../../core/consensus/proposal.ts';
-import { type NewView, type ProvenStatement, statementBytes, type ViewStatement } from '../../core/consensus/view-change.ts';
+import { type NewView, type ProvenViewChange, type ViewChange, viewChangeBytes } from '../../core/consensus/view-change.ts';
 import { type Ballot, type Certificate, type GroupVote, type MemberVote, type Phase, voteBytes } from '../../core/consensus/vote.ts';
 import { ed25519Keys } from '../simulator/keys.ts';
 
@@ -54,14 +54,14 @@ export function certificate(
   return { ...ballot, groups: groups.map((group) => ({ group, signatures: groupVote(committee, group, ballot).signatures })) };
 }
 
-export function statement(
+export function viewChange(
   committee: Committee,
   member: MemberId,
   newView: number,
   finalCertificate: Certificate | null,
   lockCertificate: Certificate | null,
-  claims: Partial<ViewStatement> = {},
-): ProvenStatement {
+  claims: Partial<ViewChange> = {},
+): ProvenViewChange {
   const unsigned = {
     member,
     newView,
@@ -70,8 +70,8 @@ export function statement(
     lock: lockCertificate === null ? null : { view: lockCertificate.view, blockHash: lockCertificate.blockHash },
     ...claims,
   };
-  const signature = signerOf(member)(statementBytes(committee, committee.groupOf(member), unsigned));
-  return { statement: { ...unsigned, signature }, finalCertificate, lockCertificate };
+  const signature = signerOf(member)(viewChangeBytes(committee, committee.groupOf(member), unsigned));
+  return { viewChange: { ...unsigned, signature }, finalCertificate, lockCertificate };
 }
 
 export function proposal(committee: Committee, member: MemberId, height: number, view: number, blockHash: Hex): Proposal {
@@ -80,8 +80,8 @@ export function proposal(committee: Committee, member: MemberId, height: number,
 }
 
 /** The NEW-VIEW of statements by majorities of the first groups, unless others are named. */
-export function newViewOf(view: number, proven: readonly ProvenStatement[], proofs: Partial<NewView> = {}): NewView {
-  return { view, statements: proven.map(({ statement: said }) => said), finalCertificate: null, lockCertificate: null, ...proofs };
+export function newViewOf(view: number, proven: readonly ProvenViewChange[], proofs: Partial<NewView> = {}): NewView {
+  return { view, viewChanges: proven.map(({ viewChange: said }) => said), finalCertificate: null, lockCertificate: null, ...proofs };
 }
 
 /** The first majority of each of the first groups that make a quorum. */

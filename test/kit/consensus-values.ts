@@ -5,11 +5,11 @@ import { memberIdMax, signatureBytes } from '../../core/consensus/encoded-parts.
 import { groupsMax, publicKeyBytes } from '../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../core/consensus/proposal.ts';
 import type { RaftMessage } from '../../core/consensus/raft/raft.ts';
-import type { LogEntry, Message, Offer } from '../../core/consensus/rbft/message.ts';
+import type { LogEntry, Message, PrePrepare } from '../../core/consensus/rbft/message.ts';
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import type { Envelope } from '../../core/consensus/runtime.ts';
 import type { MemberSignature } from '../../core/consensus/signing.ts';
-import type { NewView, ProvenStatement, ViewStatement } from '../../core/consensus/view-change.ts';
+import type { NewView, ProvenViewChange, ViewChange } from '../../core/consensus/view-change.ts';
 import type { Certificate, GroupVote, MemberVote } from '../../core/consensus/vote.ts';
 
 const exactly = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
@@ -29,7 +29,7 @@ const certificate: fc.Arbitrary<Certificate> = fc.record({
 });
 const proposal = fc.record({ member, height: counter, view: counter, blockHash: hash, signature });
 const lock = fc.option(fc.record({ view: counter, blockHash: hash }));
-const statement: fc.Arbitrary<ViewStatement> = fc.record({
+const viewChange: fc.Arbitrary<ViewChange> = fc.record({
   member,
   newView: counter,
   finalHeight: counter,
@@ -37,14 +37,14 @@ const statement: fc.Arbitrary<ViewStatement> = fc.record({
   lock,
   signature,
 });
-const proven: fc.Arbitrary<ProvenStatement> = fc.record({
-  statement,
+const proven: fc.Arbitrary<ProvenViewChange> = fc.record({
+  viewChange,
   finalCertificate: fc.option(certificate),
   lockCertificate: fc.option(certificate),
 });
 const newView: fc.Arbitrary<NewView> = fc.record({
   view: counter,
-  statements: fc.array(statement, { maxLength: 4 }),
+  viewChanges: fc.array(viewChange, { maxLength: 4 }),
   finalCertificate: fc.option(certificate),
   lockCertificate: fc.option(certificate),
 });
@@ -57,12 +57,12 @@ const block: fc.Arbitrary<ProposedBlock> = fc.record({
   nextMembers: fc.option(members, { freq: 1 }),
   bytes: fc.uint8Array({ maxLength: 200 }),
 });
-const offer: fc.Arbitrary<Offer> = fc.record({ proposal, block, groupVote: fc.option(groupVote) });
+const prePrepare: fc.Arbitrary<PrePrepare> = fc.record({ proposal, block, groupVote: fc.option(groupVote) });
 
 /** What a member may write. */
 export const durableRecord: fc.Arbitrary<DurableRecord> = fc.oneof(
   fc.record({ kind: fc.constant('vote' as const), vote: memberVote }),
-  fc.record({ kind: fc.constant('statement' as const), proven }),
+  fc.record({ kind: fc.constant('view-change' as const), proven }),
   fc.record({ kind: fc.constant('proposal' as const), proposal }),
   fc.record({ kind: fc.constant('lock' as const), certificate }),
   fc.record({ kind: fc.constant('entry' as const), view: counter, newView: fc.option(newView) }),
@@ -80,7 +80,7 @@ export const durableRecord: fc.Arbitrary<DurableRecord> = fc.oneof(
 );
 
 const logEntry: fc.Arbitrary<LogEntry> = fc.oneof(
-  fc.record({ kind: fc.constant('offer' as const), offer }),
+  fc.record({ kind: fc.constant('pre-prepare' as const), prePrepare }),
   fc.record({ kind: fc.constant('certificate' as const), certificate }),
   fc.record({ kind: fc.constant('new-view' as const), newView }),
 );
@@ -113,7 +113,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant('raft' as const), message: raftMessage }),
   fc.record({ kind: fc.constant('vote' as const), vote: memberVote }),
   fc.record({ kind: fc.constant('group-vote' as const), vote: groupVote }),
-  fc.record({ kind: fc.constant('statement' as const), proven }),
+  fc.record({ kind: fc.constant('view-change' as const), proven }),
   logEntry,
   fc.record({ kind: fc.constant('leading' as const), term: counter, votes: signatures }),
   fc.record({ kind: fc.constant('poll' as const), finalHeight: counter, view: counter, isEntered: fc.boolean() }),
@@ -127,7 +127,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     finalCertificate: fc.option(certificate),
     lockCertificate: fc.option(certificate),
     votes: fc.array(memberVote, { maxLength: 3 }),
-    statement: fc.option(statement),
+    viewChange: fc.option(viewChange),
     proposals: fc.array(proposal, { maxLength: 3 }),
   }),
   fc.record({ kind: fc.constant('blocks' as const), blocks: fc.array(fc.record({ block, certificate }), { maxLength: 3 }) }),

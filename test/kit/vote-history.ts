@@ -43,9 +43,9 @@ export function voteHistory(seed: number, blocks: number): readonly (readonly Du
     appends.push([{ kind: 'body', block }]);
     while (random.chance(0.25)) {
       view += 1 + random.below(2);
-      const statement = { member: 0, newView: view, finalHeight: height - 1, finalHash: hashOf(height - 1), lock: null, signature };
-      appends.push([{ kind: 'statement', proven: { statement, finalCertificate: null, lockCertificate: null } }]);
-      const newView = random.chance(0.5) ? { view, statements: [statement], finalCertificate: null, lockCertificate: null } : null;
+      const viewChange = { member: 0, newView: view, finalHeight: height - 1, finalHash: hashOf(height - 1), lock: null, signature };
+      appends.push([{ kind: 'view-change', proven: { viewChange, finalCertificate: null, lockCertificate: null } }]);
+      const newView = random.chance(0.5) ? { view, viewChanges: [viewChange], finalCertificate: null, lockCertificate: null } : null;
       if (random.chance(0.8)) appends.push([{ kind: 'entry', view, newView }]);
     }
     if (random.chance(0.05)) {

@@ -164,11 +164,11 @@ describe('the limits', () => {
     nextMembers: Array.from({ length: groupsMax }, () => Array.from({ length: groupMembersMax }, () => key)),
     bytes: new Uint8Array(proposedBlockBytesMax),
   };
-  const offer = { proposal: { member: 0, height: 1, view: 0, blockHash: hash, signature }, block, groupVote };
-  const statement = { member: memberIdMax, newView: 1, finalHeight: 0, finalHash: hash, lock: { view: 0, blockHash: hash }, signature };
+  const prePrepare = { proposal: { member: 0, height: 1, view: 0, blockHash: hash, signature }, block, groupVote };
+  const viewChange = { member: memberIdMax, newView: 1, finalHeight: 0, finalHash: hash, lock: { view: 0, blockHash: hash }, signature };
   const newView = {
     view: 1,
-    statements: Array.from({ length: memberIdMax + 1 }, () => statement),
+    viewChanges: Array.from({ length: memberIdMax + 1 }, () => viewChange),
     finalCertificate: certificate,
     lockCertificate: certificate,
   };
@@ -180,7 +180,7 @@ describe('the limits', () => {
       votes: signatures,
       previous: 40,
       fresh: true,
-      entries: Array.from({ length: entries }, () => ({ kind: 'offer', offer })),
+      entries: Array.from({ length: entries }, () => ({ kind: 'pre-prepare', prePrepare })),
       commitIndex: 41,
     },
   });
@@ -210,10 +210,10 @@ describe('the limits', () => {
     // A block full of bytes, at 4 gas each, leaves so much gas for logs, at 8 gas a byte.
     const receipts = new Uint8Array((Number(blockGasMax) - 4 * blockBytesMax) / 8);
     const largest: Message[] = [
-      { kind: 'offer', offer },
+      { kind: 'pre-prepare', prePrepare },
       { kind: 'certificate', certificate },
       { kind: 'new-view', newView },
-      { kind: 'statement', proven: { statement, finalCertificate: certificate, lockCertificate: certificate } },
+      { kind: 'view-change', proven: { viewChange, finalCertificate: certificate, lockCertificate: certificate } },
       { kind: 'body', block },
       { kind: 'blocks', blocks: [{ block, certificate }] },
       append(1),

@@ -9,11 +9,11 @@ import type { ProposedBlock } from '../../core/consensus/proposal.ts';
 import type { RaftMessage } from '../../core/consensus/raft/raft.ts';
 import type { Action, Ready } from '../../core/consensus/rbft/effects.ts';
 import { RbftMachine } from '../../core/consensus/rbft/machine.ts';
-import { isAuthentic, type LogEntry, type Message, type Offer } from '../../core/consensus/rbft/message.ts';
+import { isAuthentic, type LogEntry, type Message, type PrePrepare } from '../../core/consensus/rbft/message.ts';
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import { decodeRecord, encodeRecord } from '../../core/consensus/record-encoding.ts';
 import type { MemberSignature } from '../../core/consensus/signing.ts';
-import type { NewView, ViewStatement } from '../../core/consensus/view-change.ts';
+import type { NewView, ViewChange } from '../../core/consensus/view-change.ts';
 import type { Certificate, GroupVote, MemberVote } from '../../core/consensus/vote.ts';
 import { blockOf, committeeOf, genesisHash, hashOf } from '../kit/consensus-scene.ts';
 import { Seeded } from '../simulator/seeded.ts';
@@ -54,14 +54,14 @@ class Liar {
       case 4:
         return { kind: 'group-vote', vote: this.#groupVote() };
       case 5: {
-        const statement = this.#statement(this.#member(), this.#number(this.place.view + 1));
+        const viewChange = this.#viewChange(this.#member(), this.#number(this.place.view + 1));
         const finalCertificate =
-          statement.finalHeight === 0 ? null : this.#certificateOf('commit', statement.finalHeight, statement.finalHash);
+          viewChange.finalHeight === 0 ? null : this.#certificateOf('commit', viewChange.finalHeight, viewChange.finalHash);
         const lockCertificate =
-          statement.lock === null
+          viewChange.lock === null
             ? null
-            : { ...this.#certificateOf('prepare', after(statement.finalHeight), statement.lock.blockHash), view: statement.lock.view };
-        return { kind: 'statement', proven: { statement, finalCertificate, lockCertificate } };
+            : { ...this.#certificateOf('prepare', after(viewChange.finalHeight), viewChange.lock.blockHash), view: viewChange.lock.view };
+        return { kind: 'view-change', proven: { viewChange, finalCertificate, lockCertificate } };
       }
       case 6:
         return this.#entry();
@@ -91,7 +91,7 @@ class Liar {
           finalCertificate: random.chance(0.1) ? certified('commit') : null,
           lockCertificate: random.chance(0.5) ? certified('prepare') : null,
           votes: isHarmless ? [] : [{ ...this.#vote(), member: self }],
-          statement: isHarmless ? null : this.#statement(self, this.#number(view)),
+          viewChange: isHarmless ? null : this.#viewChange(self, this.#number(view)),
           proposals: isHarmless
             ? []
             : [{ member: self, height: this.#number(height), view: this.#number(view), blockHash: this.#hash(), signature }],
@@ -128,7 +128,7 @@ class Liar {
     const { height, view } = this.place;
     switch (this.#random.below(3)) {
       case 0:
-        return { kind: 'offer', offer: this.#offer() };
+        return { kind: 'pre-prepare', prePrepare: this.#prePrepare() };
       case 1: {
         const phase = this.#random.pick(['prepare', 'commit'] as const);
         return {
@@ -144,18 +144,18 @@ class Liar {
   #newView(): NewView {
     const view = this.#number(this.place.view + 1);
     const [first = 0, ...others] = this.#random.shuffled([0, 1, 2, 3]).slice(0, committee.quorum);
-    const said = this.#statement(committee.members(first)[0] ?? 0, view);
+    const said = this.#viewChange(committee.members(first)[0] ?? 0, view);
     const members = [first, ...others].flatMap((group) => committee.members(group).slice(0, committee.majority(group)));
     const { finalHeight, finalHash, lock } = said;
     return {
       view,
-      statements: members.map((member) => ({ member, newView: view, finalHeight, finalHash, lock, signature })),
+      viewChanges: members.map((member) => ({ member, newView: view, finalHeight, finalHash, lock, signature })),
       finalCertificate: finalHeight === 0 ? null : this.#certificateOf('commit', finalHeight, finalHash),
       lockCertificate: lock === null ? null : { ...this.#certificateOf('prepare', after(finalHeight), lock.blockHash), view: lock.view },
     };
   }
 
-  #statement(member: number, newView: number): ViewStatement {
+  #viewChange(member: number, newView: number): ViewChange {
     const finalHeight = this.#random.chance(0.5) ? this.place.height - 1 : this.#number(0);
     const lock = this.#random.chance(0.5)
       ? { view: this.#random.chance(0.5) ? Math.max(0, newView - 1) : this.#number(0), blockHash: this.#hash() }
@@ -163,7 +163,7 @@ class Liar {
     return { member, newView, finalHeight, finalHash: finalHeight === 0 ? genesisHash : this.#hash(), lock, signature };
   }
 
-  #offer(): Offer {
+  #prePrepare(): PrePrepare {
     const block = this.#block();
     const view = this.#random.chance(0.5) ? block.view : this.#number(this.place.view);
     const group = committee.primaryOf(view);
@@ -232,7 +232,7 @@ function attack(seed: number, steps: number, tally: Tally): void {
   const random = new Seeded(seed);
   const self = random.below(committee.size);
   const liar = new Liar(random, self);
-  const mustAsk = random.chance(0.3);
+  const needsRecovery = random.chance(0.3);
   const records: DurableRecord[] = [];
   const start = (): RbftMachine =>
     new RbftMachine({
@@ -242,7 +242,7 @@ function attack(seed: number, steps: number, tally: Tally): void {
       sign: () => new Uint8Array(64),
       random: (bound) => random.below(bound),
       restored: [...records],
-      mustAsk,
+      needsRecovery,
     });
   let machine = start();
   const answer = (action: Action): void => {
@@ -267,7 +267,7 @@ function attack(seed: number, steps: number, tally: Tally): void {
       tally.sent += packet.messages.length;
       for (const message of packet.messages) {
         if (message.kind === 'votes-wanted') liar.nonce = message.nonce;
-        if (message.kind === 'vote' || message.kind === 'statement') tally.signed++;
+        if (message.kind === 'vote' || message.kind === 'view-change') tally.signed++;
       }
       expect(encodeEnvelope({ epoch: 0, messages: packet.messages }).length).toBeGreaterThan(0);
     }
@@ -311,8 +311,8 @@ describe('a machine that is lied to by everybody', () => {
     const kinds = [
       'vote',
       'group-vote',
-      'statement',
-      'offer',
+      'view-change',
+      'pre-prepare',
       'certificate',
       'new-view',
       'leading',

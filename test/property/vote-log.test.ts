@@ -167,11 +167,11 @@ function lifeFrom(world: World, nodeId: number, restored: readonly DurableRecord
     send: (to, envelope) => sent.push(JSON.stringify([to, envelope])),
     onRefused: () => undefined,
     onEvidence: () => undefined,
-    mustAsk: false,
-    onAsked: () => undefined,
+    needsRecovery: false,
+    onRecovered: () => undefined,
     onVotesLost: () => undefined,
   });
-  runtime.tellExecutable();
+  runtime.notifyExecutable();
   const standing = { ...runtime.machine?.status };
   for (let tick = 0; tick < 200; tick++) runtime.tick();
   return { epoch: runtime.committee.epoch, start: runtime.epochStart, final: runtime.final, standing, committed, sent };

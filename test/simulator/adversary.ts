@@ -10,7 +10,7 @@ import { type ProposedBlock, proposalBytes } from '../../core/consensus/proposal
 import { termVoteBytes } from '../../core/consensus/raft/raft.ts';
 import type { LogEntry, Message } from '../../core/consensus/rbft/message.ts';
 import type { Envelope } from '../../core/consensus/runtime.ts';
-import { type NewView, type ProvenStatement, statementBytes, summaryOf, type ViewStatement } from '../../core/consensus/view-change.ts';
+import { type NewView, type ProvenViewChange, summaryOf, type ViewChange, viewChangeBytes } from '../../core/consensus/view-change.ts';
 import { type Ballot, type Certificate, type GroupVote, type MemberVote, voteBytes } from '../../core/consensus/vote.ts';
 import type { Coverage } from './coverage.ts';
 import type { Keys } from './keys.ts';
@@ -41,7 +41,7 @@ export class Adversary {
   /** Its members in the present epoch. */
   #members: MemberId[] = [];
   #blocks: { readonly block: ProposedBlock; readonly view: number }[] = [];
-  #statements: ProvenStatement[] = [];
+  #viewChanges: ProvenViewChange[] = [];
   #newViews: NewView[] = [];
   #certificates: Certificate[] = [];
   #groupVotes: GroupVote[] = [];
@@ -85,15 +85,15 @@ export class Adversary {
   onEpoch(committee: Committee): void {
     if (this.#groupVotes.length > 0)
       this.#old.push({ epoch: this.#committee.epoch, messages: this.#groupVotes.map((vote) => ({ kind: 'group-vote', vote })) });
-    if (this.#statements.length > 0)
-      this.#old.push({ epoch: this.#committee.epoch, messages: this.#statements.map((proven) => ({ kind: 'statement', proven })) });
+    if (this.#viewChanges.length > 0)
+      this.#old.push({ epoch: this.#committee.epoch, messages: this.#viewChanges.map((proven) => ({ kind: 'view-change', proven })) });
     this.#committee = committee;
     this.#foreign = new Committee(`0x${'ff'.repeat(32)}`, committee.epoch, committee.keys);
     this.#members = Array.from({ length: committee.size }, (_, member) => member).filter((member) =>
       this.#options.keyOf.has(committee.nameOf(member)),
     );
     this.#blocks = [];
-    this.#statements = [];
+    this.#viewChanges = [];
     this.#newViews = [];
     this.#certificates = [];
     this.#groupVotes = [];
@@ -116,12 +116,12 @@ export class Adversary {
     if (!this.isActive || this.#seen.has(message)) return;
     this.#seen.add(message);
     switch (message.kind) {
-      case 'offer':
-        keep(this.#blocks, { block: message.offer.block, view: message.offer.proposal.view });
-        if (message.offer.groupVote !== null) keep(this.#groupVotes, message.offer.groupVote);
+      case 'pre-prepare':
+        keep(this.#blocks, { block: message.prePrepare.block, view: message.prePrepare.proposal.view });
+        if (message.prePrepare.groupVote !== null) keep(this.#groupVotes, message.prePrepare.groupVote);
         break;
-      case 'statement':
-        keep(this.#statements, message.proven);
+      case 'view-change':
+        keep(this.#viewChanges, message.proven);
         if (message.proven.lockCertificate !== null) keep(this.#certificates, message.proven.lockCertificate);
         if (message.proven.finalCertificate !== null) keep(this.#certificates, message.proven.finalCertificate);
         break;
@@ -184,10 +184,10 @@ export class Adversary {
   }
 
   #changed(from: MemberId, message: Message): Message[] {
-    if (message.kind === 'statement' && message.proven.statement.member === from && this.#random.chance(0.7))
-      return [{ kind: 'statement', proven: this.#statement(from, message.proven.statement.newView) }];
+    if (message.kind === 'view-change' && message.proven.viewChange.member === from && this.#random.chance(0.7))
+      return [{ kind: 'view-change', proven: this.#viewChange(from, message.proven.viewChange.newView) }];
     if (message.kind === 'vote' && this.#random.chance(0.3)) return [];
-    if (message.kind === 'new-view' || message.kind === 'offer') return this.#rivalOf(from, message);
+    if (message.kind === 'new-view' || message.kind === 'pre-prepare') return this.#rivalOf(from, message);
     if (message.kind === 'raft' && message.message.kind === 'append' && this.#lying) {
       const entries = message.message.entries.map((entry) => {
         const [rival] = entry.kind === 'certificate' ? [entry] : this.#rivalOf(from, entry);
@@ -208,19 +208,22 @@ export class Adversary {
   }
 
   /** What a primary that lies sends in the place of what its honest machine would: a NEW-VIEW that hides, and a block of its own. */
-  #rivalOf(from: MemberId, entry: Extract<LogEntry, { kind: 'new-view' | 'offer' }>): Extract<LogEntry, { kind: 'new-view' | 'offer' }>[] {
-    const view = entry.kind === 'offer' ? entry.offer.proposal.view : entry.newView.view;
+  #rivalOf(
+    from: MemberId,
+    entry: Extract<LogEntry, { kind: 'new-view' | 'pre-prepare' }>,
+  ): Extract<LogEntry, { kind: 'new-view' | 'pre-prepare' }>[] {
+    const view = entry.kind === 'pre-prepare' ? entry.prePrepare.proposal.view : entry.newView.view;
     if (!this.#lying || view === 0 || this.#committee.primaryOf(view) !== this.#committee.groupOf(from)) return [entry];
     if (entry.kind === 'new-view') {
       const crafted = this.#crafted.get(view) ?? this.#craftNewView(view);
       if (crafted !== null) this.#crafted.set(view, crafted);
       return [{ kind: 'new-view', newView: crafted ?? entry.newView }];
     }
-    const { block } = entry.offer;
+    const { block } = entry.prePrepare;
     const rival = this.#rivals.get(view) ?? withOtherTime(movedTo(block, { view }), 1);
     this.#rivals.set(view, rival);
     this.#coverage.doubleProposals++;
-    return [this.#offer(from, rival, view)];
+    return [this.#prePrepare(from, rival, view)];
   }
 
   /** Says again what it lied about the newest view of its group, now perhaps with its group's votes. */
@@ -233,7 +236,7 @@ export class Adversary {
     const rival = this.#rivals.get(view) ?? (known === undefined ? undefined : withOtherTime(movedTo(known.block, { view }), 1));
     if (rival === undefined) return;
     this.#rivals.set(view, rival);
-    this.#send(from, everybody, [this.#offer(from, rival, view)]);
+    this.#send(from, everybody, [this.#prePrepare(from, rival, view)]);
   }
 
   #send(from: MemberId, to: readonly MemberId[], messages: readonly Message[], epoch = this.#committee.epoch): void {
@@ -255,10 +258,10 @@ export class Adversary {
   }
 
   /** A statement that hides the lock, or how far the member has come; every field of it is proven. */
-  #statement(from: MemberId, newView: number): ProvenStatement {
+  #viewChange(from: MemberId, newView: number): ProvenViewChange {
     const finals = this.#certificates.filter(({ phase }) => phase === 'commit');
     const finalCertificate = this.#random.pick([null, ...finals, finals.at(-1) ?? null]);
-    const start = this.#statements.find(({ finalCertificate: certificate }) => certificate === null)?.statement;
+    const start = this.#viewChanges.find(({ finalCertificate: certificate }) => certificate === null)?.viewChange;
     const finalHeight = finalCertificate?.height ?? start?.finalHeight ?? 0;
     const locks = this.#certificates.filter(
       ({ phase, height, view }) => phase === 'prepare' && height === finalHeight + 1 && view < newView,
@@ -266,7 +269,7 @@ export class Adversary {
     const lockCertificate = locks.length > 0 && this.#random.chance(0.3) ? this.#random.pick(locks) : null;
     if (finalHeight < Math.max(0, ...finals.map(({ height }) => height))) this.#coverage.hiddenHeights++;
     if (locks.length > 0 && lockCertificate === null) this.#coverage.hiddenLocks++;
-    const unsigned: Omit<ViewStatement, 'signature'> = {
+    const unsigned: Omit<ViewChange, 'signature'> = {
       member: from,
       newView,
       finalHeight,
@@ -275,24 +278,24 @@ export class Adversary {
     };
     // Now and then one that cannot be proven.
     const claimed = this.#random.chance(0.05) ? { ...unsigned, finalHeight: finalHeight + 1 } : unsigned;
-    const signature = this.#signerOf(from)(statementBytes(this.#committee, this.#committee.groupOf(from), claimed));
-    return { statement: { ...claimed, signature }, finalCertificate, lockCertificate };
+    const signature = this.#signerOf(from)(viewChangeBytes(this.#committee, this.#committee.groupOf(from), claimed));
+    return { viewChange: { ...claimed, signature }, finalCertificate, lockCertificate };
   }
 
   #lie(from: MemberId): void {
-    const views = this.#statements.map(({ statement }) => statement.newView);
+    const views = this.#viewChanges.map(({ viewChange }) => viewChange.newView);
     const newView = (views.length > 0 ? this.#recent(views) : 0) + this.#random.below(2) + (views.length > 0 ? 0 : 1);
     // Half of the time all of them leave together, so that others must follow if they are enough.
     for (const member of this.#random.chance(0.5) ? [from] : this.#members) {
-      const proven = this.#statement(member, newView);
-      keep(this.#statements, proven);
-      this.#send(member, this.#someMembers(), [{ kind: 'statement', proven }]);
+      const proven = this.#viewChange(member, newView);
+      keep(this.#viewChanges, proven);
+      this.#send(member, this.#someMembers(), [{ kind: 'view-change', proven }]);
     }
   }
 
   #sendNewView(from: MemberId): void {
-    if (this.#statements.length === 0) return;
-    const view = this.#recent(this.#statements).statement.newView;
+    if (this.#viewChanges.length === 0) return;
+    const view = this.#recent(this.#viewChanges).viewChange.newView;
     const newView = this.#craftNewView(view);
     if (newView === null) return;
     if (this.#committee.primaryOf(view) === this.#committee.groupOf(from)) this.#crafted.set(view, newView);
@@ -303,18 +306,19 @@ export class Adversary {
 
   /** A NEW-VIEW of the statements that suit: whichever it may hold is tried, lies and fields left out included. */
   #craftNewView(view: number): NewView | null {
-    const statements: ViewStatement[] = [];
+    const viewChanges: ViewChange[] = [];
     let groups = 0;
-    const of = this.#random.shuffled(this.#statements.filter(({ statement }) => statement.newView === view));
+    const of = this.#random.shuffled(this.#viewChanges.filter(({ viewChange }) => viewChange.newView === view));
     for (const group of this.#random.shuffled(Array.from({ length: this.#committee.groups }, (_, index) => index))) {
       if (groups === this.#committee.quorum) break;
       const own = new Map(
         of
-          .filter(({ statement }) => this.#committee.groupOf(statement.member) === group)
-          .map(({ statement }) => [statement.member, statement]),
+          .filter(({ viewChange }) => this.#committee.groupOf(viewChange.member) === group)
+          .map(({ viewChange }) => [viewChange.member, viewChange]),
       );
       for (const member of this.#members)
-        if (this.#committee.groupOf(member) === group && this.#random.chance(0.7)) own.set(member, this.#statement(member, view).statement);
+        if (this.#committee.groupOf(member) === group && this.#random.chance(0.7))
+          own.set(member, this.#viewChange(member, view).viewChange);
       // Its own members first: they say what it wants. Now and then one of them twice.
       const sorted = [...own.values()].sort(
         (left, right) => Number(this.#members.includes(right.member)) - Number(this.#members.includes(left.member)),
@@ -322,10 +326,10 @@ export class Adversary {
       const first = sorted[0];
       if (first !== undefined && this.#members.includes(first.member) && this.#random.chance(0.05)) sorted.splice(1, 0, first, first);
       if (sorted.length < this.#committee.majority(group)) continue;
-      statements.push(...sorted.slice(0, this.#committee.majority(group)));
+      viewChanges.push(...sorted.slice(0, this.#committee.majority(group)));
       groups++;
     }
-    const summary = summaryOf(statements);
+    const summary = summaryOf(viewChanges);
     if (groups < this.#committee.quorum || summary === null) return null;
     this.#coverage.craftedNewViews++;
     const { finalHeight } = summary;
@@ -334,7 +338,7 @@ export class Adversary {
     const locks = this.#certificates.filter(({ phase, height }) => phase === 'prepare' && height === finalHeight + 1);
     return {
       view,
-      statements,
+      viewChanges,
       finalCertificate: this.#certificates.find(({ phase, height }) => phase === 'commit' && height === finalHeight) ?? null,
       lockCertificate: lock === null ? null : (locks.find((held) => held.view === lock.view) ?? null),
     };
@@ -351,10 +355,10 @@ export class Adversary {
     const block = this.#variant(known, view);
     keep(this.#blocks, { block, view });
     this.#coverage.doubleProposals++;
-    this.#send(from, receivers, [this.#offer(from, block, view)]);
+    this.#send(from, receivers, [this.#prePrepare(from, block, view)]);
     // Another block to the others.
     const others = Array.from({ length: this.#committee.size }, (_, member) => member).filter((member) => !receivers.includes(member));
-    if (this.#random.chance(0.5)) this.#send(from, others, [this.#offer(from, this.#variant(known, view), view)]);
+    if (this.#random.chance(0.5)) this.#send(from, others, [this.#prePrepare(from, this.#variant(known, view), view)]);
   }
 
   #variant(block: ProposedBlock, view: number): ProposedBlock {
@@ -375,13 +379,13 @@ export class Adversary {
     }
   }
 
-  #offer(from: MemberId, block: ProposedBlock, view: number): Extract<LogEntry, { kind: 'offer' }> {
+  #prePrepare(from: MemberId, block: ProposedBlock, view: number): Extract<LogEntry, { kind: 'pre-prepare' }> {
     const fields = { height: block.height, view, blockHash: block.hash };
     const proposal = { ...fields, member: from, signature: this.#signerOf(from)(proposalBytes(this.#committee, fields)) };
     const group = this.#committee.groupOf(from);
     const ballot: Ballot = { phase: 'prepare', ...fields };
     for (const member of this.#members) if (this.#committee.groupOf(member) === group) this.#seeVote(this.#vote(member, ballot));
-    return { kind: 'offer', offer: { proposal, block, groupVote: this.#groupVoteOf(group, ballot) } };
+    return { kind: 'pre-prepare', prePrepare: { proposal, block, groupVote: this.#groupVoteOf(group, ballot) } };
   }
 
   /** Old messages, to whoever was not meant: of this epoch, of the one before, or under another epoch's number. */
@@ -389,7 +393,7 @@ export class Adversary {
     const messages: Message[] = [];
     if (this.#certificates.length > 0) messages.push({ kind: 'certificate', certificate: this.#random.pick(this.#certificates) });
     if (this.#groupVotes.length > 0) messages.push({ kind: 'group-vote', vote: this.#random.pick(this.#groupVotes) });
-    if (this.#statements.length > 0) messages.push({ kind: 'statement', proven: this.#random.pick(this.#statements) });
+    if (this.#viewChanges.length > 0) messages.push({ kind: 'view-change', proven: this.#random.pick(this.#viewChanges) });
     if (this.#newViews.length > 0) messages.push({ kind: 'new-view', newView: this.#random.pick(this.#newViews) });
     this.#coverage.replays++;
     const { epoch } = this.#committee;

@@ -42,15 +42,15 @@ export const canaries: readonly Canary[] = [
     edits: [
       {
         file: viewChange,
-        find: '  const summary = summaryOf(statements);\n  if (summary === null) return false;',
-        replace: '  const summary = summaryOf(statements);\n  if (summary !== null) return true;\n  if (summary === null) return false;',
+        find: '  const summary = summaryOf(viewChanges);\n  if (summary === null) return false;',
+        replace: '  const summary = summaryOf(viewChanges);\n  if (summary !== null) return true;\n  if (summary === null) return false;',
       },
     ],
     caughtAs: /^S[127]/,
     seedsMax: 100,
   },
   {
-    name: 'V1: an unproven lock is dropped, and its statement still counts',
+    name: 'V1: an unproven lock is dropped, and its VIEW-CHANGE still counts',
     edits: [
       {
         file: viewChange,
@@ -62,7 +62,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'V1: statements forget how far their members have come',
+    name: 'V1: VIEW-CHANGEs forget how far their members have come',
     edits: [
       {
         file: replica,
@@ -71,8 +71,8 @@ export const canaries: readonly Canary[] = [
       },
       {
         file: replica,
-        find: '    const lock = this.#lock;\n    const signed = this.#book.state',
-        replace: '    const lock = this.#lock?.height === height + 1 ? this.#lock : null;\n    const signed = this.#book.state',
+        find: '    const lock = this.#lock;\n    const signed = this.#book.signViewChange',
+        replace: '    const lock = this.#lock?.height === height + 1 ? this.#lock : null;\n    const signed = this.#book.signViewChange',
       },
     ],
     caughtAs: /^(S1|S7|S10)/,
@@ -91,7 +91,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'V2 is left out: after a statement there are still votes in lower views',
+    name: 'V2 is left out: after a VIEW-CHANGE there are still votes in lower views',
     edits: [
       {
         file: voteBook,
@@ -131,14 +131,14 @@ export const canaries: readonly Canary[] = [
   {
     name: 'votes are forgotten in a restart',
     edits: [
-      { file: machine, find: "if (record.kind === 'vote' || record.kind === 'statement'", replace: "if (record.kind === 'statement'" },
+      { file: machine, find: "if (record.kind === 'vote' || record.kind === 'view-change'", replace: "if (record.kind === 'view-change'" },
     ],
     caughtAs: /^S(6|9)/,
     seedsMax: 100,
   },
   {
     name: 'a member whose log was cut votes without asking',
-    edits: [{ file: runtime, find: 'restored, mustAsk: this.#mustAsk });', replace: 'restored, mustAsk: false });' }],
+    edits: [{ file: runtime, find: 'restored, needsRecovery: this.#needsRecovery });', replace: 'restored, needsRecovery: false });' }],
     caughtAs: /^S(1|6|7|9)/,
     seedsMax: 100,
   },
@@ -150,13 +150,13 @@ export const canaries: readonly Canary[] = [
     network: '1x5',
   },
   {
-    name: 'the entry of a view is not durable: after a restart only statements raise the own view',
+    name: 'the entry of a view is not durable: after a restart only VIEW-CHANGEs raise the own view',
     edits: [
-      { file: voteBook, find: '        this.#rise(record.vote.height, record.vote.view);\n', replace: '' },
+      { file: voteBook, find: '        this.#advanceTo(record.vote.height, record.vote.view);\n', replace: '' },
       { file: replica, find: '        this.#book.enter(record.view);\n', replace: '' },
       {
         file: replica,
-        find: '        this.#lock = record.certificate;\n        this.#rise(record.certificate.view);\n',
+        find: '        this.#lock = record.certificate;\n        this.#advanceTo(record.certificate.view);\n',
         replace: '        this.#lock = record.certificate;\n',
       },
     ],
@@ -175,8 +175,8 @@ export const canaries: readonly Canary[] = [
     edits: [
       {
         file: voteBook,
-        find: '  #statement: ViewStatement | null = null;',
-        replace: '  #statement: ViewStatement | null = null;\n  term = 0;',
+        find: '  #viewChange: ViewChange | null = null;',
+        replace: '  #viewChange: ViewChange | null = null;\n  term = 0;',
       },
       {
         file: voteBook,
@@ -193,7 +193,7 @@ export const canaries: readonly Canary[] = [
         find: '    return this.#votes.get(ballotKey({ phase, height, view }));',
         replace: '    return this.#votes.get([this.term, ballotKey({ phase, height, view })].join());',
       },
-      { file: machine, find: '    this.#greetedTerm = term;\n', replace: '    this.#greetedTerm = term;\n    this.#book.term = term;\n' },
+      { file: machine, find: '    this.#syncedTerm = term;\n', replace: '    this.#syncedTerm = term;\n    this.#book.term = term;\n' },
     ],
     caughtAs: /^(S6|S10)/,
     seedsMax: 300,
@@ -260,7 +260,7 @@ export const canaries: readonly Canary[] = [
   {
     name: 'epochs are mixed: the old members decide one more block after the one that ends their epoch',
     edits: [
-      { file: replica, find: '    this.#isOver = endsEpoch;', replace: '' },
+      { file: replica, find: '    this.#isEpochOver = endsEpoch;', replace: '' },
       {
         file: runtime,
         find: '    if (block.nextMembers !== null) this.#beginEpoch(block.nextMembers, { height: block.height, blockHash: block.hash });',
@@ -273,21 +273,25 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: "statements go to the next primary's group only",
+    name: "VIEW-CHANGEs go to the next primary's group only",
     edits: [
       {
         file: machine,
-        find: "    this.#obligations.keep((entry) => this.#isNews(entry));\n    this.#sendToAll({ kind: 'statement', proven });",
+        find: "    this.#expected.keep((entry) => this.#isRelevant(entry));\n    this.#sendToAll({ kind: 'view-change', proven });",
         replace:
-          "    this.#obligations.keep((entry) => this.#isNews(entry));\n    for (const to of this.#committee.members(this.#committee.primaryOf(proven.statement.newView))) this.#out.send(to, { kind: 'statement', proven });",
+          "    this.#expected.keep((entry) => this.#isRelevant(entry));\n    for (const to of this.#committee.members(this.#committee.primaryOf(proven.viewChange.newView))) this.#out.send(to, { kind: 'view-change', proven });",
       },
       {
         file: machine,
-        find: "this.#sendToAll({ kind: 'statement', proven: ownStatement });",
+        find: "this.#sendToAll({ kind: 'view-change', proven: ownViewChange });",
         replace:
-          "for (const to of this.#committee.members(this.#committee.primaryOf(view))) this.#out.send(to, { kind: 'statement', proven: ownStatement });",
+          "for (const to of this.#committee.members(this.#committee.primaryOf(view))) this.#out.send(to, { kind: 'view-change', proven: ownViewChange });",
       },
-      { file: catchUp, find: "          this.#parts.out.send(to, { kind: 'statement', proven });\n", replace: '          void proven;\n' },
+      {
+        file: catchUp,
+        find: "          this.#parts.out.send(to, { kind: 'view-change', proven });\n",
+        replace: '          void proven;\n',
+      },
     ],
     caughtAs: /^not live/,
     seedsMax: 100,
@@ -297,8 +301,8 @@ export const canaries: readonly Canary[] = [
     edits: [
       {
         file: machine,
-        find: '    this.#raft.setGrievance((isLate || isIdle || isFruitless) && !this.#raft.isLeader);',
-        replace: '    this.#raft.setGrievance(isLate && isIdle && isFruitless && this.#raft.isLeader);',
+        find: '    this.#raft.setLeaderSuspected((isLate || isIdle || hasFailedViews) && !this.#raft.isLeader);',
+        replace: '    this.#raft.setLeaderSuspected(isLate && isIdle && hasFailedViews && this.#raft.isLeader);',
       },
     ],
     caughtAs: /^(a leader that only sends heartbeats|not live)/,
@@ -307,7 +311,7 @@ export const canaries: readonly Canary[] = [
   },
   {
     name: 'a leader is not to blame for views that came to nothing',
-    edits: [{ file: machine, find: '(isLate || isIdle || isFruitless)', replace: '(isLate || isIdle || (isFruitless && isLate))' }],
+    edits: [{ file: machine, find: '(isLate || isIdle || hasFailedViews)', replace: '(isLate || isIdle || (hasFailedViews && isLate))' }],
     caughtAs: /^not live/,
     seedsMax: 100,
     network: '4x4',

@@ -4,7 +4,7 @@ const names = [
   // What the protocol did.
   'blocks',
   'transactions',
-  'statements',
+  'viewChanges',
   'newViews',
   'locksCarried',
   'leaderChanges',

@@ -67,7 +67,7 @@ export class VirtualDisk implements VoteLog {
     for (const record of records) {
       this.durable.push(record);
       if (record.kind === 'vote') this.#signatures.add(record.vote.signature);
-      if (record.kind === 'statement') this.#signatures.add(record.proven.statement.signature);
+      if (record.kind === 'view-change') this.#signatures.add(record.proven.viewChange.signature);
       if (record.kind === 'proposal') this.#signatures.add(record.proposal.signature);
     }
   }

@@ -19,7 +19,7 @@ import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { accusedBy, type Evidence, forgets } from '../../core/consensus/evidence.ts';
 import type { Members } from '../../core/consensus/membership.ts';
 import type { LogEntry } from '../../core/consensus/rbft/message.ts';
-import type { ViewStatement } from '../../core/consensus/view-change.ts';
+import type { ViewChange } from '../../core/consensus/view-change.ts';
 import type { Certificate, MemberVote, Phase } from '../../core/consensus/vote.ts';
 
 /** An invariant that did not hold. */
@@ -56,7 +56,7 @@ export class Invariants {
   /** By epoch, phase, height and view, then by hash. */
   readonly #votes = new Map<string, Map<Hex, Count>>();
   readonly #commits = new Map<string, MemberVote[]>();
-  readonly #statements = new Map<string, ViewStatement[]>();
+  readonly #viewChanges = new Map<string, ViewChange[]>();
   /** Hashes of PREPARE certificates that could be formed, by epoch and height, then by view. */
   readonly #prepared = new Map<string, Map<number, Hex>>();
   /** By height: the block that could be final, and the lowest view in which. */
@@ -124,7 +124,7 @@ export class Invariants {
       const commits = this.#commits.get(key) ?? [];
       commits.push(vote);
       this.#commits.set(key, commits);
-      for (const statement of this.#statements.get(key) ?? []) this.#checkMemory(epoch, statement, vote);
+      for (const viewChange of this.#viewChanges.get(key) ?? []) this.#checkMemory(epoch, viewChange, vote);
     }
     const groups = count.honestIn.filter(
       (honest, index) => honest + (epoch.byzantineIn[index] ?? 0) >= (epoch.majorities[index] ?? 0),
@@ -133,19 +133,19 @@ export class Invariants {
   }
 
   /** A statement was shown to somebody; whether it is an honest member's, and was not seen before. */
-  onStatement(epochNumber: number, statement: ViewStatement): boolean {
-    if (this.#seen.has(statement.signature)) return false;
-    this.#seen.add(statement.signature);
-    const { member, newView } = statement;
+  onViewChange(epochNumber: number, viewChange: ViewChange): boolean {
+    if (this.#seen.has(viewChange.signature)) return false;
+    this.#seen.add(viewChange.signature);
+    const { member, newView } = viewChange;
     if (this.#epoch(epochNumber).byzantine[member]) return false;
     this.#show(epochNumber, member, newView);
     const key = `${epochNumber} ${member}`;
-    const statements = this.#statements.get(key) ?? [];
-    if (statements.some((other) => other.newView === newView))
-      throw new Violation(`S6: member ${member} made two statements for ${newView}`);
-    statements.push(statement);
-    this.#statements.set(key, statements);
-    for (const commit of this.#commits.get(key) ?? []) this.#checkMemory(this.#epoch(epochNumber), statement, commit);
+    const viewChanges = this.#viewChanges.get(key) ?? [];
+    if (viewChanges.some((other) => other.newView === newView))
+      throw new Violation(`S6: member ${member} made two VIEW-CHANGEs for ${newView}`);
+    viewChanges.push(viewChange);
+    this.#viewChanges.set(key, viewChanges);
+    for (const commit of this.#commits.get(key) ?? []) this.#checkMemory(this.#epoch(epochNumber), viewChange, commit);
     return true;
   }
 
@@ -187,7 +187,7 @@ export class Invariants {
   }
 
   /** How an honest node stands after a step. */
-  onPlace(node: number, epoch: number, view: number, height: number): void {
+  onSlot(node: number, epoch: number, view: number, height: number): void {
     const last = this.#places.get(node);
     if (last !== undefined && last.epoch === epoch && last.view === view && last.height === height) return;
     if (last !== undefined && (epoch < last.epoch || (epoch === last.epoch && view < last.view) || height < last.height))
@@ -276,9 +276,9 @@ export class Invariants {
     if (view > shown) this.#shownViews.set(key, view);
   }
 
-  #checkMemory(epoch: Epoch, statement: ViewStatement, commit: MemberVote): void {
-    if (forgets(statement, commit) && !this.#mayForget(epoch, statement.member))
-      throw new Violation(`S10: amnesia could be proven of the honest member ${statement.member}`);
+  #checkMemory(epoch: Epoch, viewChange: ViewChange, commit: MemberVote): void {
+    if (forgets(viewChange, commit) && !this.#mayForget(epoch, viewChange.member))
+      throw new Violation(`S10: amnesia could be proven of the honest member ${viewChange.member}`);
   }
 
   #checkCertificate(epochNumber: number, certificate: Certificate, height: number, blockHash: Hex): void {

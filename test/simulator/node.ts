@@ -48,11 +48,11 @@ export class SimulatedNode {
   /** How far its clock is off, in ticks. */
   clockOffset = 0;
   /** Whether its election timeouts are always the shortest. */
-  standsFirst = false;
+  campaignsFirst = false;
   /** A leader that leaves these transactions out. */
   censors: (transaction: ToyTransaction) => boolean = () => false;
   /** Whether its log was cut or restored, and others were not asked yet. */
-  mustAsk = false;
+  needsRecovery = false;
   /** Whether its log lost what had been durable. */
   isForgetful = false;
   readonly #around: Surroundings;
@@ -105,12 +105,12 @@ export class SimulatedNode {
     const { invariants } = this.#around;
     if (isRestart && this.isHonest) {
       const view = this.runtime.machine?.status.view ?? 0;
-      const isSure = !this.isForgetful || !this.mustAsk;
+      const isSure = !this.isForgetful || !this.needsRecovery;
       invariants.onRestart(this.id, this.epoch, isSure ? this.member : undefined, view, this.ledger.height);
       if (!isSure) invariants.onForgotten(this.id, this.name);
     }
     this.#wasMute = this.runtime.isMute;
-    this.runtime.tellExecutable();
+    this.runtime.notifyExecutable();
     this.check();
   }
 
@@ -124,7 +124,7 @@ export class SimulatedNode {
   /** While it is down its log is cut, or an old copy put in its place; its ledger is on another disk. */
   forget(records: number): void {
     this.isForgetful = true;
-    this.mustAsk = true;
+    this.needsRecovery = true;
     this.#settled = [...this.ledger.chain];
     this.disk.cut(records);
   }
@@ -165,7 +165,7 @@ export class SimulatedNode {
       this.#around.note(this.label, `rejoins in view ${status.view}`);
     }
     this.#wasMute = this.runtime.isMute;
-    invariants.onPlace(this.id, this.epoch, status?.view ?? 0, final.height);
+    invariants.onSlot(this.id, this.epoch, status?.view ?? 0, final.height);
     if (status === undefined || status.leader !== this.member) return;
     const term = `${this.epoch} ${status.term}`;
     if (this.#ledTerm === term) return;
@@ -190,7 +190,7 @@ export class SimulatedNode {
       verify: keys.verify,
       isWellFormed,
       isAuthentic,
-      random: (bound) => (this.standsFirst ? 0 : own.below(bound)),
+      random: (bound) => (this.campaignsFirst ? 0 : own.below(bound)),
       restored: [...this.disk.durable],
       log: this.disk,
       ledger: this.#ledgerPort(),
@@ -198,9 +198,9 @@ export class SimulatedNode {
       onRefused: () => {
         coverage.refused++;
       },
-      mustAsk: this.mustAsk,
-      onAsked: () => {
-        this.mustAsk = false;
+      needsRecovery: this.needsRecovery,
+      onRecovered: () => {
+        this.needsRecovery = false;
       },
       onVotesLost: () => {
         this.#around.invariants.onForgotten(this.id, this.name);
@@ -235,7 +235,7 @@ export class SimulatedNode {
           done();
           if (ledger.takeLeftOut()) {
             this.#around.coverage.leftOut++;
-            if (!this.#isBooting) this.runtime.tellLeftOut();
+            if (!this.#isBooting) this.runtime.notifyLeftOut();
           }
         }),
       read: (fromHeight, done) =>

@@ -141,7 +141,7 @@ class Run {
       world.turn();
     }
     // A group of one whose member must ask what it signed is one that is gone, until the others have answered: all of them are needed.
-    const dead = members === 1 && world.honest.some(({ mustAsk }) => mustAsk) ? [] : deadGroups;
+    const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
     // Those who stand first are elected once more.
@@ -171,9 +171,9 @@ class Run {
   #idle(world: World): void {
     const { coverage } = world;
     for (let window = 0; window < idleWindowsMax; window++) {
-      const { leaderChanges, statements } = coverage;
+      const { leaderChanges, viewChanges } = coverage;
       for (let tick = 0; tick < idleTicks; tick++) world.turn();
-      if (coverage.leaderChanges !== leaderChanges || coverage.statements !== statements) continue;
+      if (coverage.leaderChanges !== leaderChanges || coverage.viewChanges !== viewChanges) continue;
       coverage.idleChecks++;
       return;
     }
@@ -192,7 +192,7 @@ class Run {
       if (node.isHonest || !node.isUp || group === undefined || idleGroups.has(group)) continue;
       idle.add(node.name);
       idleGroups.add(group);
-      node.standsFirst = true;
+      node.campaignsFirst = true;
       world.adversary.beIdle(node.name);
     }
     const ledByIdle = (node: SimulatedNode) => {

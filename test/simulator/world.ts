@@ -113,7 +113,7 @@ export class World {
     this.#onEpoch(members, 0);
     this.coverage.twins += options.twins.length;
     for (const key of [...options.idleLeaders, ...options.selfishLeaders])
-      for (const node of this.nodes) if (node.key === key) node.standsFirst = true;
+      for (const node of this.nodes) if (node.key === key) node.campaignsFirst = true;
     for (const node of this.nodes) node.start();
   }
 
@@ -194,7 +194,7 @@ export class World {
       if (kept > 0 && kept < count) {
         if (!isAnswered) return 0;
         this.coverage.tornTails++;
-        node.mustAsk = true; // the log is cut
+        node.needsRecovery = true; // the log is cut
       }
       return kept;
     });
@@ -212,7 +212,8 @@ export class World {
     if (new Set(byzantine.map((key) => Math.floor(key / members))).size > this.committee.unsafeGroupsMax) return false;
     const group = this.committee.members(this.committee.groupOf(member));
     return this.honest.every(
-      (other) => other === node || other.member === undefined || !group.includes(other.member) || !(other.mustAsk || other.isForgetful),
+      (other) =>
+        other === node || other.member === undefined || !group.includes(other.member) || !(other.needsRecovery || other.isForgetful),
     );
   }
 
@@ -372,15 +373,16 @@ export class World {
       case 'certificate':
         for (const { signatures } of message.certificate.groups) this.#observeVotes(from, epoch, message.certificate, signatures);
         break;
-      case 'offer':
-        this.#checkDurable(from, epoch, message.offer.proposal, 'proposal');
-        if (message.offer.groupVote !== null) this.#observeVotes(from, epoch, message.offer.groupVote, message.offer.groupVote.signatures);
+      case 'pre-prepare':
+        this.#checkDurable(from, epoch, message.prePrepare.proposal, 'proposal');
+        if (message.prePrepare.groupVote !== null)
+          this.#observeVotes(from, epoch, message.prePrepare.groupVote, message.prePrepare.groupVote.signatures);
         break;
-      case 'statement':
-        this.#checkDurable(from, epoch, message.proven.statement, 'statement');
-        if (this.invariants.onStatement(epoch, message.proven.statement)) {
-          this.coverage.statements++;
-          const { newView, finalHeight, lock } = message.proven.statement;
+      case 'view-change':
+        this.#checkDurable(from, epoch, message.proven.viewChange, 'view-change');
+        if (this.invariants.onViewChange(epoch, message.proven.viewChange)) {
+          this.coverage.viewChanges++;
+          const { newView, finalHeight, lock } = message.proven.viewChange;
           this.note(from.label, `STATEMENT v${newView} final h${finalHeight}${lock === null ? '' : ` lock v${lock.view}`}`);
         }
         break;

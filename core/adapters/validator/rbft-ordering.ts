@@ -67,6 +67,7 @@ interface RbftOptions {
 }
 
 export type OrderingEvent =
+  | { readonly kind: 'consensus'; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
   /** The others hold votes of this validator that its log does not: it votes no more, and its key must be replaced. */
@@ -157,8 +158,9 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     verify,
     isWellFormed: (block) => blocks.read(block) !== null,
     random: (bound) => randomInt(bound),
-    onAsked: () => void log.confirmCut().catch(fail),
+    onRecovered: () => void log.confirmCut().catch(fail),
     onVotesLost: () => onEvent({ kind: 'votes-lost' }),
+    onTransition: (line) => onEvent({ kind: 'consensus', line }),
     ledger: port,
     send: (to, envelope) => transport.send(to, envelope),
     onRefused,
@@ -208,7 +210,7 @@ async function openVoteLog({ ledger, folder, keys, onEvent }: RbftOptions, onFai
     sign: signerOf(keys.consensus),
     log,
     restored: [...records, ...copied],
-    mustAsk: isCut,
+    needsRecovery: isCut,
   };
   return { log, refillTo: null, voter };
 }
@@ -219,7 +221,7 @@ const observer = {
     throw new TypeError('an observer signs nothing');
   },
   log: { append: (_: unknown, done: () => void) => queueMicrotask(done) },
-  mustAsk: false,
+  needsRecovery: false,
 };
 
 /** Gives other nodes copies of the ledger, and asks them for one when this validator is far behind. */
@@ -255,11 +257,11 @@ function exchangeSnapshots(
 /** Tells the other validators of the transactions that clients hand in here. */
 function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
   ledger.onSubmitted((transaction) => runtime.spread(transaction));
-  ledger.onExecutable(() => runtime.tellExecutable());
-  ledger.onLeftOut(() => runtime.tellLeftOut());
+  ledger.onExecutable(() => runtime.notifyExecutable());
+  ledger.onLeftOut(() => runtime.notifyLeftOut());
   // What clients handed in before the last stop may have got to nobody.
   for (const transaction of ledger.waitingTransactions()) runtime.spread(transaction);
-  runtime.tellExecutable();
+  runtime.notifyExecutable();
 }
 
 /** Whom a proof accuses. The epoch may be over, and its numbers may belong to others now. */

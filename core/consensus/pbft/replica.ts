@@ -10,13 +10,13 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
-import { advanceMs, bodiesBytesMax, bodiesMax, tickMs, verdictsMax, viewTimeoutMaxMs, viewTimeoutMs } from '../limits.ts';
+import { bodiesBytesMax, bodiesMax, tickMs, verdictsMax, viewTimeoutMaxMs, viewTimeoutMs, voteGraceMs } from '../limits.ts';
 import type { Proposal, ProposedBlock } from '../proposal.ts';
 import type { DurableRecord } from '../record.ts';
-import type { EpochStart, NewView, ProvenStatement } from '../view-change.ts';
+import type { EpochStart, NewView, ProvenViewChange } from '../view-change.ts';
 import type { Certificate, MemberVote } from '../vote.ts';
 import type { VoteBook } from '../vote-book.ts';
-import { StatementPool } from './statement-pool.ts';
+import { ViewChangePool } from './view-change-pool.ts';
 
 /** The last final block. */
 interface FinalHead {
@@ -32,7 +32,7 @@ interface ReplicaOutput {
   /** A vote to send; what made it possible is persisted. */
   voted(vote: MemberVote): void;
   /** A statement to send to every member. */
-  stated(statement: ProvenStatement): void;
+  viewChangeSigned(viewChange: ProvenViewChange): void;
   /** Execute a block on the last final one and say whether it is valid. A fresh block's clock is checked. */
   execute(block: ProposedBlock, isFresh: boolean): void;
   /** A block is final. */
@@ -43,6 +43,7 @@ interface ReplicaOutput {
   fellBehind(): void;
   /** The view was entered, or another one was. */
   viewEntered(): void;
+  transition(line: string): void;
 }
 
 interface ReplicaOptions {
@@ -70,7 +71,7 @@ export class Replica {
   #proposal: ProposedBlock | null = null;
   readonly #proposedBy = new Map<MemberId, Hex>();
   /** Whether the last final block ended the epoch. */
-  #isOver = false;
+  #isEpochOver = false;
   readonly #bodies = new Map<Hex, ProposedBlock>();
   /** What this member PREPAREd at the next height: its bodies are kept, for whoever needs them. */
   readonly #prepared = new Set<Hex>();
@@ -78,9 +79,9 @@ export class Replica {
   readonly #executed = new Map<string, boolean | undefined>();
   /** A final block whose body is not here yet. */
   #awaited: Certificate | null = null;
-  readonly #statements: StatementPool;
+  readonly #viewChanges: ViewChangePool;
   #hasExecutable = false;
-  #isNewViewOwed = false;
+  #awaitsFirstBlock = false;
   #elapsed = 0;
 
   constructor({ committee, epochStart, book, output }: ReplicaOptions) {
@@ -88,7 +89,7 @@ export class Replica {
     this.#epochStart = epochStart;
     this.#book = book;
     this.#out = output;
-    this.#statements = new StatementPool(committee);
+    this.#viewChanges = new ViewChangePool(committee);
     this.#final = { height: epochStart.height, blockHash: epochStart.blockHash, certificate: null };
   }
 
@@ -97,20 +98,20 @@ export class Replica {
     switch (record.kind) {
       case 'lock':
         this.#lock = record.certificate;
-        this.#rise(record.certificate.view);
+        this.#advanceTo(record.certificate.view);
         break;
       case 'entry':
         if (record.view < this.view) break;
         this.#book.enter(record.view);
         this.#isEntered = true;
         this.#newView = record.newView;
-        this.#isNewViewOwed = record.newView !== null;
+        this.#awaitsFirstBlock = record.newView !== null;
         break;
-      case 'statement':
-        this.#statements.add(record.proven);
+      case 'view-change':
+        this.#viewChanges.add(record.proven);
         this.#isEntered = false;
         this.#newView = null;
-        this.#isNewViewOwed = false;
+        this.#awaitsFirstBlock = false;
         break;
       case 'body':
         this.#bodies.set(record.block.hash, record.block);
@@ -137,8 +138,8 @@ export class Replica {
     return this.#book.view;
   }
 
-  get isOver(): boolean {
-    return this.#isOver;
+  get isEpochOver(): boolean {
+    return this.#isEpochOver;
   }
 
   get isEntered(): boolean {
@@ -166,25 +167,25 @@ export class Replica {
   }
 
   /** The highest statement of each member, with what proves it. */
-  get statements(): readonly ProvenStatement[] {
-    return this.#statements.all;
+  get viewChanges(): readonly ProvenViewChange[] {
+    return this.#viewChanges.all;
   }
 
-  statementOf(member: MemberId): ProvenStatement | null {
-    return this.#statements.of(member);
+  viewChangeOf(member: MemberId): ProvenViewChange | null {
+    return this.#viewChanges.of(member);
   }
 
   /** The own statement of the present view, while its NEW-VIEW is waited for. */
-  get ownStatement(): ProvenStatement | null {
-    const statement = this.#book.statement;
-    return statement === null || statement.newView !== this.view ? null : this.#statements.of(statement.member);
+  get ownViewChange(): ProvenViewChange | null {
+    const viewChange = this.#book.viewChange;
+    return viewChange === null || viewChange.newView !== this.view ? null : this.#viewChanges.of(viewChange.member);
   }
 
   /** Whether something should happen that has not: what the view timer runs for. */
-  get isOwed(): boolean {
-    if (this.#isOver) return false;
-    const isLeaving = !this.#isEntered && this.ownStatement !== null;
-    return this.#hasExecutable || this.#proposal !== null || this.#lock !== null || this.#isNewViewOwed || isLeaving;
+  get hasPendingWork(): boolean {
+    if (this.#isEpochOver) return false;
+    const isLeaving = !this.#isEntered && this.ownViewChange !== null;
+    return this.#hasExecutable || this.#proposal !== null || this.#lock !== null || this.#awaitsFirstBlock || isLeaving;
   }
 
   body(hash: Hex): ProposedBlock | undefined {
@@ -211,7 +212,7 @@ export class Replica {
 
   /** An executable transaction was left out of too many blocks that had room: the primary is not to be waited for. */
   expire(): void {
-    if (this.#isEntered) this.#leave(this.view + 1);
+    if (this.#isEntered) this.#startViewChange(this.view + 1, 'the primary keeps leaving out a transaction');
   }
 
   /** What execution on the last final block says of a block: valid or not, and `undefined` while it runs; it is begun if it was not. */
@@ -228,7 +229,7 @@ export class Replica {
 
   /** A block proposed in the present view at the next height, by a member of its primary group. */
   onProposal({ member, view }: Proposal, block: ProposedBlock): void {
-    if (this.#isOver || view !== this.view || block.height !== this.#final.height + 1) return;
+    if (this.#isEpochOver || view !== this.view || block.height !== this.#final.height + 1) return;
     if (block.parentHash !== this.#final.blockHash) return;
     // One place, one block of each proposer: a second one is proof against it, and not worth an execution.
     if (this.#proposedBy.has(member)) return;
@@ -272,7 +273,7 @@ export class Replica {
   /** A certificate that holds. */
   onCertificate(certificate: Certificate): void {
     const next = this.#final.height + 1;
-    if (certificate.height < next || this.#isOver) return;
+    if (certificate.height < next || this.#isEpochOver) return;
     if (certificate.height > next) {
       this.#out.fellBehind();
       return;
@@ -282,15 +283,15 @@ export class Replica {
   }
 
   /** A statement that is proven. */
-  onStatement(proven: ProvenStatement): void {
-    if (!this.#statements.add(proven)) return;
-    if (proven.statement.finalHeight > this.#final.height) this.#out.fellBehind();
-    this.#join();
+  onViewChange(proven: ProvenViewChange): void {
+    if (!this.#viewChanges.add(proven)) return;
+    if (proven.viewChange.finalHeight > this.#final.height) this.#out.fellBehind();
+    this.#joinViewChange();
   }
 
   /** A NEW-VIEW that holds. */
   onNewView(newView: NewView): void {
-    if (this.#isOver || newView.view < this.view || (newView.view === this.view && this.#newView !== null)) return;
+    if (this.#isEpochOver || newView.view < this.view || (newView.view === this.view && this.#newView !== null)) return;
     const isEntry = newView.view > this.view || !this.#isEntered;
     if (newView.view > this.view) this.#dropProposals();
     this.#book.enter(newView.view);
@@ -299,7 +300,8 @@ export class Replica {
     this.#out.persist({ kind: 'entry', view: newView.view, newView });
     if ((newView.finalCertificate?.height ?? 0) > this.#final.height) this.#out.fellBehind();
     if (isEntry) {
-      this.#isNewViewOwed = true;
+      this.#out.transition(`entered view ${newView.view} with a NEW-VIEW`);
+      this.#awaitsFirstBlock = true;
       this.#elapsed = 0;
       this.#out.viewEntered();
     }
@@ -308,18 +310,19 @@ export class Replica {
 
   /** The NEW-VIEW of the own view, if it is not here and a quorum of groups has left for that view. */
   makeNewView(): NewView | null {
-    return this.#isOver || this.#newView !== null || this.view === 0 ? null : this.#statements.newView(this.view);
+    return this.#isEpochOver || this.#newView !== null || this.view === 0 ? null : this.#viewChanges.newView(this.view);
   }
 
   tick(): void {
     // V3: a member that nobody follows stays one view ahead, and no further. One that rejoined has not left its view for the next yet.
-    const mayLeave = this.#isEntered || this.ownStatement === null || this.#statements.backing(this.view) >= this.#committee.quorum;
-    if (!this.isOwed || !mayLeave) {
+    const mayLeave =
+      this.#isEntered || this.ownViewChange === null || this.#viewChanges.groupsAtOrAbove(this.view) >= this.#committee.quorum;
+    if (!this.hasPendingWork || !mayLeave) {
       this.#elapsed = 0;
       return;
     }
     this.#elapsed += tickMs;
-    if (this.#elapsed >= this.#timeout()) this.#leave(this.view + 1);
+    if (this.#elapsed >= this.#timeout()) this.#startViewChange(this.view + 1, 'the view timer expired');
   }
 
   /** Goes on after others were asked for forgotten votes: with the lock that this member may have had, and in no view below `view`. */
@@ -345,7 +348,7 @@ export class Replica {
     this.#out.persist({ kind: 'lock', certificate });
     if (signed.outcome === 'new') {
       this.#out.persist({ kind: 'vote', vote: signed.value });
-      this.#stay();
+      this.#extendViewTimer();
     }
     this.#out.voted(signed.value);
   }
@@ -359,6 +362,8 @@ export class Replica {
     }
     this.#out.persist({ kind: 'final', certificate });
     const before = this.view;
+    if (certificate.view > before || (certificate.view === before && !this.#isEntered))
+      this.#out.transition(`entered view ${certificate.view} with a COMMIT certificate`);
     this.#settle(certificate, block.nextMembers !== null);
     this.#out.finalized(block, certificate);
     if (this.view !== before) this.#out.viewEntered();
@@ -369,18 +374,18 @@ export class Replica {
     const { height, view, blockHash } = certificate;
     this.#final = { height, blockHash, certificate };
     this.#finalView = view;
-    this.#rise(view);
+    this.#advanceTo(view);
     if (view === this.view) this.#isEntered = true;
     if (this.#lock !== null && this.#lock.height <= height) this.#lock = null;
     this.#dropProposals();
     this.#awaited = null;
-    this.#isNewViewOwed = false;
+    this.#awaitsFirstBlock = false;
     this.#elapsed = 0;
     this.#executed.clear();
     this.#prepared.clear();
     for (const [hash, body] of this.#bodies) if (body.height <= height) this.#bodies.delete(hash);
     this.#book.settle(height);
-    this.#isOver = endsEpoch;
+    this.#isEpochOver = endsEpoch;
   }
 
   /**
@@ -389,7 +394,7 @@ export class Replica {
    */
   #permission(): Permission {
     const next = this.#final.height + 1;
-    if (!this.#isEntered || this.#isOver) return { kind: 'none' };
+    if (!this.#isEntered || this.#isEpochOver) return { kind: 'none' };
     const newView = this.#newView;
     if (newView !== null) {
       const finalHeight = newView.finalCertificate?.height ?? this.#epochStart.height;
@@ -416,7 +421,7 @@ export class Replica {
     if (signed.outcome !== 'new') return;
     this.#prepared.add(block.hash);
     this.#out.persist({ kind: 'vote', vote: signed.value });
-    this.#stay();
+    this.#extendViewTimer();
     this.#out.voted(signed.value);
   }
 
@@ -431,6 +436,7 @@ export class Replica {
     this.#isEntered = true;
     this.#elapsed = 0;
     this.#out.persist({ kind: 'entry', view, newView: this.#newView });
+    this.#out.transition(`entered view ${view} with a PREPARE certificate`);
     this.#out.viewEntered();
   }
 
@@ -438,32 +444,38 @@ export class Replica {
    * A block advances: its view is left no sooner than after `advanceMs`. Once a vote, so twice a block and view. Whoever left while the others
    * finished would be alone in the next view, and missed as if it had crashed, until the others come there.
    */
-  #stay(): void {
-    this.#elapsed = Math.min(this.#elapsed, this.#timeout() - advanceMs);
+  #extendViewTimer(): void {
+    this.#elapsed = Math.min(this.#elapsed, this.#timeout() - voteGraceMs);
   }
 
   /** V3: follows when more groups than may be unsafe have left for a higher view. */
-  #join(): void {
-    const view = this.#statements.viewToJoin(this.view);
-    if (view !== null) this.#leave(view);
+  #joinViewChange(): void {
+    const view = this.#viewChanges.viewToJoin(this.view);
+    if (view !== null) this.#startViewChange(view, 'other groups started it');
   }
 
-  #leave(view: number): void {
-    if (this.#isOver) return;
+  #startViewChange(view: number, reason: string): void {
+    if (this.#isEpochOver) return;
     const { height, blockHash, certificate } = this.#final;
     const lock = this.#lock;
-    const signed = this.#book.state(view, height, blockHash, lock === null ? null : { view: lock.view, blockHash: lock.blockHash });
+    const signed = this.#book.signViewChange(
+      view,
+      height,
+      blockHash,
+      lock === null ? null : { view: lock.view, blockHash: lock.blockHash },
+    );
     if (signed.outcome === 'refused') return;
     this.#isEntered = false;
     this.#newView = null;
-    this.#isNewViewOwed = false;
+    this.#awaitsFirstBlock = false;
     this.#dropProposals();
     this.#elapsed = 0;
-    const proven = { statement: signed.value, finalCertificate: certificate, lockCertificate: lock };
-    this.#out.persist({ kind: 'statement', proven });
-    this.#statements.add(proven);
-    this.#out.stated(proven);
-    this.#join();
+    const proven = { viewChange: signed.value, finalCertificate: certificate, lockCertificate: lock };
+    this.#out.persist({ kind: 'view-change', proven });
+    this.#viewChanges.add(proven);
+    this.#out.transition(`started a view change to view ${view}: ${reason}`);
+    this.#out.viewChangeSigned(proven);
+    this.#joinViewChange();
   }
 
   /** Makes a view the own one that nothing was heard of: it is left for the next one, or entered if the others come there. */
@@ -472,7 +484,7 @@ export class Replica {
     this.#book.enter(view);
     this.#isEntered = false;
     this.#newView = null;
-    this.#isNewViewOwed = false;
+    this.#awaitsFirstBlock = false;
     this.#dropProposals();
   }
 
@@ -503,7 +515,7 @@ export class Replica {
     return Math.min(viewTimeoutMs * 2 ** Math.min(views, 10), viewTimeoutMaxMs);
   }
 
-  #rise(view: number): void {
+  #advanceTo(view: number): void {
     if (view <= this.view) return;
     this.#book.enter(view);
     this.#isEntered = true;

@@ -5,12 +5,12 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
-import { heightsAheadMax, rivalVotesMax, votePlacesMax } from '../limits.ts';
+import { conflictingVotesMax, heightsAheadMax, voteSlotsMax } from '../limits.ts';
 import type { MemberSignature } from '../signing.ts';
 import type { Ballot, Certificate, GroupVote, MemberVote, Phase } from '../vote.ts';
 
 /** Where a vote counts: for one hash. */
-interface Place {
+interface Slot {
   readonly phase: Phase;
   readonly height: number;
   readonly view: number;
@@ -18,7 +18,7 @@ interface Place {
 
 export class Tally {
   readonly #committee: Committee;
-  readonly #onVote: (vote: MemberVote, rival: MemberVote | undefined) => void;
+  readonly #onVote: (vote: MemberVote, conflicting: MemberVote | undefined) => void;
   /** By member, then by place: the votes for different hashes. */
   readonly #memberVotes: Map<string, MemberVote[]>[];
   /** By group, then by place. */
@@ -26,7 +26,7 @@ export class Tally {
   #finalHeight: number;
 
   /** `onVote` is told of each vote that is new, with another of the same member in the same place, if there is one. */
-  constructor(committee: Committee, finalHeight: number, onVote: (vote: MemberVote, rival: MemberVote | undefined) => void) {
+  constructor(committee: Committee, finalHeight: number, onVote: (vote: MemberVote, conflicting: MemberVote | undefined) => void) {
     this.#committee = committee;
     this.#finalHeight = finalHeight;
     this.#onVote = onVote;
@@ -41,7 +41,7 @@ export class Tally {
     if (this.#groupVote(group, vote) !== undefined) return null;
     const signatures: MemberSignature[] = [];
     for (const member of this.#committee.members(group)) {
-      const same = this.#memberVotes[member]?.get(placeKey(vote))?.find(({ blockHash }) => blockHash === vote.blockHash);
+      const same = this.#memberVotes[member]?.get(slotKey(vote))?.find(({ blockHash }) => blockHash === vote.blockHash);
       if (same !== undefined) signatures.push({ member, signature: same.signature });
     }
     if (signatures.length < this.#committee.majority(group)) return null;
@@ -70,10 +70,10 @@ export class Tally {
   }
 
   /** The hashes that members of a group voted for in a place, the most voted first. */
-  votedIn(group: GroupId, place: Place): Hex[] {
+  votedIn(group: GroupId, slot: Slot): Hex[] {
     const counts = new Map<Hex, number>();
     for (const member of this.#committee.members(group))
-      for (const { blockHash } of this.#memberVotes[member]?.get(placeKey(place)) ?? [])
+      for (const { blockHash } of this.#memberVotes[member]?.get(slotKey(slot)) ?? [])
         counts.set(blockHash, (counts.get(blockHash) ?? 0) + 1);
     return [...counts].sort(([, left], [, right]) => right - left).map(([hash]) => hash);
   }
@@ -100,20 +100,20 @@ export class Tally {
       for (const [key, [first]] of votes) if (first === undefined || first.height <= finalHeight) votes.delete(key);
   }
 
-  #counts({ height }: Place): boolean {
+  #counts({ height }: Slot): boolean {
     return height > this.#finalHeight && height <= this.#finalHeight + heightsAheadMax;
   }
 
   #groupVote(group: GroupId, ballot: Ballot): GroupVote | undefined {
-    return this.#groupVotes[group]?.get(placeKey(ballot))?.find(({ blockHash }) => blockHash === ballot.blockHash);
+    return this.#groupVotes[group]?.get(slotKey(ballot))?.find(({ blockHash }) => blockHash === ballot.blockHash);
   }
 
   #rememberMemberVote(vote: MemberVote): boolean {
     if (!this.#counts(vote)) return false;
     const votes = this.#memberVotes[vote.member];
-    const rival = votes?.get(placeKey(vote))?.find(({ blockHash }) => blockHash !== vote.blockHash);
+    const conflicting = votes?.get(slotKey(vote))?.find(({ blockHash }) => blockHash !== vote.blockHash);
     if (!remember(votes, vote)) return false;
-    this.#onVote(vote, rival);
+    this.#onVote(vote, conflicting);
     return true;
   }
 }
@@ -121,17 +121,17 @@ export class Tally {
 /** Adds a vote unless it is known, or there is no room for it; gives up the lowest place for a higher one. */
 function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;
-  const key = placeKey(vote);
+  const key = slotKey(vote);
   const known = votes.get(key);
   if (known !== undefined) {
-    if (known.length >= rivalVotesMax || known.some(({ blockHash }) => blockHash === vote.blockHash)) return false;
+    if (known.length >= conflictingVotesMax || known.some(({ blockHash }) => blockHash === vote.blockHash)) return false;
     known.push(vote);
     return true;
   }
-  if (votes.size >= votePlacesMax) {
+  if (votes.size >= voteSlotsMax) {
     let lowest: { readonly key: string; readonly vote: Vote } | undefined;
-    for (const [place, [first]] of votes)
-      if (first !== undefined && (lowest === undefined || isBelow(first, lowest.vote))) lowest = { key: place, vote: first };
+    for (const [slot, [first]] of votes)
+      if (first !== undefined && (lowest === undefined || isBelow(first, lowest.vote))) lowest = { key: slot, vote: first };
     if (lowest === undefined || !isBelow(lowest.vote, vote)) return false;
     votes.delete(lowest.key);
   }
@@ -140,11 +140,11 @@ function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, v
 }
 
 /** Lower views matter less; of one view, PREPAREs less than COMMITs. */
-function isBelow(left: Place, right: Place): boolean {
+function isBelow(left: Slot, right: Slot): boolean {
   if (left.view !== right.view) return left.view < right.view;
   return left.phase === 'prepare' && right.phase === 'commit';
 }
 
-function placeKey({ phase, height, view }: Place): string {
+function slotKey({ phase, height, view }: Slot): string {
   return `${phase} ${height} ${view}`;
 }

@@ -20,8 +20,8 @@ import { firstFitting } from '../fitting.ts';
 import {
   appendBytesMax,
   appendEntriesMax,
+  cooldownTimeouts,
   counterMax,
-  deposedTimeouts,
   electionMs,
   heartbeatMs,
   logBytesMax,
@@ -33,7 +33,7 @@ import {
 import { type MemberSignature, type Sign, signedIn, type Verify } from '../signing.ts';
 
 /** After so long without a leader, or with one that works, whoever had its turn may lead again. */
-const turnMs = deposedTimeouts * 2 * electionMs;
+const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
 
 /** What a member must not forget over a restart. */
@@ -169,6 +169,7 @@ interface RaftOptions<Entry> {
   /** Sends to another member of the group. What must be durable first is written before anything leaves. */
   readonly send: (to: MemberId, message: RaftMessage<Entry>) => void;
   readonly persist: (state: RaftState) => void;
+  readonly onTransition?: (line: string) => void;
   /** About how many bytes an entry has. */
   readonly bytesOf: (entry: Entry) => number;
   /** An entry arrived, in the order of the log. */
@@ -188,7 +189,7 @@ export class Raft<Entry> {
   #vote: MemberId | null;
   #leader: MemberId | null = null;
   /** The last leader who was left for what it owed, and its term. */
-  #givenUp: { readonly leader: MemberId; readonly term: number } | null = null;
+  #abandoned: { readonly leader: MemberId; readonly term: number } | null = null;
   #votes: MemberSignature[] = [];
   /** The term whose leader the log is of; after a restart the highest known. */
   #logTerm: number;
@@ -199,17 +200,17 @@ export class Raft<Entry> {
   #commitIndex = 0;
   readonly #followers = new Map<MemberId, Follower>();
   /** Who had its turn: until so many elections were, and since when. */
-  readonly #barred = new Map<MemberId, { readonly until: number; readonly since: number }>();
+  readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
   /** Terms that this member came to. Not the terms' numbers: whoever stands chooses those. */
   #elections = 0;
   #now = 0;
   #leaderHeardAt = 0;
   #followedAt = 0;
   #timeoutAt = 0;
-  #stoodAt = 0;
+  #campaignedAt = 0;
   #heartbeatAt = 0;
-  #hasGrievance = false;
-  #owesReply = false;
+  #isLeaderSuspected = false;
+  #isAckPending = false;
   /** Whether it neither stands nor votes, because it may have voted and forgotten it. */
   #isMute: boolean;
 
@@ -223,7 +224,7 @@ export class Raft<Entry> {
     this.#votedTerm = options.restored.term;
     this.#logTerm = options.restored.term;
     this.#vote = options.restored.vote;
-    this.#drawTimeout();
+    this.#resetElectionTimer();
     // The first term of a network comes quickly, and mostly without rivals.
     if (this.#term === 0) this.#timeoutAt = ticks(heartbeatMs) * (1 + this.#peers.filter((member) => member < options.self).length);
   }
@@ -259,8 +260,10 @@ export class Raft<Entry> {
   }
 
   /** While the leader owes something that it has not done for too long, its heartbeats do not count. */
-  setGrievance(hasGrievance: boolean): void {
-    this.#hasGrievance = hasGrievance;
+  setLeaderSuspected(isLeaderSuspected: boolean): void {
+    if (this.#leader !== null && isLeaderSuspected !== this.#isLeaderSuspected)
+      this.#logTransition(`${isLeaderSuspected ? 'suspects' : 'stopped suspecting'} leader ${this.#leader}`);
+    this.#isLeaderSuspected = isLeaderSuspected;
   }
 
   /** Appends an entry and sends it. Of the leader alone. */
@@ -276,7 +279,8 @@ export class Raft<Entry> {
     if (this.#role === 'leader') {
       const heard = [...this.#followers.values()].filter(({ heardAt }) => this.#now - heardAt <= ticks(2 * electionMs)).length + 1;
       if (heard < this.#majority) {
-        this.#follow(this.#term, null); // check-quorum
+        this.#logTransition('lost contact with the majority of its group');
+        this.#becomeFollower(this.#term, null); // check-quorum
         return;
       }
       if (this.#now >= this.#heartbeatAt) {
@@ -285,9 +289,9 @@ export class Raft<Entry> {
       }
       return;
     }
-    if (this.#now >= this.#timeoutAt && !this.#isMute) this.#stand();
+    if (this.#now >= this.#timeoutAt && !this.#isMute) this.#campaign();
     // A rival that did not give way may get no vote itself; it gives way when asked again.
-    else if (this.#role === 'pre-candidate' && (this.#now - this.#stoodAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
+    else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
   /** Others were asked what this member signed: from the next term on it stands and votes. */
@@ -295,13 +299,13 @@ export class Raft<Entry> {
     this.#isMute = false;
     this.#vote ??= this.#options.self;
     this.#options.persist({ term: this.#votedTerm, vote: this.#vote });
-    this.#drawTimeout();
+    this.#resetElectionTimer();
   }
 
   /** An acknowledgement that was put off, if one is owed: sent with something else, or at the next tick. */
-  flushReply(): void {
-    if (!this.#owesReply || this.#leader === null || this.#role === 'leader') return;
-    this.#owesReply = false;
+  flushAck(): void {
+    if (!this.#isAckPending || this.#leader === null || this.#role === 'leader') return;
+    this.#isAckPending = false;
     this.#options.send(this.#leader, { kind: 'appended', term: this.#term, matched: true, index: this.#lastIndex });
   }
 
@@ -312,13 +316,13 @@ export class Raft<Entry> {
         return;
       case 'pre-vote':
         if (this.#role === 'pre-candidate' && message.term === this.#votedTerm + 1)
-          this.#collect({ member: from, signature: message.signature });
+          this.#countVote({ member: from, signature: message.signature });
         return;
       case 'vote-request':
         this.#onVoteRequest(from, message.term);
         return;
       case 'vote':
-        if (this.#role === 'candidate' && message.term === this.#term) this.#collect({ member: from, signature: message.signature });
+        if (this.#role === 'candidate' && message.term === this.#term) this.#countVote({ member: from, signature: message.signature });
         return;
       case 'append':
         this.#onAppend(from, message);
@@ -334,49 +338,51 @@ export class Raft<Entry> {
     const termMax = this.#logTerm + termLeapMax * (1 + this.#now - this.#leaderHeardAt);
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
     // Who hears a leader that does its work helps nobody to depose it.
-    if (this.#hasLeader() || this.#isBarred(from)) return;
+    if (this.#hasLeader() || this.#isInCooldown(from)) return;
     // Of two that stand at once the later in the group gives way: each would vote for itself, and nobody be elected for another timeout.
     // The other gives way, too, but not before the answers to what it asked itself can have come.
-    const isRival = this.#role === 'pre-candidate' && this.#now - this.#stoodAt < ticks(2 * heartbeatMs);
-    if (isRival && from > this.#options.self) return;
+    const isCampaigning = this.#role === 'pre-candidate' && this.#now - this.#campaignedAt < ticks(2 * heartbeatMs);
+    if (isCampaigning && from > this.#options.self) return;
     this.#options.send(from, { kind: 'pre-vote', term, signature: this.#signTerm('pre-vote', term, from) });
   }
 
   #onVoteRequest(from: MemberId, term: number): void {
     if (this.#isMute || term < this.#votedTerm) return;
     // Pre-votes can be hoarded: they depose no leader that does its work, and whoever had its turn raises no term with them.
-    if (this.#hasLeader() || this.#isBarred(from)) return;
-    if (term > this.#votedTerm) this.#follow(term, null);
+    if (this.#hasLeader() || this.#isInCooldown(from)) return;
+    if (term > this.#votedTerm) this.#becomeFollower(term, null);
     if (this.#vote !== null && this.#vote !== from) return;
     if (this.#role !== 'follower' || this.#leader !== null) return;
     if (this.#vote === null) {
       this.#vote = from;
       this.#options.persist({ term, vote: from });
+      this.#logTransition(`voted for member ${from}`);
     }
-    this.#bar(from);
-    this.#drawTimeout();
+    this.#startCooldown(from);
+    this.#resetElectionTimer();
     this.#options.send(from, { kind: 'vote', term, signature: this.#signTerm('vote', term, from) });
   }
 
-  #stand(): void {
-    this.#drawTimeout();
+  #campaign(): void {
+    this.#resetElectionTimer();
     if (this.#leader !== null) {
-      this.#leave(this.#leader);
-      if (this.#hasGrievance) this.#givenUp = { leader: this.#leader, term: this.#term };
+      this.#onLeaderLost(this.#leader);
+      if (this.#isLeaderSuspected) this.#abandoned = { leader: this.#leader, term: this.#term };
       this.#leader = null;
     }
+    if (this.#role !== 'pre-candidate') this.#logTransition('became pre-candidate');
     this.#role = 'pre-candidate';
-    this.#stoodAt = this.#now;
+    this.#campaignedAt = this.#now;
     this.#votes = [];
     this.#askPreVotes();
-    this.#collect({ member: this.#options.self, signature: this.#signTerm('pre-vote', this.#votedTerm + 1, this.#options.self) });
+    this.#countVote({ member: this.#options.self, signature: this.#signTerm('pre-vote', this.#votedTerm + 1, this.#options.self) });
   }
 
   #askPreVotes(): void {
     for (const peer of this.#peers) this.#options.send(peer, { kind: 'pre-vote-request', term: this.#votedTerm + 1 });
   }
 
-  #collect(vote: MemberSignature): void {
+  #countVote(vote: MemberSignature): void {
     if (this.#votes.some(({ member }) => member === vote.member)) return;
     this.#votes.push(vote);
     if (this.#votes.length < this.#majority) return;
@@ -385,15 +391,17 @@ export class Raft<Entry> {
       const self = this.#options.self;
       this.#role = 'candidate';
       this.#term = ++this.#votedTerm;
+      this.#logTransition('became candidate');
       this.#elections++;
       this.#vote = self;
       this.#votes = [];
       this.#options.persist({ term: this.#term, vote: self });
       for (const peer of this.#peers) this.#options.send(peer, { kind: 'vote-request', term: this.#term, preVotes });
-      this.#collect({ member: self, signature: this.#signTerm('vote', this.#term, self) });
+      this.#countVote({ member: self, signature: this.#signTerm('vote', this.#term, self) });
       return;
     }
     this.#role = 'leader';
+    this.#logTransition('became leader');
     this.#leader = this.#options.self;
     this.#beginLog(this.#term);
     this.#followers.clear();
@@ -406,16 +414,16 @@ export class Raft<Entry> {
 
   #onAppend(from: MemberId, message: Extract<RaftMessage<Entry>, { kind: 'append' }>): void {
     if (this.#leader !== from || this.#term !== message.term) {
-      const isGivenUp = from === this.#givenUp?.leader && message.term <= this.#givenUp.term;
+      const isAbandoned = from === this.#abandoned?.leader && message.term <= this.#abandoned.term;
       // Whoever has no leader, because its own election came to nothing, goes on with the one that the others kept.
-      if (this.#leader !== null && (isGivenUp || message.term <= this.#logTerm)) return;
+      if (this.#leader !== null && (isAbandoned || message.term <= this.#logTerm)) return;
       // Whom it left for cause it follows again only when that was made good, by what is in the log.
-      if (!isGivenUp || !this.#hasGrievance) this.#follow(message.term, from);
+      if (!isAbandoned || !this.#isLeaderSuspected) this.#becomeFollower(message.term, from);
       else if (message.term !== this.#logTerm) return;
     }
-    if (!this.#hasGrievance) {
+    if (!this.#isLeaderSuspected) {
       this.#leaderHeardAt = this.#now;
-      this.#drawTimeout();
+      this.#resetElectionTimer();
     }
     const { previous, entries } = message;
     if (this.#logTerm !== message.term) this.#beginLog(message.term);
@@ -430,7 +438,7 @@ export class Raft<Entry> {
     const arrived = entries.slice(Math.max(0, this.#lastIndex - previous));
     this.#keep(arrived);
     this.#commitIndex = Math.max(this.#commitIndex, Math.min(message.commitIndex, this.#lastIndex));
-    this.#owesReply = true;
+    this.#isAckPending = true;
     for (const entry of arrived) this.#options.onEntry(entry);
   }
 
@@ -486,15 +494,16 @@ export class Raft<Entry> {
     this.#commitIndex = Math.max(this.#commitIndex, matches[this.#majority - 1] ?? 0);
   }
 
-  #follow(term: number, leader: MemberId | null): void {
-    if (this.#leader !== null && this.#leader !== leader) this.#leave(this.#leader);
+  #becomeFollower(term: number, leader: MemberId | null): void {
+    if (this.#leader !== null && this.#leader !== leader) this.#onLeaderLost(this.#leader);
     if (this.#leader !== leader) this.#followedAt = this.#now;
     this.#role = 'follower';
     this.#leader = leader;
     this.#votes = [];
     this.#followers.clear();
-    this.#owesReply = false;
+    this.#isAckPending = false;
     this.#term = term;
+    this.#logTransition(leader === null ? 'became follower' : `became follower of member ${leader}`);
     if (term > this.#votedTerm) {
       this.#votedTerm = term;
       this.#elections++;
@@ -503,44 +512,44 @@ export class Raft<Entry> {
     }
     if (leader !== null) {
       this.#leaderHeardAt = this.#now;
-      this.#hasGrievance = false;
+      this.#isLeaderSuspected = false;
     }
-    this.#drawTimeout();
+    this.#resetElectionTimer();
   }
 
   #hasLeader(): boolean {
     if (this.#role === 'leader') return true;
-    return this.#leader !== null && !this.#hasGrievance && this.#now - this.#leaderHeardAt < ticks(electionMs);
+    return this.#leader !== null && !this.#isLeaderSuspected && this.#now - this.#leaderHeardAt < ticks(electionMs);
   }
 
   /**
    * Whether the present leader did its work for long, until it was last heard: then nobody has campaigned lately, and all others may lead after it.
    * What it owes by now says nothing against them: the dead owe, too.
    */
-  #isCalm(): boolean {
-    return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(turnMs);
+  #isLeaderStable(): boolean {
+    return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(cooldownMs);
   }
 
-  #leave(leader: MemberId): void {
-    const isCalm = this.#isCalm();
-    if (isCalm) this.#barred.clear();
-    if (!isCalm || this.#hasGrievance) this.#bar(leader);
+  #onLeaderLost(leader: MemberId): void {
+    const isLeaderStable = this.#isLeaderStable();
+    if (isLeaderStable) this.#cooldowns.clear();
+    if (!isLeaderStable || this.#isLeaderSuspected) this.#startCooldown(leader);
   }
 
   /** Gives a member no vote for as many elections as the group has members: it had its turn. */
-  #bar(member: MemberId): void {
-    this.#barred.set(member, { until: this.#elections + this.#peers.length + 1, since: this.#now });
+  #startCooldown(member: MemberId): void {
+    this.#cooldowns.set(member, { until: this.#elections + this.#peers.length + 1, since: this.#now });
   }
 
-  #isBarred(member: MemberId): boolean {
-    const barred = this.#barred.get(member);
-    if (barred === undefined) return false;
+  #isInCooldown(member: MemberId): boolean {
+    const cooldown = this.#cooldowns.get(member);
+    if (cooldown === undefined) return false;
     // One that is late for a moment is not gone: whoever tells a member what its leader does not know yet can make it late at any time.
     const isGone = this.#now - this.#leaderHeardAt >= ticks(electionMs);
-    if (isGone && this.#isCalm() && member !== this.#leader) return false;
-    const aloneSince = Math.max(barred.since, this.#leaderHeardAt);
-    if (this.#elections >= barred.until || this.#now - aloneSince > ticks(turnMs)) this.#barred.delete(member);
-    return this.#barred.has(member);
+    if (isGone && this.#isLeaderStable() && member !== this.#leader) return false;
+    const leaderlessSince = Math.max(cooldown.since, this.#leaderHeardAt);
+    if (this.#elections >= cooldown.until || this.#now - leaderlessSince > ticks(cooldownMs)) this.#cooldowns.delete(member);
+    return this.#cooldowns.has(member);
   }
 
   get #lastIndex(): number {
@@ -576,7 +585,11 @@ export class Raft<Entry> {
     return this.#options.sign(termVoteBytes(this.#options.committee, purpose, this.#group, term, candidate));
   }
 
-  #drawTimeout(): void {
+  #logTransition(change: string): void {
+    this.#options.onTransition?.(`${change} at term ${this.#term}`);
+  }
+
+  #resetElectionTimer(): void {
     const shortest = ticks(electionMs);
     this.#timeoutAt = this.#now + shortest + this.#options.random(shortest);
   }

@@ -17,7 +17,7 @@ export class CatchUp {
   /** Bodies that are missing. */
   readonly #wanted = new Set<Hex>();
   readonly #answeredAt = new Map<MemberId, number>();
-  readonly #offeredAt = new Map<MemberId, number>();
+  readonly #prePrepareSentAt = new Map<MemberId, number>();
   /** How many bodies each member was given, and since when that is counted. */
   readonly #given = new Map<MemberId, { count: number; readonly since: number }>();
 
@@ -29,8 +29,8 @@ export class CatchUp {
   poll(): void {
     const { final, view, isEntered } = this.#parts.replica;
     for (const blockHash of this.#wanted)
-      this.#parts.out.send(this.#anybody(), { kind: 'body-wanted', height: final.height + 1, blockHash });
-    this.#parts.out.send(this.#anybody(), { kind: 'poll', finalHeight: final.height, view, isEntered });
+      this.#parts.out.send(this.#randomPeer(), { kind: 'body-wanted', height: final.height + 1, blockHash });
+    this.#parts.out.send(this.#randomPeer(), { kind: 'poll', finalHeight: final.height, view, isEntered });
   }
 
   /** Tells a member what it should know, and not oftener than it may ask. */
@@ -43,18 +43,18 @@ export class CatchUp {
     if (newView !== null && (newView.view > view || (newView.view === view && !isEntered)))
       this.#parts.out.send(to, { kind: 'new-view', newView });
     else
-      for (const proven of this.#parts.replica.statements)
-        if (proven.statement.newView > view || (proven.statement.newView === view && !isEntered))
-          this.#parts.out.send(to, { kind: 'statement', proven });
+      for (const proven of this.#parts.replica.viewChanges)
+        if (proven.viewChange.newView > view || (proven.viewChange.newView === view && !isEntered))
+          this.#parts.out.send(to, { kind: 'view-change', proven });
     if (own !== finalHeight) return;
     if (lock !== null) this.#parts.out.send(to, { kind: 'certificate', certificate: lock });
     for (const vote of this.#parts.book.votesAt(own + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
     // Blocks are large: none of a view that neither is in, and none oftener than an honest member asks.
-    if (now - (this.#offeredAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
-    for (const offer of this.#parts.offers.at(own + 1, Math.max(view, this.#parts.replica.view))) {
-      if (offer.groupVote === null) continue;
-      this.#offeredAt.set(to, now);
-      this.#parts.out.send(to, { kind: 'offer', offer });
+    if (now - (this.#prePrepareSentAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
+    for (const prePrepare of this.#parts.prePrepares.at(own + 1, Math.max(view, this.#parts.replica.view))) {
+      if (prePrepare.groupVote === null) continue;
+      this.#prePrepareSentAt.set(to, now);
+      this.#parts.out.send(to, { kind: 'pre-prepare', prePrepare });
     }
   }
 
@@ -71,7 +71,7 @@ export class CatchUp {
     this.#wanted.add(blockHash);
     const message: Message = { kind: 'body-wanted', height: this.#parts.replica.final.height + 1, blockHash };
     this.#parts.out.sendAll(this.#parts.committee.members(this.#parts.group), message);
-    this.#parts.out.send(this.#anybody(), message);
+    this.#parts.out.send(this.#randomPeer(), message);
   }
 
   /** Gives a body to whoever misses it, and not more of them than an honest member asks for. */
@@ -96,7 +96,7 @@ export class CatchUp {
   }
 
   /** A member of another group, or of the own one where there is no other. */
-  #anybody(): MemberId {
+  #randomPeer(): MemberId {
     const own = this.#parts.committee.members(this.#parts.group);
     const others = this.#parts.committee.size - own.length;
     if (others === 0) return own[this.#parts.random(own.length)] ?? this.#parts.self;

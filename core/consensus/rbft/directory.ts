@@ -34,16 +34,16 @@ export class Directory {
   }
 
   /** To whom goes what a group's leader should have: the leader, or everyone while it is unknown or silent. */
-  speakersOf(group: GroupId, now: number): readonly MemberId[] {
+  contactsOf(group: GroupId, now: number): readonly MemberId[] {
     const hint = this.#hints.get(group);
     return hint !== undefined && now - hint.heardAt <= leaderHintMs / tickMs ? [hint.member] : this.#committee.members(group);
   }
 
   /** The leader and the supervisor of a group. */
-  watchersOf(group: GroupId, now: number): ReadonlySet<MemberId> {
-    const speakers = this.speakersOf(group, now);
+  recipientsOf(group: GroupId, now: number): ReadonlySet<MemberId> {
+    const contacts = this.contactsOf(group, now);
     const hint = this.#hints.get(group);
-    return new Set(speakers.length > 1 || hint === undefined ? speakers : [hint.member, supervisorOf(this.#committee, group, hint)]);
+    return new Set(contacts.length > 1 || hint === undefined ? contacts : [hint.member, supervisorOf(this.#committee, group, hint)]);
   }
 }
 

@@ -35,7 +35,7 @@ export type Action =
   /** Others know of a vote of this member that it forgot: it takes part no more. */
   | { readonly kind: 'votes-lost' }
   /** Others were asked, and whatever may have been forgotten does not matter any more. */
-  | { readonly kind: 'votes-asked' }
+  | { readonly kind: 'recovered' }
   /** A member is proven to be faulty: have it recorded. */
   | { readonly kind: 'report'; readonly evidence: Evidence };
 
@@ -61,5 +61,5 @@ export interface MachineOptions {
   /** What was written before the last stop, in its order. */
   readonly restored: readonly DurableRecord[];
   /** Whether what was written may not be all that was signed: then others are asked before anything is. */
-  readonly mustAsk?: boolean;
+  readonly needsRecovery?: boolean;
 }

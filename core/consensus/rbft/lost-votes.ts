@@ -24,7 +24,7 @@ type KnownVotes = Extract<Message, { kind: 'votes-known' }>;
 export class LostVotes {
   readonly #parts: Parts;
   readonly #nonce: number;
-  #state: 'asking' | 'rejoined' | 'whole' | 'lost';
+  #state: 'recovering' | 'rejoined' | 'normal' | 'lost';
   /** The views that others said they were in, and the highest lock of each. */
   readonly #views = new Map<MemberId, number>();
   readonly #locks = new Map<MemberId, Certificate>();
@@ -34,19 +34,20 @@ export class LostVotes {
   #begunAt: number | null = null;
   #rejoinedHeight = 0;
 
-  constructor(parts: Parts, mustAsk: boolean) {
+  constructor(parts: Parts, needsRecovery: boolean) {
     this.#parts = parts;
-    this.#state = mustAsk ? 'asking' : 'whole';
-    this.#nonce = mustAsk ? parts.random(nonceBound) : 0;
+    this.#state = needsRecovery ? 'recovering' : 'normal';
+    this.#nonce = needsRecovery ? parts.random(nonceBound) : 0;
+    if (needsRecovery) parts.out.transition('started recovery: its vote log may be incomplete');
   }
 
   /** Whether nothing may be signed. */
   get isMute(): boolean {
-    return this.#state === 'asking' || this.#state === 'lost';
+    return this.#state === 'recovering' || this.#state === 'lost';
   }
 
   tick(now: number): void {
-    if (this.#state !== 'asking') return;
+    if (this.#state !== 'recovering') return;
     this.#begunAt ??= now;
     if (now - this.#askedAt >= resendMs / tickMs) {
       this.#askedAt = now;
@@ -68,23 +69,24 @@ export class LostVotes {
       finalCertificate: replica.final.certificate,
       lockCertificate: replica.lock,
       votes: tally.votesOf(to),
-      statement: replica.statementOf(to)?.statement ?? null,
+      viewChange: replica.viewChangeOf(to)?.viewChange ?? null,
       proposals,
     });
   }
 
   /** An answer; everything in it is signed by whom it should be. */
   onKnown(from: MemberId, known: KnownVotes): void {
-    if (this.#state !== 'asking' || known.nonce !== this.#nonce) return;
+    if (this.#state !== 'recovering' || known.nonce !== this.#nonce) return;
     const { book, replica, out } = this.#parts;
-    const { votes, statement, proposals, finalCertificate, lockCertificate } = known;
+    const { votes, viewChange, proposals, finalCertificate, lockCertificate } = known;
     const { height } = replica.final;
     const isForgotten =
       votes.some((vote) => vote.height > height && !book.knowsVote(vote)) ||
       proposals.some((proposal) => proposal.height > height && !book.knowsProposal(proposal)) ||
-      (statement !== null && !book.knowsStatement(statement));
+      (viewChange !== null && !book.knowsViewChange(viewChange));
     if (isForgotten) {
       this.#state = 'lost';
+      out.transition(`stopped signing: member ${from} holds a signature that is missing from the vote log`);
       out.persist({ kind: 'lost' });
       out.apply({ kind: 'votes-lost' });
       return;
@@ -99,38 +101,40 @@ export class LostVotes {
   /** A block is final. Once no height is left that a forgotten vote may have been at, the log may be called whole. */
   onFinal(height: number): void {
     if (this.#state !== 'rejoined' || height < this.#rejoinedHeight + heightsInDoubt) return;
-    this.#state = 'whole';
-    this.#parts.out.apply({ kind: 'votes-asked' });
+    this.#state = 'normal';
+    this.#parts.out.transition(`finished recovery at height ${height}`);
+    this.#parts.out.apply({ kind: 'recovered' });
   }
 
-  #rejoin(isPatienceOver: boolean): void {
+  #rejoin(hasTimedOut: boolean): void {
     const { committee, replica, book, raft } = this.#parts;
     const { final } = replica;
-    if (final.height < this.#finalHeight || replica.isOver) return;
+    if (final.height < this.#finalHeight || replica.isEpochOver) return;
     const groups = Array.from({ length: committee.groups }, (_, group) => group);
     const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;
     const view = this.#highestView(true);
     // Somebody may claim any view. What only one claims is no hindrance once the others have answered, and they are given the time for it.
     if (view === Number.POSITIVE_INFINITY) return;
-    if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !isPatienceOver) return;
+    if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !hasTimedOut) return;
     let lock: Certificate | undefined;
     for (const other of this.#locks.values()) if (other.height === final.height + 1 && isAbove(other, lock)) lock = other;
     this.#state = 'rejoined';
     this.#rejoinedHeight = final.height;
     this.#locks.clear();
     replica.rejoin(view + 1, lock ?? null);
+    this.#parts.out.transition(`resumed signing from view ${replica.view}`);
     book.unmute();
     raft.unmute();
   }
 
   /** The highest view that Q - F groups may have been in, by what was said; `counts` says whether those who said nothing may have been in any. */
-  #highestView(counts: boolean): number {
+  #highestView(countsSilent: boolean): number {
     const { committee } = this.#parts;
     const highest = Array.from({ length: committee.groups }, (_, group) => {
       const members = committee.members(group);
       const views = members
-        .map((member) => this.#views.get(member) ?? (counts ? Number.POSITIVE_INFINITY : 0))
+        .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
         .sort((left, right) => right - left);
       // So many of a majority are honest in a group that is safe.
       const view = views[members.length - committee.majority(group)];

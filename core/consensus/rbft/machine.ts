@@ -8,23 +8,25 @@
  * Whatever decides - certificates, statements, NEW-VIEWs - proves itself and is taken from anybody. A leader only brings things sooner.
  * Callers check signatures before they step (message.ts).
  */
+
 import type { Committee, GroupId, MemberId } from '../committee.ts';
-import { heightsAheadMax, obligationMs, pollAnswerMs, pollMs, resendMs, tickMs } from '../limits.ts';
+import { heightsAheadMax, pollAnswerMs, pollMs, replicationTimeoutMs, resendMs, tickMs } from '../limits.ts';
 import { Replica } from '../pbft/replica.ts';
 import { Tally } from '../pbft/tally.ts';
 import type { ProposedBlock } from '../proposal.ts';
 import { Raft, type RaftState } from '../raft/raft.ts';
-import type { ProvenStatement } from '../view-change.ts';
+import type { ProvenViewChange } from '../view-change.ts';
 import type { Ballot, Certificate, GroupVote, MemberVote } from '../vote.ts';
 import { VoteBook } from '../vote-book.ts';
 import { CatchUp } from './catch-up.ts';
 import { Directory, supervisorOf } from './directory.ts';
 import type { Input, MachineOptions, Ready } from './effects.ts';
+import { ExpectedEntries } from './expected-entries.ts';
 import { LostVotes } from './lost-votes.ts';
-import { entryBytes, type LogEntry, type Message, type Offer } from './message.ts';
+import { entryBytes, type LogEntry, type Message, type PrePrepare } from './message.ts';
 import { MisbehaviourWatch } from './misbehaviour-watch.ts';
-import { Obligations } from './obligations.ts';
-import { OfferStore } from './offer-store.ts';
+import type { Parts } from './parts.ts';
+import { PrePrepareStore } from './pre-prepare-store.ts';
 import { Proposer } from './proposer.ts';
 import { StepOutput } from './step-output.ts';
 
@@ -37,14 +39,14 @@ export class RbftMachine {
   readonly #tally: Tally;
   readonly #raft: Raft<LogEntry>;
   readonly #directory: Directory;
-  readonly #offers: OfferStore;
-  readonly #obligations = new Obligations();
+  readonly #prePrepares: PrePrepareStore;
+  readonly #expected = new ExpectedEntries();
   readonly #watch: MisbehaviourWatch;
   readonly #out: StepOutput;
   #hasReady = false;
   #now = 0;
   /** The term whose leader was greeted with what this member has. */
-  #greetedTerm = 0;
+  #syncedTerm = 0;
   readonly #catchUp: CatchUp;
   readonly #lostVotes: LostVotes;
   readonly #proposer: Proposer;
@@ -52,18 +54,18 @@ export class RbftMachine {
   /** Since when the NEW-VIEW of the own group could have been made. */
   #newViewSince: number | null = null;
   /** Views that were left since the last final block, and since the present leader leads. */
-  #viewsInVain = 0;
-  #newsAt = 0;
+  #failedViews = 0;
+  #progressAt = 0;
   #resentAt = 0;
 
-  constructor({ committee, self, epochStart, sign, random, restored, mustAsk = false }: MachineOptions) {
+  constructor({ committee, self, epochStart, sign, random, restored, needsRecovery = false }: MachineOptions) {
     this.#committee = committee;
     this.#self = self;
     this.#group = committee.groupOf(self);
     this.#out = new StepOutput(self);
     this.#directory = new Directory(committee);
-    this.#offers = new OfferStore(committee);
-    this.#book = new VoteBook(committee, self, sign, mustAsk);
+    this.#prePrepares = new PrePrepareStore(committee);
+    this.#book = new VoteBook(committee, self, sign, needsRecovery);
     this.#replica = new Replica({
       committee,
       epochStart,
@@ -71,23 +73,24 @@ export class RbftMachine {
       output: {
         persist: (record) => this.#out.persist(record),
         voted: (vote) => this.#onVoted(vote),
-        stated: (proven) => this.#onStated(proven),
+        viewChangeSigned: (proven) => this.#onViewChangeSigned(proven),
         execute: (block, isFresh) => this.#out.apply({ kind: 'execute', block, isFresh }),
         finalized: (block, certificate) => this.#onFinalized(block, certificate),
         bodyWanted: (blockHash) => this.#catchUp.want(blockHash),
         fellBehind: () => this.#pollSoon(),
         viewEntered: () => this.#onViewEntered(),
+        transition: (line) => this.#out.transition(line),
       },
     });
     let raftState: RaftState = { term: 0, vote: null };
     for (const record of restored) {
-      if (record.kind === 'vote' || record.kind === 'statement' || record.kind === 'proposal') this.#book.restore(record);
+      if (record.kind === 'vote' || record.kind === 'view-change' || record.kind === 'proposal') this.#book.restore(record);
       if (record.kind === 'raft') raftState = record.state;
       this.#replica.restore(record);
     }
-    this.#tally = new Tally(committee, this.#replica.final.height, (vote, rival) => this.#watch.onVote(vote, rival));
+    this.#tally = new Tally(committee, this.#replica.final.height, (vote, conflicting) => this.#watch.onVote(vote, conflicting));
     this.#watch = new MisbehaviourWatch({
-      statementOf: (member) => this.#replica.statementOf(member)?.statement,
+      viewChangeOf: (member) => this.#replica.viewChangeOf(member)?.viewChange,
       commitsOf: (member) => this.#tally.commitsOf(member),
       report: (evidence) => this.#out.apply({ kind: 'report', evidence }),
     });
@@ -98,9 +101,10 @@ export class RbftMachine {
       sign,
       random,
       restored: raftState,
-      isMute: mustAsk,
+      isMute: needsRecovery,
       send: (to, message) => this.#out.send(to, { kind: 'raft', message }),
       persist: (state) => this.#out.persist({ kind: 'raft', state }),
+      onTransition: (line) => this.#out.transition(line),
       bytesOf: entryBytes,
       onEntry: (entry) => this.#learn(entry, true),
     });
@@ -113,20 +117,24 @@ export class RbftMachine {
       replica: this.#replica,
       tally: this.#tally,
       raft: this.#raft,
-      offers: this.#offers,
+      prePrepares: this.#prePrepares,
       out: this.#out,
     };
     this.#catchUp = new CatchUp(parts);
-    this.#lostVotes = new LostVotes(parts, mustAsk);
-    this.#proposer = new Proposer(parts, {
+    this.#lostVotes = new LostVotes(parts, needsRecovery);
+    this.#proposer = this.#createProposer(parts);
+  }
+
+  #createProposer(parts: Parts): Proposer {
+    return new Proposer(parts, {
       wantBody: (blockHash) => this.#catchUp.want(blockHash),
       onNewView: (newView) => {
         this.#sendToAll({ kind: 'new-view', newView });
         this.#learn({ kind: 'new-view', newView }, false);
       },
-      onProposed: (offer) => {
-        this.#watch.onProposal(offer.proposal);
-        this.#share({ kind: 'offer', offer }, false);
+      onProposed: (prePrepare) => {
+        this.#watch.onProposal(prePrepare.proposal);
+        this.#share({ kind: 'pre-prepare', prePrepare }, false);
       },
       onFollowed: ({ proposal }) => {
         for (const vote of this.#tally.groupVotesAt(this.#group, proposal.height))
@@ -137,11 +145,11 @@ export class RbftMachine {
 
   /** Where this member stands; for whoever shows, logs or checks it. */
   get status() {
-    const { view, isEntered, isOver, final, lock, proposal } = this.#replica;
+    const { view, isEntered, isEpochOver, final, lock, proposal } = this.#replica;
     return {
       view,
       isEntered,
-      isOver,
+      isEpochOver,
       final,
       lock,
       proposal,
@@ -166,8 +174,8 @@ export class RbftMachine {
   get transactionTargets(): readonly MemberId[] {
     const leader = this.#raft.leader;
     const primary = this.#committee.primaryOf(this.#replica.view);
-    const speakers = primary === this.#group ? [] : this.#directory.speakersOf(primary, this.#now);
-    return [...new Set([...(leader === null ? [] : [leader]), ...speakers])].filter((member) => member !== this.#self);
+    const contacts = primary === this.#group ? [] : this.#directory.contactsOf(primary, this.#now);
+    return [...new Set([...(leader === null ? [] : [leader]), ...contacts])].filter((member) => member !== this.#self);
   }
 
   step(input: Input): void {
@@ -203,11 +211,11 @@ export class RbftMachine {
     this.#replica.tick();
     this.#watchLeader();
     this.#raft.tick();
-    this.#raft.flushReply();
-    this.#greetLeader();
+    this.#raft.flushAck();
+    this.#syncNewLeader();
     if (this.#now - this.#resentAt >= ticks(resendMs)) this.#resend();
-    if (this.#now - this.#newsAt >= ticks(pollMs)) {
-      this.#newsAt = this.#now;
+    if (this.#now - this.#progressAt >= ticks(pollMs)) {
+      this.#progressAt = this.#now;
       this.#catchUp.poll();
     }
     this.#proposer.lead(this.#now);
@@ -217,7 +225,7 @@ export class RbftMachine {
   ready(): Ready | null {
     if (!this.#hasReady) return null;
     // An acknowledgement travels with what goes to the leader anyway.
-    if (this.#raft.leader !== null && this.#out.hasFor(this.#raft.leader)) this.#raft.flushReply();
+    if (this.#raft.leader !== null && this.#out.hasFor(this.#raft.leader)) this.#raft.flushAck();
     return this.#out.ready;
   }
 
@@ -227,11 +235,16 @@ export class RbftMachine {
     this.#hasReady = false;
   }
 
+  /** Returns and clears the log lines of state transitions. They are separate from `ready` because they need not wait for the disk. */
+  takeTransitions(): readonly string[] {
+    return this.#out.takeTransitions();
+  }
+
   #onMessage(from: MemberId, message: Message): void {
     switch (message.kind) {
       case 'raft':
         this.#raft.step(from, message.message);
-        this.#greetLeader();
+        this.#syncNewLeader();
         return;
       case 'vote':
         this.#countMemberVote(message.vote);
@@ -239,13 +252,13 @@ export class RbftMachine {
       case 'group-vote':
         if (this.#countGroupVote(message.vote)) this.#forward(from, message);
         return;
-      case 'statement':
-        this.#watch.onStatement(message.proven.statement);
-        this.#replica.onStatement(message.proven);
+      case 'view-change':
+        this.#watch.onViewChange(message.proven.viewChange);
+        this.#replica.onViewChange(message.proven);
         return;
-      case 'offer':
-        if (message.offer.block.height <= this.#replica.final.height) this.#catchUp.serve(from, message.offer.block.height);
-        else if (this.#isNews(message)) this.#forward(from, message);
+      case 'pre-prepare':
+        if (message.prePrepare.block.height <= this.#replica.final.height) this.#catchUp.serve(from, message.prePrepare.block.height);
+        else if (this.#isRelevant(message)) this.#forward(from, message);
         this.#learn(message, false);
         return;
       case 'certificate':
@@ -292,8 +305,8 @@ export class RbftMachine {
   #learn(entry: LogEntry, byLeader: boolean): void {
     this.#share(entry, byLeader);
     switch (entry.kind) {
-      case 'offer':
-        this.#onOffer(entry.offer, byLeader);
+      case 'pre-prepare':
+        this.#onPrePrepare(entry.prePrepare, byLeader);
         return;
       case 'certificate':
         this.#replica.onCertificate(entry.certificate);
@@ -308,18 +321,18 @@ export class RbftMachine {
   #share(entry: LogEntry, byLeader: boolean): void {
     if (this.#raft.isLeader) {
       // Also what this leader cannot vote in: others of its group may.
-      if (this.#isRelayed(entry) && this.#obligations.fulfil(entry)) this.#raft.append(entry);
-    } else if (byLeader) this.#obligations.fulfil(entry);
-    else if (this.#isNews(entry) || (entry.kind === 'certificate' && entry.certificate === this.#replica.final.certificate))
-      this.#obligations.owe(entry, this.#now);
+      if (this.#isRelayed(entry) && this.#expected.markReplicated(entry)) this.#raft.append(entry);
+    } else if (byLeader) this.#expected.markReplicated(entry);
+    else if (this.#isRelevant(entry) || (entry.kind === 'certificate' && entry.certificate === this.#replica.final.certificate))
+      this.#expected.expect(entry, this.#now);
   }
 
   /** Whether an entry tells something that counts at the height and view where this member is. */
-  #isNews(entry: LogEntry): boolean {
+  #isRelevant(entry: LogEntry): boolean {
     const { final, view, lock, newView } = this.#replica;
     switch (entry.kind) {
-      case 'offer':
-        return entry.offer.groupVote !== null && this.#isNear(entry.offer.block.height) && entry.offer.proposal.view >= view;
+      case 'pre-prepare':
+        return entry.prePrepare.groupVote !== null && this.#isNear(entry.prePrepare.block.height) && entry.prePrepare.proposal.view >= view;
       case 'certificate': {
         const { phase, height, view: certified } = entry.certificate;
         if (height <= final.height) return false;
@@ -334,8 +347,11 @@ export class RbftMachine {
   #isRelayed(entry: LogEntry): boolean {
     const { final } = this.#replica;
     switch (entry.kind) {
-      case 'offer':
-        return this.#isNear(entry.offer.block.height) && (entry.offer.groupVote !== null || entry.offer.proposal.member === this.#self);
+      case 'pre-prepare':
+        return (
+          this.#isNear(entry.prePrepare.block.height) &&
+          (entry.prePrepare.groupVote !== null || entry.prePrepare.proposal.member === this.#self)
+        );
       case 'certificate':
         return entry.certificate.height > final.height || entry.certificate === final.certificate;
       case 'new-view':
@@ -348,8 +364,8 @@ export class RbftMachine {
     return height > this.#replica.final.height && height <= this.#replica.final.height + heightsAheadMax;
   }
 
-  #onOffer(offer: Offer, byLeader: boolean): void {
-    const { proposal, block, groupVote } = offer;
+  #onPrePrepare(prePrepare: PrePrepare, byLeader: boolean): void {
+    const { proposal, block, groupVote } = prePrepare;
     if (block.height <= this.#replica.final.height) return;
     if (!this.#isNear(block.height)) {
       this.#pollSoon();
@@ -361,15 +377,15 @@ export class RbftMachine {
     if (groupVote === null && !(isOwn && (byLeader || this.#raft.isLeader))) return;
     if (groupVote !== null) this.#countGroupVote(groupVote);
     if (proposal.view < this.#replica.view) return;
-    this.#offers.add(offer);
+    this.#prePrepares.add(prePrepare);
     // What earlier leaders proposed, a leader adopts only once it is found valid.
     if (groupVote !== null || byLeader) this.#replica.onProposal(proposal, block);
   }
 
-  #retryOffers(): void {
+  #retryPrePrepares(): void {
     const { final, view } = this.#replica;
-    this.#offers.settle(final.height, view);
-    for (const { proposal, block, groupVote } of this.#offers.at(final.height + 1, view))
+    this.#prePrepares.settle(final.height, view);
+    for (const { proposal, block, groupVote } of this.#prePrepares.at(final.height + 1, view))
       if (groupVote !== null || !this.#raft.isLeader) this.#replica.onProposal(proposal, block);
   }
 
@@ -391,17 +407,17 @@ export class RbftMachine {
 
   /** The primary group's PREPARE travels with what it is for. */
   #sendGroupVote(vote: GroupVote): void {
-    const offer =
+    const prePrepare =
       vote.phase === 'prepare' && this.#committee.primaryOf(vote.view) === this.#group
-        ? this.#offers.at(vote.height, vote.view).find(({ proposal }) => proposal.blockHash === vote.blockHash)
+        ? this.#prePrepares.at(vote.height, vote.view).find(({ proposal }) => proposal.blockHash === vote.blockHash)
         : undefined;
-    if (offer === undefined) {
+    if (prePrepare === undefined) {
       this.#sendToGroups({ kind: 'group-vote', vote });
       return;
     }
-    const whole = { ...offer, groupVote: vote };
-    this.#offers.add(whole);
-    this.#sendToGroups({ kind: 'offer', offer: whole });
+    const whole = { ...prePrepare, groupVote: vote };
+    this.#prePrepares.add(whole);
+    this.#sendToGroups({ kind: 'pre-prepare', prePrepare: whole });
   }
 
   #certify(ballot: Ballot): void {
@@ -410,55 +426,55 @@ export class RbftMachine {
   }
 
   #onVoted(vote: MemberVote): void {
-    this.#newsAt = this.#now;
+    this.#progressAt = this.#now;
     this.#resentAt = this.#now;
     const leader = this.#raft.leader;
     if (leader !== null) this.#out.send(leader, { kind: 'vote', vote });
     this.#countMemberVote(vote);
   }
 
-  #onStated(proven: ProvenStatement): void {
-    this.#viewsInVain++;
-    this.#newsAt = this.#now;
+  #onViewChangeSigned(proven: ProvenViewChange): void {
+    this.#failedViews++;
+    this.#progressAt = this.#now;
     this.#resentAt = this.#now;
-    this.#obligations.keep((entry) => this.#isNews(entry));
-    this.#sendToAll({ kind: 'statement', proven });
+    this.#expected.keep((entry) => this.#isRelevant(entry));
+    this.#sendToAll({ kind: 'view-change', proven });
   }
 
   #onFinalized(block: ProposedBlock, certificate: Certificate): void {
-    this.#newsAt = this.#now;
+    this.#progressAt = this.#now;
     this.#resentAt = this.#now;
-    this.#viewsInVain = 0;
+    this.#failedViews = 0;
     this.#out.apply({ kind: 'commit', block, certificate });
     this.#tally.settle(block.height);
     this.#catchUp.settle();
     this.#watch.settle(block.height);
     this.#lostVotes.onFinal(block.height);
-    this.#beginPlace();
+    this.#beginSlot();
     // Votes for the next height that came before its parent was final.
     for (let group = 0; group < this.#committee.groups; group++)
       for (const vote of this.#tally.groupVotesAt(group, block.height + 1)) this.#certify(vote);
   }
 
   #onViewEntered(): void {
-    this.#newsAt = this.#now;
+    this.#progressAt = this.#now;
     this.#resentAt = this.#now;
-    this.#beginPlace();
+    this.#beginSlot();
   }
 
   /** Another height or view: what the leader owes is owed anew, and what was kept for it is looked at. */
-  #beginPlace(isNewLeader = false): void {
-    this.#proposer.onPlace(this.#now, isNewLeader);
+  #beginSlot(isNewLeader = false): void {
+    this.#proposer.onSlot(this.#now, isNewLeader);
     this.#newViewSince = null;
     this.#executableSince = this.#replica.hasExecutable ? this.#now : null;
-    this.#obligations.keep((entry) => this.#isNews(entry));
-    this.#retryOffers();
+    this.#expected.keep((entry) => this.#isRelevant(entry));
+    this.#retryPrePrepares();
   }
 
   /** Depose a leader who does not do its work: its heartbeats no longer count. */
   #watchLeader(): void {
-    const { isLate, untold } = this.#obligations.late(this.#now);
-    for (const entry of untold) for (const member of this.#committee.members(this.#group)) this.#out.send(member, entry);
+    const { isLate, toBroadcast } = this.#expected.late(this.#now);
+    for (const entry of toBroadcast) for (const member of this.#committee.members(this.#group)) this.#out.send(member, entry);
     const { isEntered, proposal, view } = this.#replica;
     let isIdle = false;
     if (this.#committee.primaryOf(view) === this.#group) {
@@ -469,22 +485,22 @@ export class RbftMachine {
       isIdle = this.#isOld(this.#newViewSince) || (shouldPropose && this.#isOld(this.#executableSince));
     }
     // What a leader keeps from other groups its own cannot see. More views in a row than groups may be unsafe were left in vain: it may be to blame.
-    const isFruitless = this.#viewsInVain > this.#committee.unsafeGroupsMax;
-    this.#raft.setGrievance((isLate || isIdle || isFruitless) && !this.#raft.isLeader);
+    const hasFailedViews = this.#failedViews > this.#committee.unsafeGroupsMax;
+    this.#raft.setLeaderSuspected((isLate || isIdle || hasFailedViews) && !this.#raft.isLeader);
   }
 
   #isOld(since: number | null): boolean {
-    return since !== null && this.#now - since >= ticks(obligationMs);
+    return since !== null && this.#now - since >= ticks(replicationTimeoutMs);
   }
 
   /** A new leader is told what this member has, so that it goes on from there. */
-  #greetLeader(): void {
+  #syncNewLeader(): void {
     const { leader, term } = this.#raft;
-    if (leader === null || this.#greetedTerm === term) return;
-    this.#greetedTerm = term;
-    this.#viewsInVain = 0;
-    this.#obligations.onNewLeader(this.#now);
-    this.#beginPlace(true);
+    if (leader === null || this.#syncedTerm === term) return;
+    this.#syncedTerm = term;
+    this.#failedViews = 0;
+    this.#expected.onNewLeader(this.#now);
+    this.#beginSlot(true);
     const held = this.#heldEntries();
     if (leader === this.#self) {
       this.#announce();
@@ -502,7 +518,7 @@ export class RbftMachine {
     return [
       ...(final.certificate === null ? [] : [{ kind: 'certificate' as const, certificate: final.certificate }]),
       ...(newView === null ? [] : [{ kind: 'new-view' as const, newView }]),
-      ...this.#offers.all.map((offer) => ({ kind: 'offer' as const, offer })),
+      ...this.#prePrepares.all.map((prePrepare) => ({ kind: 'pre-prepare' as const, prePrepare })),
       ...(lock === null ? [] : [{ kind: 'certificate' as const, certificate: lock }]),
     ];
   }
@@ -517,9 +533,9 @@ export class RbftMachine {
   /** Says again what was said and came to nothing. */
   #resend(): void {
     this.#resentAt = this.#now;
-    const { isOwed, ownStatement, isEntered, final, newView, view } = this.#replica;
-    if (!isOwed) return;
-    if (!isEntered && ownStatement !== null) this.#sendToAll({ kind: 'statement', proven: ownStatement });
+    const { hasPendingWork, ownViewChange, isEntered, final, newView, view } = this.#replica;
+    if (!hasPendingWork) return;
+    if (!isEntered && ownViewChange !== null) this.#sendToAll({ kind: 'view-change', proven: ownViewChange });
     const leader = this.#raft.leader;
     const height = final.height + 1;
     if (leader !== null) for (const vote of this.#book.votesAt(height)) this.#out.send(leader, { kind: 'vote', vote });
@@ -531,14 +547,14 @@ export class RbftMachine {
 
   /** Somebody is ahead: ask for the blocks between soon. */
   #pollSoon(): void {
-    this.#newsAt = Math.min(this.#newsAt, this.#now - ticks(pollMs) + ticks(pollAnswerMs));
+    this.#progressAt = Math.min(this.#progressAt, this.#now - ticks(pollMs) + ticks(pollAnswerMs));
   }
 
   /** To the leaders of the other groups, and to those who watch them. */
   #sendToGroups(message: Message): void {
     for (let group = 0; group < this.#committee.groups; group++) {
       if (group === this.#group) continue;
-      for (const member of this.#directory.watchersOf(group, this.#now)) this.#out.send(member, message);
+      for (const member of this.#directory.recipientsOf(group, this.#now)) this.#out.send(member, message);
     }
   }
 

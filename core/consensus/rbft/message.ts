@@ -8,16 +8,16 @@ import type { MemberSignature, Verify } from '../signing.ts';
 import {
   type EpochStart,
   isNewView,
-  isProvenStatement,
-  isStatementSigned,
+  isProvenViewChange,
+  isViewChangeSigned,
   type NewView,
-  type ProvenStatement,
-  type ViewStatement,
+  type ProvenViewChange,
+  type ViewChange,
 } from '../view-change.ts';
 import { type Certificate, type GroupVote, isCertificate, isGroupVote, isMemberVote, type MemberVote } from '../vote.ts';
 
 /** A block with the signature of who proposes it and, once there is one, the vote of the proposer's group: that shows its authority. */
-export interface Offer {
+export interface PrePrepare {
   readonly proposal: Proposal;
   readonly block: ProposedBlock;
   readonly groupVote: GroupVote | null;
@@ -25,7 +25,7 @@ export interface Offer {
 
 /** What a leader replicates in its group. */
 export type LogEntry =
-  | { readonly kind: 'offer'; readonly offer: Offer }
+  | { readonly kind: 'pre-prepare'; readonly prePrepare: PrePrepare }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
   | { readonly kind: 'new-view'; readonly newView: NewView };
 
@@ -67,7 +67,7 @@ export type Message =
   | { readonly kind: 'raft'; readonly message: RaftMessage<LogEntry> }
   | { readonly kind: 'vote'; readonly vote: MemberVote }
   | { readonly kind: 'group-vote'; readonly vote: GroupVote }
-  | { readonly kind: 'statement'; readonly proven: ProvenStatement }
+  | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | LogEntry
   /** A leader shows the votes that elected it. */
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
@@ -83,7 +83,7 @@ export type Message =
       readonly finalCertificate: Certificate | null;
       readonly lockCertificate: Certificate | null;
       readonly votes: readonly MemberVote[];
-      readonly statement: ViewStatement | null;
+      readonly viewChange: ViewChange | null;
       readonly proposals: readonly Proposal[];
     }
   | { readonly kind: 'body-wanted'; readonly height: number; readonly blockHash: Hex }
@@ -104,13 +104,13 @@ export interface Trust {
 /** About how many bytes an entry has when it is sent. */
 export function entryBytes(entry: LogEntry): number {
   switch (entry.kind) {
-    case 'offer':
-      return entry.offer.block.bytes.length + partBytes;
+    case 'pre-prepare':
+      return entry.prePrepare.block.bytes.length + partBytes;
     case 'certificate':
       return certificateBytes(entry.certificate);
     case 'new-view': {
-      const { statements, finalCertificate, lockCertificate } = entry.newView;
-      return statements.length * partBytes + certificateBytes(finalCertificate) + certificateBytes(lockCertificate);
+      const { viewChanges, finalCertificate, lockCertificate } = entry.newView;
+      return viewChanges.length * partBytes + certificateBytes(finalCertificate) + certificateBytes(lockCertificate);
     }
   }
 }
@@ -139,10 +139,10 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
       return isMemberVote(committee, verify, message.vote);
     case 'group-vote':
       return isGroupVote(committee, verify, message.vote);
-    case 'statement':
-      return isProvenStatement(committee, verify, epochStart, message.proven);
-    case 'offer':
-      return isOffer(trust, message.offer);
+    case 'view-change':
+      return isProvenViewChange(committee, verify, epochStart, message.proven);
+    case 'pre-prepare':
+      return isPrePrepare(trust, message.prePrepare);
     case 'certificate':
       return isCertificate(committee, verify, message.certificate);
     case 'new-view':
@@ -182,20 +182,20 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
 
 /** Whether the signatures are the receiver's: nobody must be made to believe that it forgot one. */
 function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
-  const { view, finalCertificate, lockCertificate, votes, statement, proposals } = known;
+  const { view, finalCertificate, lockCertificate, votes, viewChange, proposals } = known;
   return (
     view <= counterMax &&
     votes.length <= knownVotesMax &&
     proposals.length <= knownVotesMax &&
     votes.every((vote) => vote.member === to && isMemberVote(committee, verify, vote)) &&
     proposals.every((proposal) => proposal.member === to && isProposal(committee, verify, proposal)) &&
-    (statement === null || (statement.member === to && isStatementSigned(committee, verify, statement))) &&
+    (viewChange === null || (viewChange.member === to && isViewChangeSigned(committee, verify, viewChange))) &&
     (finalCertificate === null || (finalCertificate.phase === 'commit' && isCertificate(committee, verify, finalCertificate))) &&
     (lockCertificate === null || (lockCertificate.phase === 'prepare' && isCertificate(committee, verify, lockCertificate)))
   );
 }
 
-function isOffer({ committee, verify, isWellFormed }: Trust, { proposal, block, groupVote }: Offer): boolean {
+function isPrePrepare({ committee, verify, isWellFormed }: Trust, { proposal, block, groupVote }: PrePrepare): boolean {
   if (!isWellFormed(block) || proposal.blockHash !== block.hash || proposal.height !== block.height || block.view > proposal.view)
     return false;
   if (!isProposal(committee, verify, proposal)) return false;

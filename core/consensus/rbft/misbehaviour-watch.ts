@@ -6,11 +6,11 @@ import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';
 import { knownVotesMax, proofsMax } from '../limits.ts';
 import type { Proposal } from '../proposal.ts';
-import type { ViewStatement } from '../view-change.ts';
+import type { ViewChange } from '../view-change.ts';
 import type { MemberVote } from '../vote.ts';
 
 interface MisbehaviourWatchOptions {
-  readonly statementOf: (member: MemberId) => ViewStatement | undefined;
+  readonly viewChangeOf: (member: MemberId) => ViewChange | undefined;
   readonly commitsOf: (member: MemberId) => readonly MemberVote[];
   readonly report: (evidence: Evidence) => void;
 }
@@ -27,15 +27,15 @@ export class MisbehaviourWatch {
   }
 
   /** A vote that is new, with another of the same member in the same place, if there is one. */
-  onVote(vote: MemberVote, rival: MemberVote | undefined): void {
-    if (rival !== undefined) this.#report({ kind: 'two-votes', first: rival, second: vote });
-    const statement = vote.phase === 'commit' ? this.#options.statementOf(vote.member) : undefined;
-    if (statement !== undefined && forgets(statement, vote)) this.#report({ kind: 'amnesia', commit: vote, statement });
+  onVote(vote: MemberVote, conflicting: MemberVote | undefined): void {
+    if (conflicting !== undefined) this.#report({ kind: 'two-votes', first: conflicting, second: vote });
+    const viewChange = vote.phase === 'commit' ? this.#options.viewChangeOf(vote.member) : undefined;
+    if (viewChange !== undefined && forgets(viewChange, vote)) this.#report({ kind: 'amnesia', commit: vote, viewChange });
   }
 
-  onStatement(statement: ViewStatement): void {
-    for (const commit of this.#options.commitsOf(statement.member))
-      if (forgets(statement, commit)) this.#report({ kind: 'amnesia', commit, statement });
+  onViewChange(viewChange: ViewChange): void {
+    for (const commit of this.#options.commitsOf(viewChange.member))
+      if (forgets(viewChange, commit)) this.#report({ kind: 'amnesia', commit, viewChange });
   }
 
   onProposal(proposal: Proposal): void {

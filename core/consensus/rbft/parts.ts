@@ -5,7 +5,7 @@ import type { Tally } from '../pbft/tally.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { VoteBook } from '../vote-book.ts';
 import type { LogEntry } from './message.ts';
-import type { OfferStore } from './offer-store.ts';
+import type { PrePrepareStore } from './pre-prepare-store.ts';
 import type { StepOutput } from './step-output.ts';
 
 export interface Parts {
@@ -18,6 +18,6 @@ export interface Parts {
   readonly replica: Replica;
   readonly tally: Tally;
   readonly raft: Raft<LogEntry>;
-  readonly offers: OfferStore;
+  readonly prePrepares: PrePrepareStore;
   readonly out: StepOutput;
 }

@@ -7,10 +7,10 @@ import type { Hex } from '../../base/bytes.ts';
 import { pollMs, tickMs } from '../limits.ts';
 import type { ProposedBlock } from '../proposal.ts';
 import type { NewView } from '../view-change.ts';
-import type { Offer } from './message.ts';
+import type { PrePrepare } from './message.ts';
 import type { Parts } from './parts.ts';
 
-interface Place {
+interface Slot {
   readonly height: number;
   readonly view: number;
 }
@@ -19,15 +19,15 @@ interface ProposerOptions {
   readonly wantBody: (blockHash: Hex) => void;
   readonly onNewView: (newView: NewView) => void;
   /** A proposal is signed: it goes to the group, and then to the replica. */
-  readonly onProposed: (offer: Offer) => void;
+  readonly onProposed: (prePrepare: PrePrepare) => void;
   /** The replica has it: votes of the group for it may have been here before. */
-  readonly onFollowed: (offer: Offer) => void;
+  readonly onFollowed: (prePrepare: PrePrepare) => void;
 }
 
 export class Proposer {
   readonly #parts: Parts;
   readonly #options: ProposerOptions;
-  #building: Place | null = null;
+  #building: Slot | null = null;
   /** Until when it waits for blocks that an earlier leader may have proposed here. */
   #waitsUntil = 0;
 
@@ -37,7 +37,7 @@ export class Proposer {
   }
 
   /** Another height, view or leader. Only a new leader may find votes for a block that it does not have: whoever else votes for one delays it. */
-  onPlace(now: number, isNewLeader: boolean): void {
+  onSlot(now: number, isNewLeader: boolean): void {
     this.#building = null;
     this.#waitsUntil = isNewLeader ? now + pollMs / tickMs : now;
   }
@@ -46,22 +46,22 @@ export class Proposer {
   lead(now: number): void {
     if (
       !this.#parts.raft.isLeader ||
-      this.#parts.replica.isOver ||
+      this.#parts.replica.isEpochOver ||
       this.#parts.committee.primaryOf(this.#parts.replica.view) !== this.#parts.group
     )
       return;
     const newView = this.#parts.replica.makeNewView();
     if (newView !== null) this.#options.onNewView(newView);
     if (!this.#parts.raft.hasMajority || !this.#parts.replica.mayPropose) return;
-    const place = { height: this.#parts.replica.final.height + 1, view: this.#parts.replica.view };
-    const known = this.#parts.replica.lockedHash ?? this.#parts.book.proposalAt(place.height, place.view)?.blockHash;
+    const slot = { height: this.#parts.replica.final.height + 1, view: this.#parts.replica.view };
+    const known = this.#parts.replica.lockedHash ?? this.#parts.book.proposalAt(slot.height, slot.view)?.blockHash;
     if (known !== undefined) {
       const block = this.#parts.replica.body(known);
       if (block === undefined) this.#options.wantBody(known);
       else this.#propose(block);
       return;
     }
-    const adopted = this.#blockToAdopt(place, now);
+    const adopted = this.#blockToAdopt(slot, now);
     if (adopted === 'wait') return;
     if (adopted !== null) {
       this.#propose(adopted);
@@ -69,28 +69,28 @@ export class Proposer {
     }
     if (this.#building !== null) return;
     // V4: after NEW-VIEW the primary proposes at once, empty if need be.
-    const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.isOwed;
+    const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.hasPendingWork;
     if (!this.#parts.replica.hasExecutable && !mayBeEmpty) return;
-    this.#building = place;
-    this.#parts.out.apply({ kind: 'build', ...place, parentHash: this.#parts.replica.final.blockHash, mayBeEmpty });
+    this.#building = slot;
+    this.#parts.out.apply({ kind: 'build', ...slot, parentHash: this.#parts.replica.final.blockHash, mayBeEmpty });
   }
 
   /** What the group voted for or was offered under an earlier leader: a new one goes on with it. */
-  #blockToAdopt(place: Place, now: number): ProposedBlock | 'wait' | null {
-    const offers = this.#parts.offers.at(place.height, place.view);
+  #blockToAdopt(slot: Slot, now: number): ProposedBlock | 'wait' | null {
+    const prePrepares = this.#parts.prePrepares.at(slot.height, slot.view);
     const hashes = new Set([
-      ...this.#parts.tally.votedIn(this.#parts.group, { phase: 'prepare', ...place }),
-      ...offers.map(({ proposal }) => proposal.blockHash),
+      ...this.#parts.tally.votedIn(this.#parts.group, { phase: 'prepare', ...slot }),
+      ...prePrepares.map(({ proposal }) => proposal.blockHash),
     ]);
     for (const hash of hashes) {
-      const block = this.#parts.replica.body(hash) ?? offers.find(({ proposal }) => proposal.blockHash === hash)?.block;
+      const block = this.#parts.replica.body(hash) ?? prePrepares.find(({ proposal }) => proposal.blockHash === hash)?.block;
       if (block === undefined) {
         // Perhaps there is no such block: one member alone may have voted for it.
         if (now >= this.#waitsUntil) continue;
         this.#options.wantBody(hash);
         return 'wait';
       }
-      if (block.view !== place.view || block.parentHash !== this.#parts.replica.final.blockHash) continue;
+      if (block.view !== slot.view || block.parentHash !== this.#parts.replica.final.blockHash) continue;
       const verdict = this.#parts.replica.verdict(block);
       if (verdict === undefined) return 'wait';
       if (verdict) return block;
@@ -99,7 +99,7 @@ export class Proposer {
   }
 
   /** The ledger built a block for a place, or had nothing to put into one. */
-  onBuilt({ height, view }: Place, block: ProposedBlock | null, now: number): void {
+  onBuilt({ height, view }: Slot, block: ProposedBlock | null, now: number): void {
     if (this.#building?.height !== height || this.#building.view !== view) return;
     this.#building = null;
     // Nothing to put into a block: the ledger tells when that changes.
@@ -121,11 +121,11 @@ export class Proposer {
     const signed = this.#parts.book.propose(block.height, view, block.hash);
     if (signed.outcome === 'refused') return;
     if (signed.outcome === 'new') this.#parts.out.persist({ kind: 'proposal', proposal: signed.value });
-    const offer: Offer = { proposal: signed.value, block, groupVote: null };
-    this.#parts.offers.add(offer);
-    this.#options.onProposed(offer);
+    const prePrepare: PrePrepare = { proposal: signed.value, block, groupVote: null };
+    this.#parts.prePrepares.add(prePrepare);
+    this.#options.onProposed(prePrepare);
     if (isBuilt) this.#parts.replica.onBuilt(signed.value, block);
     else this.#parts.replica.onProposal(signed.value, block);
-    this.#options.onFollowed(offer);
+    this.#options.onFollowed(prePrepare);
   }
 }

@@ -9,6 +9,7 @@ export class StepOutput {
   #persist: DurableRecord[] = [];
   #send = new Map<MemberId, Message[]>();
   #apply: Action[] = [];
+  readonly #transitions: string[] = [];
 
   constructor(self: MemberId) {
     this.#self = self;
@@ -36,6 +37,14 @@ export class StepOutput {
 
   apply(action: Action): void {
     this.#apply.push(action);
+  }
+
+  transition(line: string): void {
+    this.#transitions.push(`member ${this.#self} ${line}`);
+  }
+
+  takeTransitions(): readonly string[] {
+    return this.#transitions.splice(0);
   }
 
   send(to: MemberId, message: Message): void {

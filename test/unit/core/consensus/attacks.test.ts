@@ -9,7 +9,7 @@ import type { Action } from '../../../../core/consensus/rbft/effects.ts';
 import { RbftMachine } from '../../../../core/consensus/rbft/machine.ts';
 import { isAuthentic, type Message } from '../../../../core/consensus/rbft/message.ts';
 import type { DurableRecord } from '../../../../core/consensus/record.ts';
-import type { NewView, ProvenStatement } from '../../../../core/consensus/view-change.ts';
+import type { NewView, ProvenViewChange } from '../../../../core/consensus/view-change.ts';
 import type { Certificate, MemberVote, Phase } from '../../../../core/consensus/vote.ts';
 import {
   blockOf,
@@ -23,8 +23,8 @@ import {
   proposal,
   quorumOf,
   signerOf,
-  statement,
   verify,
+  viewChange,
 } from '../../../kit/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
@@ -38,7 +38,7 @@ class Victim {
   machine: RbftMachine;
   readonly records: DurableRecord[] = [];
   readonly votes = new Map<string, string>();
-  statements: ProvenStatement[] = [];
+  viewChanges: ProvenViewChange[] = [];
   final = 0;
 
   constructor() {
@@ -51,12 +51,12 @@ class Victim {
     return this.#pump();
   }
 
-  offer(block: ProposedBlock, view: number): this {
+  prePrepare(block: ProposedBlock, view: number): this {
     const primary = committee.primaryOf(view);
     const proposer = committee.members(primary)[0] ?? 0;
     const signed = proposal(committee, proposer, block.height, view, block.hash);
     const vote = groupVote(committee, primary, { phase: 'prepare', height: block.height, view, blockHash: block.hash });
-    return this.hear({ kind: 'offer', offer: { proposal: signed, block, groupVote: vote } });
+    return this.hear({ kind: 'pre-prepare', prePrepare: { proposal: signed, block, groupVote: vote } });
   }
 
   certify(phase: Phase, block: ProposedBlock, view: number): this {
@@ -71,7 +71,7 @@ class Victim {
     return this;
   }
 
-  owe(): this {
+  expect(): this {
     this.machine.step({ kind: 'executable', waits: true });
     return this.#pump();
   }
@@ -104,8 +104,8 @@ class Victim {
 
   #observe(message: Message): void {
     if (message.kind === 'vote') this.#count(message.vote);
-    if (message.kind === 'statement' && message.proven.statement.member === self && !this.statements.includes(message.proven))
-      this.statements.push(message.proven);
+    if (message.kind === 'view-change' && message.proven.viewChange.member === self && !this.viewChanges.includes(message.proven))
+      this.viewChanges.push(message.proven);
   }
 
   #count(vote: MemberVote): void {
@@ -127,8 +127,8 @@ function prove(phase: Phase, block: ProposedBlock, view: number): Certificate {
 
 /** A NEW-VIEW by members of groups 0 to 2: none of them is the victim's. */
 function enter(view: number, lock: Certificate | null = null, final: Certificate | null = null): Message {
-  const statements = quorumOf(committee).map((member) => statement(committee, member, view, final, lock));
-  return { kind: 'new-view', newView: newViewOf(view, statements, { finalCertificate: final, lockCertificate: lock }) };
+  const viewChanges = quorumOf(committee).map((member) => viewChange(committee, member, view, final, lock));
+  return { kind: 'new-view', newView: newViewOf(view, viewChanges, { finalCertificate: final, lockCertificate: lock }) };
 }
 
 const a = blockOf(1, 1);
@@ -137,59 +137,59 @@ const c = blockOf(3, 1, 2);
 
 describe('V1: a NEW-VIEW that hides', () => {
   const lock = prove('prepare', a, 0);
-  const honest = quorumOf(committee).map((member) => statement(committee, member, 1, null, lock));
+  const honest = quorumOf(committee).map((member) => viewChange(committee, member, 1, null, lock));
 
   test.each<[string, NewView]>([
     ['the lock', newViewOf(1, honest)],
-    ['the statements with it', newViewOf(1, honest.slice(2))],
+    ['the VIEW-CHANGEs with it', newViewOf(1, honest.slice(2))],
     [
       'it behind a lock that is not proven',
-      newViewOf(1, [statement(committee, 0, 1, null, null, { lock: { view: 0, blockHash: b.hash } }), ...honest.slice(1)], {
+      newViewOf(1, [viewChange(committee, 0, 1, null, null, { lock: { view: 0, blockHash: b.hash } }), ...honest.slice(1)], {
         lockCertificate: lock,
       }),
     ],
     [
       'a final height',
-      newViewOf(1, [statement(committee, 0, 1, prove('commit', a, 0), null), ...honest.slice(1)], { lockCertificate: lock }),
+      newViewOf(1, [viewChange(committee, 0, 1, prove('commit', a, 0), null), ...honest.slice(1)], { lockCertificate: lock }),
     ],
   ])('%s is not entered, and its block not prepared', (_, newView) => {
-    const victim = new Victim().offer(a, 0).certify('prepare', a, 0).hear({ kind: 'new-view', newView }).offer(b, 1);
+    const victim = new Victim().prePrepare(a, 0).certify('prepare', a, 0).hear({ kind: 'new-view', newView }).prePrepare(b, 1);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
     expect(victim.machine.status.lock?.blockHash).toBe(a.hash);
   });
 
   test('the block that it locks is prepared, and no other', () => {
-    const victim = new Victim().hear(enter(1, lock)).offer(b, 1);
+    const victim = new Victim().hear(enter(1, lock)).prePrepare(b, 1);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
-    expect(new Victim().hear(enter(1, lock)).offer(a, 1).vote('prepare', 1, 1)).toBe(a.hash);
+    expect(new Victim().hear(enter(1, lock)).prePrepare(a, 1).vote('prepare', 1, 1)).toBe(a.hash);
   });
 
   test('a block dated back to escape the clock is not prepared', () => {
-    expect(new Victim().hear(enter(1)).offer(a, 1).vote('prepare', 1, 1)).toBeUndefined();
-    expect(new Victim().hear(enter(1)).offer(b, 1).vote('prepare', 1, 1)).toBe(b.hash);
+    expect(new Victim().hear(enter(1)).prePrepare(a, 1).vote('prepare', 1, 1)).toBeUndefined();
+    expect(new Victim().hear(enter(1)).prePrepare(b, 1).vote('prepare', 1, 1)).toBe(b.hash);
   });
 
   test('below the height that others have, nothing is prepared', () => {
-    const victim = new Victim().hear(enter(1, null, prove('commit', a, 0))).offer(b, 1);
+    const victim = new Victim().hear(enter(1, null, prove('commit', a, 0))).prePrepare(b, 1);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
   });
 });
 
 describe('V2: votes and locks', () => {
-  test('after a statement for a view nothing is signed below it, also after a restart', () => {
-    const victim = new Victim().owe().offer(a, 0).wait(1_600);
-    expect(victim.statements.map(({ statement: said }) => said.newView)).toEqual([1]);
+  test('after a VIEW-CHANGE for a view nothing is signed below it, also after a restart', () => {
+    const victim = new Victim().expect().prePrepare(a, 0).wait(1_600);
+    expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([1]);
     for (const attacked of [victim, victim.restart()]) {
-      attacked.certify('prepare', a, 0).offer(blockOf(9, 1), 0);
+      attacked.certify('prepare', a, 0).prePrepare(blockOf(9, 1), 0);
       expect(attacked.vote('commit', 1, 0)).toBeUndefined();
       expect(attacked.machine.status.lock).toBeNull();
     }
   });
 
   test('a certificate of its own view or a higher one is committed to, without a NEW-VIEW', () => {
-    const victim = new Victim().owe().wait(1_600).certify('prepare', b, 1);
+    const victim = new Victim().expect().wait(1_600).certify('prepare', b, 1);
     expect(victim.vote('commit', 1, 1)).toBe(b.hash);
     victim.certify('prepare', c, 4);
     expect(victim.vote('commit', 1, 4)).toBe(c.hash);
@@ -201,46 +201,46 @@ describe('V2: votes and locks', () => {
 
   test('that certificate permits no PREPARE there', () => {
     const victim = new Victim().certify('prepare', b, 1);
-    expect(victim.offer(blockOf(8, 1, 1), 1).vote('prepare', 1, 1)).toBeUndefined();
+    expect(victim.prePrepare(blockOf(8, 1, 1), 1).vote('prepare', 1, 1)).toBeUndefined();
   });
 
   test('a NEW-VIEW permits PREPARE against its own lock, and does not clear it', () => {
-    const victim = new Victim().certify('prepare', a, 0).hear(enter(1)).offer(b, 1);
+    const victim = new Victim().certify('prepare', a, 0).hear(enter(1)).prePrepare(b, 1);
     expect(victim.vote('prepare', 1, 1)).toBe(b.hash);
     expect(victim.machine.status.lock?.blockHash).toBe(a.hash);
-    victim.owe().wait(3_200);
-    expect(victim.statements.at(-1)?.statement.lock).toEqual({ view: 0, blockHash: a.hash });
+    victim.expect().wait(3_200);
+    expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
   test('without a NEW-VIEW nothing is prepared in a view above 0, unless a block became final in it', () => {
     const next = blockOf(5, 2, 1, b.hash);
-    expect(new Victim().offer(b, 1).vote('prepare', 1, 1)).toBeUndefined();
+    expect(new Victim().prePrepare(b, 1).vote('prepare', 1, 1)).toBeUndefined();
     const victim = new Victim().hear({ kind: 'blocks', blocks: [{ block: b, certificate: prove('commit', b, 1) }] });
     expect(victim.final).toBe(1);
-    expect(victim.offer(next, 1).vote('prepare', 2, 1)).toBe(next.hash);
+    expect(victim.prePrepare(next, 1).vote('prepare', 2, 1)).toBe(next.hash);
     const other = new Victim().hear(enter(2)).hear({ kind: 'blocks', blocks: [{ block: b, certificate: prove('commit', b, 1) }] });
     expect(other.machine.status.view).toBe(2);
   });
 
   test('having prepared one hash does not forbid to commit to another', () => {
-    const victim = new Victim().offer(a, 0).certify('prepare', blockOf(7, 1), 0);
+    const victim = new Victim().prePrepare(a, 0).certify('prepare', blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
     expect(victim.vote('commit', 1, 0)).toBe(hashOf(7));
   });
 
   test('a second proposal for a place is not prepared, before or after a restart', () => {
-    const victim = new Victim().offer(a, 0).offer(blockOf(7, 1), 0).restart().offer(blockOf(7, 1), 0);
+    const victim = new Victim().prePrepare(a, 0).prePrepare(blockOf(7, 1), 0).restart().prePrepare(blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
   });
 
-  test('a lock survives a restart and is in the next statement', () => {
-    const victim = new Victim().certify('prepare', a, 0).restart().owe().wait(1_600);
-    expect(victim.statements.at(-1)?.statement.lock).toEqual({ view: 0, blockHash: a.hash });
+  test('a lock survives a restart and is in the next VIEW-CHANGE', () => {
+    const victim = new Victim().certify('prepare', a, 0).restart().expect().wait(1_600);
+    expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
   test('a block becomes final by a certificate of any view, and clears the lock of its height only', () => {
     const next = blockOf(5, 2, 0, a.hash);
-    const victim = new Victim().offer(a, 0).certify('commit', a, 0).offer(next, 0).certify('prepare', next, 0);
+    const victim = new Victim().prePrepare(a, 0).certify('commit', a, 0).prePrepare(next, 0).certify('prepare', next, 0);
     expect(victim.machine.status.final.height).toBe(1);
     expect(victim.machine.status.lock?.blockHash).toBe(next.hash);
     victim.certify('commit', a, 0);
@@ -289,14 +289,14 @@ describe('a leader', () => {
 });
 
 test('who polls is sent the blocks of the present view, not those that a group proposes for views to come, and not as often as it asks', () => {
-  const victim = new Victim().offer(a, 0);
-  for (let view = 1; view < 20; view += 4) victim.offer(blockOf(100 + view, 1, view), view);
+  const victim = new Victim().prePrepare(a, 0);
+  for (let view = 1; view < 20; view += 4) victim.prePrepare(blockOf(100 + view, 1, view), view);
   let offered: string[] = [];
   const poll = (ticks: number) => {
     for (let tick = 0; tick < ticks; tick++) {
       victim.machine.step({ kind: 'messages', from: 4, messages: [{ kind: 'poll', finalHeight: 0, view: 0, isEntered: true }] });
       const said = (victim.machine.ready()?.send ?? []).flatMap(({ to, messages }) => (to === 4 ? messages : []));
-      offered = [...offered, ...said.flatMap((message) => (message.kind === 'offer' ? [message.offer.block.hash] : []))];
+      offered = [...offered, ...said.flatMap((message) => (message.kind === 'pre-prepare' ? [message.prePrepare.block.hash] : []))];
       victim.machine.advance();
       victim.machine.tick();
     }
@@ -307,7 +307,7 @@ test('who polls is sent the blocks of the present view, not those that a group p
 
 describe('V3: who is followed', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
-    members.map((member) => ({ kind: 'statement', proven: statement(committee, member, view, null, null) }));
+    members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
   test('F groups that left are not, F + 1 are', () => {
     const victim = new Victim().hear(...leave([0, 1, 2], 7));
@@ -316,24 +316,24 @@ describe('V3: who is followed', () => {
     expect(victim.machine.status.view).toBe(0);
     victim.hear(...leave([4], 9));
     expect(victim.machine.status.view).toBe(7);
-    expect(victim.statements.map(({ statement: said }) => said.newView)).toEqual([7]);
+    expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([7]);
   });
 
   test('alone it leaves for the next view, and no further', () => {
-    const victim = new Victim().owe().wait(120_000);
+    const victim = new Victim().expect().wait(120_000);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.machine.status.isEntered).toBe(false);
   });
 
   test('with a quorum it goes on, later each time', () => {
-    const victim = new Victim().owe().wait(1_600);
+    const victim = new Victim().expect().wait(1_600);
     victim.hear(...leave(quorumOf(committee), 1)).wait(2_900);
     expect(victim.machine.status.view).toBe(1);
     victim.wait(200);
     expect(victim.machine.status.view).toBe(2);
   });
 
-  test('an older statement of a member does not take the place of its highest', () => {
+  test('an older VIEW-CHANGE of a member does not take the place of its highest', () => {
     const victim = new Victim().hear(...leave([0, 1], 5), ...leave([0, 1], 2), ...leave([3, 4], 5));
     expect(victim.machine.status.view).toBe(5);
   });
@@ -345,8 +345,8 @@ describe('V4: the view timer', () => {
   });
 
   test.each<[string, (victim: Victim) => Victim]>([
-    ['an executable transaction', (victim) => victim.owe()],
-    ['a proposal', (victim) => victim.offer(a, 0)],
+    ['an executable transaction', (victim) => victim.expect()],
+    ['a proposal', (victim) => victim.prePrepare(a, 0)],
     ['a lock', (victim) => victim.certify('prepare', a, 0)],
   ])('runs for %s', (_, begin) => {
     const victim = begin(new Victim()).wait(1_450);
@@ -361,7 +361,7 @@ describe('V4: the view timer', () => {
   });
 
   test('a final block resets it', () => {
-    const victim = new Victim().owe().wait(1_400).offer(a, 0).certify('commit', a, 0).wait(1_400);
+    const victim = new Victim().expect().wait(1_400).prePrepare(a, 0).certify('commit', a, 0).wait(1_400);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.wait(200).machine.status.view).toBe(1);
   });
@@ -371,11 +371,11 @@ describe('epochs', () => {
   test('after the block that ends the epoch nothing is signed any more', () => {
     const last = { ...a, nextMembers: committee.keys };
     const next = blockOf(5, 2, 0, a.hash);
-    const victim = new Victim().offer(last, 0).certify('commit', last, 0);
-    expect(victim.machine.status.isOver).toBe(true);
-    victim.offer(next, 0).certify('prepare', next, 0).owe().wait(60_000);
+    const victim = new Victim().prePrepare(last, 0).certify('commit', last, 0);
+    expect(victim.machine.status.isEpochOver).toBe(true);
+    victim.prePrepare(next, 0).certify('prepare', next, 0).expect().wait(60_000);
     expect([...victim.votes.keys()].filter((key) => key.includes(' 2 '))).toEqual([]);
-    expect(victim.statements).toEqual([]);
-    expect(victim.restart().machine.status.isOver).toBe(true);
+    expect(victim.viewChanges).toEqual([]);
+    expect(victim.restart().machine.status.isEpochOver).toBe(true);
   });
 });

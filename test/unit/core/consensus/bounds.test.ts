@@ -101,7 +101,8 @@ test('bodies of blocks that are not final are kept up to a size together', () =>
     output: {
       persist: () => undefined,
       voted: () => undefined,
-      stated: () => undefined,
+      viewChangeSigned: () => undefined,
+      transition: () => undefined,
       execute: () => undefined,
       finalized: () => undefined,
       bodyWanted: () => undefined,

@@ -94,9 +94,9 @@ class Group {
     for (const [member, raft] of this.members) {
       if (this.#hasLiar && raft.leader === liar) this.#aggrieved.add(member);
       else if (raft.leader !== null) this.#aggrieved.delete(member);
-      raft.setGrievance(this.#aggrieved.has(member) || (raft.leader !== null && raft.leader === this.owing));
+      raft.setLeaderSuspected(this.#aggrieved.has(member) || (raft.leader !== null && raft.leader === this.owing));
       raft.tick();
-      raft.flushReply();
+      raft.flushAck();
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Proofs of misbehaviour: what proves it, and that nobody is framed with what an honest member signs. */
 import { describe, expect, test } from 'vitest';
 import { accusedBy, type Evidence, isProof } from '../../../../core/consensus/evidence.ts';
-import { certificate, committeeOf, hashOf, memberVote, proposal, statement, verify } from '../../../kit/consensus-scene.ts';
+import { certificate, committeeOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
 const holds = (evidence: Evidence) => isProof(committee, verify, evidence);
@@ -63,36 +63,36 @@ describe('amnesia', () => {
   const older = certificate(committee, 'prepare', { height: 2, view: 0, blockHash: hashOf(2) });
   const own = certificate(committee, 'commit', { height: 2, view: 1, blockHash: hashOf(2) });
   const commit = vote(0, 'commit', 2, 1, 2);
-  const amnesia = (statementOf: ReturnType<typeof statement>, of = commit): Evidence => ({
+  const amnesia = (viewChangeOf: ReturnType<typeof viewChange>, of = commit): Evidence => ({
     kind: 'amnesia',
     commit: of,
-    statement: statementOf.statement,
+    viewChange: viewChangeOf.viewChange,
   });
 
   test.each([
-    ['no lock', statement(committee, 0, 3, parent, null)],
-    ['the height before', statement(committee, 0, 3, null, null)],
-    ['a lock of a lower view', statement(committee, 0, 3, parent, older)],
-    ['another lock of the same view', statement(committee, 0, 3, parent, rival)],
-  ])('is a later statement with %s', (_, forgetful) => {
+    ['no lock', viewChange(committee, 0, 3, parent, null)],
+    ['the height before', viewChange(committee, 0, 3, null, null)],
+    ['a lock of a lower view', viewChange(committee, 0, 3, parent, older)],
+    ['another lock of the same view', viewChange(committee, 0, 3, parent, rival)],
+  ])('is a later VIEW-CHANGE with %s', (_, forgetful) => {
     expect(holds(amnesia(forgetful))).toBe(true);
   });
 
   test.each([
-    ['the lock', statement(committee, 0, 3, parent, lock)],
-    ['a lock of a higher view', statement(committee, 0, 3, parent, later)],
-    ['finality of the block', statement(committee, 0, 3, own, null)],
-  ])('is not a statement with %s', (_, honest) => {
+    ['the lock', viewChange(committee, 0, 3, parent, lock)],
+    ['a lock of a higher view', viewChange(committee, 0, 3, parent, later)],
+    ['finality of the block', viewChange(committee, 0, 3, own, null)],
+  ])('is not a VIEW-CHANGE with %s', (_, honest) => {
     expect(holds(amnesia(honest))).toBe(false);
   });
 
   test('needs a COMMIT of the same member in a lower view, and both signatures', () => {
-    const forgetful = statement(committee, 0, 3, parent, null);
+    const forgetful = viewChange(committee, 0, 3, parent, null);
     expect(holds(amnesia(forgetful, vote(1, 'commit', 2, 1, 2)))).toBe(false);
     expect(holds(amnesia(forgetful, { ...vote(1, 'commit', 2, 1, 2), member: 0 }))).toBe(false);
     expect(holds(amnesia(forgetful, vote(0, 'prepare', 2, 1, 2)))).toBe(false);
     expect(holds(amnesia(forgetful, vote(0, 'commit', 2, 3, 2)))).toBe(false);
-    const forged = { ...forgetful, statement: { ...forgetful.statement, newView: 4 } };
+    const forged = { ...forgetful, viewChange: { ...forgetful.viewChange, newView: 4 } };
     expect(holds(amnesia(forged))).toBe(false);
   });
 });

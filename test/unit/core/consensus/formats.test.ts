@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { proposalBytes } from '../../../../core/consensus/proposal.ts';
 import { termVoteBytes } from '../../../../core/consensus/raft/raft.ts';
-import { statementBytes } from '../../../../core/consensus/view-change.ts';
+import { viewChangeBytes } from '../../../../core/consensus/view-change.ts';
 import { voteBytes } from '../../../../core/consensus/vote.ts';
 import { committeeOf, hashOf } from '../../../kit/consensus-scene.ts';
 
@@ -29,8 +29,8 @@ describe('signed bytes', () => {
   test('statements, with a lock and without', () => {
     const said = { member: 4, newView: 3, finalHeight: 6, finalHash: hashOf(0xcc) };
     const start = `0x${inNetwork('vouchsafe:rbft:statement:1')}${u16(1)}${u16(4)}${u64(3)}${u64(6)}${hash(0xcc)}`;
-    expect(toHex(statementBytes(committee, 1, { ...said, lock: null }))).toBe(`${start}00`);
-    expect(toHex(statementBytes(committee, 1, { ...said, lock: { view: 2, blockHash: hashOf(0xdd) } }))).toBe(
+    expect(toHex(viewChangeBytes(committee, 1, { ...said, lock: null }))).toBe(`${start}00`);
+    expect(toHex(viewChangeBytes(committee, 1, { ...said, lock: { view: 2, blockHash: hashOf(0xdd) } }))).toBe(
       `${start}01${u64(2)}${hash(0xdd)}`,
     );
   });

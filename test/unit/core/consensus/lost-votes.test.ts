@@ -18,8 +18,8 @@ import {
   proposal,
   quorumOf,
   signerOf,
-  statement,
   verify,
+  viewChange,
 } from '../../../kit/consensus-scene.ts';
 
 const committee = committeeOf(4, 3);
@@ -38,9 +38,9 @@ class Forgetful {
   readonly actions: Action['kind'][] = [];
   nonce = -1;
 
-  constructor(left: readonly DurableRecord[] = [], mustAsk = true) {
+  constructor(left: readonly DurableRecord[] = [], needsRecovery = true) {
     this.records = [...left];
-    this.machine = new RbftMachine({ committee, self, epochStart, sign: signerOf(self), random: () => 7, restored: left, mustAsk });
+    this.machine = new RbftMachine({ committee, self, epochStart, sign: signerOf(self), random: () => 7, restored: left, needsRecovery });
     this.wait(tickMs);
   }
 
@@ -67,7 +67,7 @@ class Forgetful {
       finalCertificate: null,
       lockCertificate: null,
       votes: [],
-      statement: null,
+      viewChange: null,
       proposals: [],
       ...of,
     };
@@ -78,11 +78,11 @@ class Forgetful {
     return this.wait(tickMs);
   }
 
-  offer(offered: ProposedBlock, view: number): this {
+  prePrepare(offered: ProposedBlock, view: number): this {
     const primary = committee.primaryOf(view);
     const vote = groupVote(committee, primary, { phase: 'prepare', ...place(offered, view) });
     const signed = proposal(committee, committee.members(primary)[0] ?? 0, offered.height, view, offered.hash);
-    return this.hear(0, { kind: 'offer', offer: { proposal: signed, block: offered, groupVote: vote } });
+    return this.hear(0, { kind: 'pre-prepare', prePrepare: { proposal: signed, block: offered, groupVote: vote } });
   }
 
   enter(view: number): this {
@@ -90,7 +90,7 @@ class Forgetful {
       kind: 'new-view',
       newView: newViewOf(
         view,
-        quorumOf(committee).map((member) => statement(committee, member, view, null, null)),
+        quorumOf(committee).map((member) => viewChange(committee, member, view, null, null)),
       ),
     });
   }
@@ -98,7 +98,7 @@ class Forgetful {
   get signed(): string[] {
     return this.records.flatMap((record) => {
       if (record.kind === 'vote') return [`${record.vote.phase} ${record.vote.view}`];
-      return record.kind === 'statement' ? [`statement ${record.proven.statement.newView}`] : [];
+      return record.kind === 'view-change' ? [`VIEW-CHANGE ${record.proven.viewChange.newView}`] : [];
     });
   }
 
@@ -132,7 +132,7 @@ describe('a member whose log was cut', () => {
     member.wait(resendMs);
     expect(asked()).toHaveLength(22);
     member.machine.step({ kind: 'executable', waits: true });
-    member.offer(block, 0).wait(20_000);
+    member.prePrepare(block, 0).wait(20_000);
     expect(member.signed).toEqual([]);
     expect(member.machine.status.isMute).toBe(true);
   });
@@ -146,10 +146,10 @@ describe('a member whose log was cut', () => {
   test('signs nothing in a view that it may have been in, and goes on in a later one', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     expect(member.machine.status).toMatchObject({ isMute: false, view: 5, isEntered: false });
-    expect(member.records.at(-1)).not.toMatchObject({ kind: 'statement' });
-    member.enter(4).offer(blockOf(2, 1, 4), 4);
+    expect(member.records.at(-1)).not.toMatchObject({ kind: 'view-change' });
+    member.enter(4).prePrepare(blockOf(2, 1, 4), 4);
     expect(member.signed).toEqual([]);
-    member.enter(8).offer(blockOf(3, 1, 8), 8);
+    member.enter(8).prePrepare(blockOf(3, 1, 8), 8);
     expect(member.signed).toEqual(['prepare 8']);
   });
 
@@ -159,7 +159,7 @@ describe('a member whose log was cut', () => {
     expect(member.signed).toEqual([]);
     member.machine.step({ kind: 'executable', waits: true });
     member.wait(60_000);
-    expect(member.signed).toEqual(['statement 6']);
+    expect(member.signed).toEqual(['VIEW-CHANGE 6']);
   });
 
   test('stands there after a restart, too', () => {
@@ -168,7 +168,7 @@ describe('a member whose log was cut', () => {
       const again = new Forgetful(left, false);
       expect(again.machine.status).toMatchObject({ isMute: false, view: 5, isEntered: false });
       again.machine.step({ kind: 'executable', waits: true });
-      expect(again.wait(60_000).signed).toEqual(['statement 6']);
+      expect(again.wait(60_000).signed).toEqual(['VIEW-CHANGE 6']);
     }
   });
 
@@ -192,8 +192,8 @@ describe('a member whose log was cut', () => {
     expect(member.machine.status.lock?.blockHash).toBe(block.hash);
     member.machine.step({ kind: 'executable', waits: true });
     member.wait(60_000);
-    expect(member.records.findLast(({ kind }) => kind === 'statement')).toMatchObject({
-      proven: { statement: { newView: 4, lock: { view: 2, blockHash: block.hash } } },
+    expect(member.records.findLast(({ kind }) => kind === 'view-change')).toMatchObject({
+      proven: { viewChange: { newView: 4, lock: { view: 2, blockHash: block.hash } } },
     });
   });
 
@@ -209,7 +209,7 @@ describe('a member whose log was cut', () => {
     const member = new Forgetful().answered(quorum);
     let parent = genesisHash;
     for (let height = 1; height <= 3; height++) {
-      expect(member.actions.includes('votes-asked')).toBe(height > 2);
+      expect(member.actions.includes('recovered')).toBe(height > 2);
       const next = blockOf(height, height, 0, parent);
       member.hear(0, { kind: 'blocks', blocks: [{ block: next, certificate: certificate(committee, 'commit', place(next, 0)) }] });
       parent = next.hash;
@@ -224,18 +224,18 @@ describe('a member whose log was cut', () => {
 
 describe('a vote that others know of', () => {
   const vote = memberVote(committee, self, { phase: 'prepare', ...place(block, 0) });
-  const left = statement(committee, self, 3, null, null);
+  const left = viewChange(committee, self, 3, null, null);
 
   test.each<[string, Partial<Known>]>([
     ['a vote', { votes: [vote] }],
-    ['a statement', { statement: left.statement }],
+    ['a VIEW-CHANGE', { viewChange: left.viewChange }],
   ])('and that is not in the log: %s. Then nothing is signed any more', (_, known) => {
     const member = new Forgetful().answered([4], known).answered(quorum);
     expect(member.actions).toContain('votes-lost');
     expect(member.machine.status.isMute).toBe(true);
     member
       .enter(8)
-      .offer(blockOf(3, 1, 8), 8)
+      .prePrepare(blockOf(3, 1, 8), 8)
       .wait(60_000);
     expect(member.signed).toEqual([]);
     expect(neededRecords(member.records, 10).filter(({ kind }) => kind === 'lost')).toHaveLength(1);
@@ -244,10 +244,10 @@ describe('a vote that others know of', () => {
   test('and that is in the log, is no reason to stop', () => {
     const log: DurableRecord[] = [
       { kind: 'vote', vote },
-      { kind: 'statement', proven: left },
+      { kind: 'view-change', proven: left },
     ];
-    const older = statement(committee, self, 2, null, null).statement;
-    const member = new Forgetful(log).answered([4], { votes: [vote], statement: older }).answered(quorum, { statement: left.statement });
+    const older = viewChange(committee, self, 2, null, null).viewChange;
+    const member = new Forgetful(log).answered([4], { votes: [vote], viewChange: older }).answered(quorum, { viewChange: left.viewChange });
     expect(member.machine.status.isMute).toBe(false);
     expect(member.actions).not.toContain('votes-lost');
   });

@@ -1,4 +1,5 @@
 /** The runtime against a ledger and a log of its own: what it writes at the turn of an epoch, how it starts again, and how much it sends at a time. */
+
 import { describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { firstFitting } from '../../../../core/consensus/fitting.ts';
@@ -10,6 +11,7 @@ import {
   transactionSpreadMs,
 } from '../../../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../../../core/consensus/proposal.ts';
+import { termVoteBytes } from '../../../../core/consensus/raft/raft.ts';
 import { isAuthentic, type Message } from '../../../../core/consensus/rbft/message.ts';
 import type { DurableRecord } from '../../../../core/consensus/record.ts';
 import { neededRecords } from '../../../../core/consensus/record-compaction.ts';
@@ -38,6 +40,7 @@ class Node {
   readonly reads: number[] = [];
   /** Ends a read that takes long; null where they are over at once. */
   endRead: (() => void) | null = null;
+  readonly lines: string[] = [];
   readonly refused: Hex[] = [];
   /** What had its signatures checked. */
   readonly checked: Message['kind'][] = [];
@@ -45,7 +48,7 @@ class Node {
   height = 0;
   lost = 0;
 
-  constructor(log: DurableRecord[]) {
+  constructor(log: DurableRecord[], key = own) {
     this.log = log;
     const node = this;
     const ledger: ConsensusLedger = {
@@ -73,7 +76,8 @@ class Node {
     this.runtime = new Runtime({
       genesisHash,
       members: committee.keys,
-      key: own,
+      key,
+      onTransition: (line) => this.lines.push(line),
       sign: signerOf(self),
       verify,
       isWellFormed: () => true,
@@ -93,8 +97,8 @@ class Node {
       send: (to, envelope) => this.sent.push({ to, envelope }),
       onRefused: (from) => this.refused.push(from),
       onEvidence: () => undefined,
-      mustAsk: false,
-      onAsked: () => undefined,
+      needsRecovery: false,
+      onRecovered: () => undefined,
       onVotesLost: () => this.lost++,
     });
   }
@@ -105,13 +109,13 @@ const final: DurableRecord = { kind: 'final', certificate: certificate(committee
 const nextCommittee = committeeOf(4, 3, 1);
 
 /** Gives a node the proposal of a block in view 0. */
-function offer(node: Node, of: typeof committee, block: ProposedBlock): void {
+function prePrepare(node: Node, of: typeof committee, block: ProposedBlock): void {
   const place = { height: block.height, view: 0, blockHash: block.hash };
   const vote = groupVote(of, 0, { phase: 'prepare', ...place });
   const signed = proposal(of, 0, block.height, 0, block.hash);
   node.runtime.receive(of.nameOf(0), {
     epoch: of.epoch,
-    messages: [{ kind: 'offer', offer: { proposal: signed, block, groupVote: vote } }],
+    messages: [{ kind: 'pre-prepare', prePrepare: { proposal: signed, block, groupVote: vote } }],
   });
 }
 
@@ -131,13 +135,13 @@ describe('a crash between the block that ends an epoch and the record of the nex
     const rival = blockOf(3, 2, 0, last.hash);
     expect(runtime.machine?.status.final.height).toBe(1);
     const node = new Node(log);
-    offer(node, nextCommittee, next);
+    prePrepare(node, nextCommittee, next);
     expect(votesIn(log)).toEqual([next.hash]);
     for (const written of [log, [...neededRecords(log, 1)], [...neededRecords(log, 0)]]) {
       const again = new Node([...written]);
       expect(again.runtime.committee.epoch).toBe(1);
       expect(again.log.filter(({ kind }) => kind === 'epoch')).toHaveLength(1);
-      offer(again, nextCommittee, rival);
+      prePrepare(again, nextCommittee, rival);
       expect(votesIn(again.log)).toEqual([next.hash]);
     }
   });
@@ -211,7 +215,7 @@ describe('what others gave to this node, perhaps to no other', () => {
   test('goes out when blocks leave it out', () => {
     const node = new Node([]);
     node.executable = waiting;
-    node.runtime.tellLeftOut();
+    node.runtime.notifyLeftOut();
     node.runtime.tick();
     expect(told(node).size).toBeGreaterThan(0);
   });
@@ -266,7 +270,7 @@ describe('a node that is no member', () => {
       groupVote: groupVote(committee, 0, { phase: 'prepare', ...place }),
     };
     const certified: Message = { kind: 'certificate', certificate: certificate(committee, 'prepare', place) };
-    node.runtime.receive(outsider, { epoch: 0, messages: [{ kind: 'offer', offer: offered }, certified] });
+    node.runtime.receive(outsider, { epoch: 0, messages: [{ kind: 'pre-prepare', prePrepare: offered }, certified] });
     expect(node.log).toEqual([]);
     // A block that is of no use is not even looked at; one that would be is looked at, and counts against who sent it.
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 9))] });
@@ -284,7 +288,7 @@ test('what is settled, or was not asked for, is not checked again, whoever repea
     { kind: 'vote', vote: memberVote(committee, 0, place) },
     { kind: 'group-vote', vote: groupVote(committee, 0, place) },
     { kind: 'certificate', certificate: certificate(committee, 'commit', place) },
-    { kind: 'votes-known', nonce: 0, view: 0, finalCertificate: null, lockCertificate: null, votes: [], statement: null, proposals: [] },
+    { kind: 'votes-known', nonce: 0, view: 0, finalCertificate: null, lockCertificate: null, votes: [], viewChange: null, proposals: [] },
   );
   expect(node.checked).toEqual([]);
   say({ kind: 'vote', vote: memberVote(committee, 0, { ...place, height: 2 }) });
@@ -299,7 +303,7 @@ describe('a key whose votes are lost', () => {
     expect(node.runtime.machine).toBeNull();
     expect(node.runtime.final.height).toBe(1);
     const next = blockOf(2, 2, 0, last.hash);
-    offer(node, nextCommittee, next);
+    prePrepare(node, nextCommittee, next);
     expect(votesIn(node.log)).toEqual([]);
     const committed = certificate(nextCommittee, 'commit', { height: 2, view: 0, blockHash: next.hash });
     node.runtime.receive(committee.nameOf(0), {
@@ -318,4 +322,51 @@ test('what fits is bounded by number and by bytes, and one value always fits', (
   expect(fitting([1, 2, 3, 4], 3, 10)).toEqual([1, 2, 3]);
   expect(fitting([5, 5, 1], 3, 10)).toEqual([5, 5]);
   expect(fitting([1, 2], 3, 10)).toEqual([1, 2]);
+});
+
+const termVote = (kind: 'pre-vote' | 'vote', member: number, term: number, candidate: number) => ({
+  member,
+  signature: signerOf(member)(termVoteBytes(committee, kind, 3, term, candidate)),
+});
+const heartbeat: Message = {
+  kind: 'raft',
+  message: {
+    kind: 'append',
+    term: 2,
+    votes: [9, 10].map((member) => termVote('vote', member, 2, 9)),
+    previous: 0,
+    fresh: false,
+    entries: [],
+    commitIndex: 0,
+  },
+};
+
+test('logs each change of role, view and epoch once', () => {
+  const { runtime, lines } = new Node([]);
+  const receive = (message: Message) => runtime.receive(committee.nameOf(9), { epoch: 0, messages: [message] });
+  const wait = () => {
+    for (let tick = 0; tick < 50; tick++) runtime.tick();
+  };
+  wait();
+  for (const kind of ['pre-vote', 'vote'] as const) receive({ kind: 'raft', message: { kind, term: 1, ...termVote(kind, 9, 1, self) } });
+  wait();
+  receive(heartbeat);
+  receive(heartbeat);
+  runtime.notifyLeftOut();
+  receive({
+    kind: 'blocks',
+    blocks: [{ block: last, certificate: certificate(committee, 'commit', { height: 1, view: 1, blockHash: last.hash }) }],
+  });
+  expect(lines).toEqual([
+    'member 11 started in epoch 0 at height 0, view 0, term 0',
+    'member 11 became pre-candidate at term 0',
+    'member 11 became candidate at term 1',
+    'member 11 became leader at term 1',
+    'member 11 lost contact with the majority of its group at term 1',
+    'member 11 became follower at term 1',
+    'member 11 became follower of member 9 at term 2',
+    'member 11 started a view change to view 1: the primary keeps leaving out a transaction',
+    'member 11 entered view 1 with a COMMIT certificate',
+    'member 11 started in epoch 1 at height 1, view 0, term 0',
+  ]);
 });

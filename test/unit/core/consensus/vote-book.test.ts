@@ -28,7 +28,7 @@ describe('vote book', () => {
 
   test('a statement forbids PREPARE, COMMIT and PROPOSE in the views below it (V2)', () => {
     const votes = book();
-    expect(votes.state(3, 0, genesisHash, null).outcome).toBe('new');
+    expect(votes.signViewChange(3, 0, genesisHash, null).outcome).toBe('new');
     for (const phase of ['prepare', 'commit'] as const)
       expect([0, 2, 3].map((view) => outcomeOf(votes.vote({ phase, height: 1, view, blockHash: hashOf(1) })))).toEqual([
         'refused',
@@ -43,11 +43,11 @@ describe('vote book', () => {
   test('a statement exceeds the own view, whether stated, voted in or entered (V1)', () => {
     const votes = book();
     votes.vote({ phase: 'commit', height: 1, view: 2, blockHash: hashOf(1) });
-    expect(votes.state(2, 0, genesisHash, null).outcome).toBe('refused');
+    expect(votes.signViewChange(2, 0, genesisHash, null).outcome).toBe('refused');
     votes.enter(4);
-    expect(votes.state(4, 0, genesisHash, null).outcome).toBe('refused');
-    expect(votes.state(5, 0, genesisHash, null).outcome).toBe('new');
-    expect(votes.state(5, 0, genesisHash, null).outcome).toBe('refused');
+    expect(votes.signViewChange(4, 0, genesisHash, null).outcome).toBe('refused');
+    expect(votes.signViewChange(5, 0, genesisHash, null).outcome).toBe('new');
+    expect(votes.signViewChange(5, 0, genesisHash, null).outcome).toBe('refused');
     votes.enter(1);
     expect(votes.view).toBe(5);
   });
@@ -78,7 +78,7 @@ describe('vote book', () => {
           | { readonly kind: 'enter'; readonly view: number }
         )[] = [];
         const hashes = new Map<string, string>();
-        let highestStatement = 0;
+        let highestViewChange = 0;
         for (const { what, height, view, hash } of asks) {
           const blockHash = hashOf(hash);
           if (what === 'restart') {
@@ -94,11 +94,11 @@ describe('vote book', () => {
             votes.settle(height);
             records.push({ kind: 'settle', height });
           } else if (what === 'state') {
-            const signed = votes.state(view, 0, genesisHash, null);
+            const signed = votes.signViewChange(view, 0, genesisHash, null);
             if (signed.outcome !== 'new') continue;
-            expect(view).toBeGreaterThan(highestStatement);
-            highestStatement = view;
-            records.push({ kind: 'statement', proven: { statement: signed.value, finalCertificate: null, lockCertificate: null } });
+            expect(view).toBeGreaterThan(highestViewChange);
+            highestViewChange = view;
+            records.push({ kind: 'view-change', proven: { viewChange: signed.value, finalCertificate: null, lockCertificate: null } });
           } else {
             const key = `${what} ${height} ${view}`;
             const proposed = what === 'propose' ? votes.propose(height, view, blockHash) : null;
@@ -108,7 +108,7 @@ describe('vote book', () => {
             expect(hashes.get(key) ?? blockHash).toBe(blockHash);
             hashes.set(key, blockHash);
             if (outcome === 'known') continue;
-            expect(view).toBeGreaterThanOrEqual(highestStatement);
+            expect(view).toBeGreaterThanOrEqual(highestViewChange);
             if (proposed?.outcome === 'new') records.push({ kind: 'proposal', proposal: proposed.value });
             if (voted?.outcome === 'new') records.push({ kind: 'vote', vote: voted.value });
           }
@@ -121,7 +121,7 @@ describe('vote book', () => {
   test('a COMMIT that is followed by a statement without its lock would be amnesia; the book leaves locks to the replica', () => {
     const votes = book();
     const commit = votes.vote({ phase: 'commit', height: 1, view: 0, blockHash: hashOf(1) });
-    const bare = votes.state(1, 0, genesisHash, null);
+    const bare = votes.signViewChange(1, 0, genesisHash, null);
     if (commit.outcome !== 'new' || bare.outcome !== 'new') throw new Error('both are signed');
     expect(forgets(bare.value, commit.value)).toBe(true);
   });

@@ -22,7 +22,7 @@ import {
 } from '../../../../core/ledger/system-transactions.ts';
 import { ledgerCommon, transactionDecoder } from '../../../../core/ledger/transaction.ts';
 import { type ListedValidator, membersOf, type ValidatorList } from '../../../../core/ledger/validators.ts';
-import { certificate as certificateOf, hashOf, memberVote, proposal, statement, verify } from '../../../kit/consensus-scene.ts';
+import { certificate as certificateOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
 import { compileContract, memoryStore, testWallet } from '../../../kit/ledger-network.ts';
 import { listed, validators } from '../../../kit/listed-validators.ts';
 
@@ -282,7 +282,8 @@ describe('misbehaviour', () => {
   const amnesia = (committee: Committee): Evidence => ({
     kind: 'amnesia',
     commit: memberVote(committee, 7, ballot('commit', 1)),
-    statement: statement(committee, 7, 5, certificateOf(committee, 'commit', { height: 1, view: 0, blockHash: hashOf(9) }), null).statement,
+    viewChange: viewChange(committee, 7, 5, certificateOf(committee, 'commit', { height: 1, view: 0, blockHash: hashOf(9) }), null)
+      .viewChange,
   });
   const record = (committee: Committee, evidence: Evidence, call: Call = {}, wallet = 11, epoch = 0) =>
     signed(wallet, { to: misbehaviourAddress, data: encodeRecordCall(committee, { epoch, evidence }), ...call });
@@ -369,9 +370,9 @@ describe('misbehaviour', () => {
       {
         kind: 'amnesia',
         commit: honest,
-        statement: statement(committee, 4, 5, null, certificateOf(committee, 'prepare', { height: 2, view: 1, blockHash: hashOf(1) }), {
+        viewChange: viewChange(committee, 4, 5, null, certificateOf(committee, 'prepare', { height: 2, view: 1, blockHash: hashOf(1) }), {
           finalHeight: 1,
-        }).statement,
+        }).viewChange,
       },
     ];
     for (const evidence of forged) {

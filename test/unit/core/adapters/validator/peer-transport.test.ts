@@ -576,7 +576,7 @@ describe('a peer that misbehaves', () => {
     const socket = await member(node, caller);
     const place = { phase: 'commit', height: 1, view: 0, blockHash: `0x${'11'.repeat(32)}` } as const;
     const votes = Array.from({ length: knownVotesMax }, () => ({ ...place, member: 0, signature: new Uint8Array(64) }));
-    const proofs = { finalCertificate: null, lockCertificate: null, statement: null, proposals: [] };
+    const proofs = { finalCertificate: null, lockCertificate: null, viewChange: null, proposals: [] };
     const frame = frameOf(encodeEnvelope({ epoch: 0, messages: [{ kind: 'votes-known', nonce: 0, view: 0, votes, ...proofs }] })[0]!);
     const enough = Math.ceil(inboundRate.burst / partCostBytes / knownVotesMax);
     // While they arrive its allowance grows again, the more the slower the machine is.

@@ -193,8 +193,8 @@ describe('the consensus on a ledger that was copied', () => {
       send: () => undefined,
       onRefused: () => undefined,
       onEvidence: () => undefined,
-      mustAsk: false,
-      onAsked: () => undefined,
+      needsRecovery: false,
+      onRecovered: () => undefined,
       onVotesLost: () => undefined,
     });
 

@@ -2,66 +2,66 @@
  * What a leader owes its group: every proposal, certificate and NEW-VIEW that a follower knows of must come by the leader's log, too. A
  * leader who owes something for too long does not do its work; its heartbeats then count for nothing (raft.ts).
  */
-import { obligationMs, obligationsMax, tickMs } from '../limits.ts';
+import { expectedEntriesMax, replicationTimeoutMs, tickMs } from '../limits.ts';
 import type { Proposal } from '../proposal.ts';
 import type { LogEntry } from './message.ts';
 
-interface Obligation {
+interface ExpectedEntry {
   readonly entry: LogEntry;
   since: number;
   /** Whether the rest of the group was told: a majority deposes. */
-  isTold: boolean;
+  isBroadcast: boolean;
 }
 
-export class Obligations {
+export class ExpectedEntries {
   /** By what the entry is. */
-  readonly #owed = new Map<string, Obligation>();
+  readonly #pending = new Map<string, ExpectedEntry>();
   /** What came by the log of the present leader, or what this leader appended. */
   #done = new Set<string>();
 
   /** Something came by the leader's log, or was appended to it; whether for the first time. */
-  fulfil(entry: LogEntry): boolean {
+  markReplicated(entry: LogEntry): boolean {
     const key = keyOf(entry);
-    this.#owed.delete(key);
-    for (const [other, { entry: owed }] of this.#owed)
-      if (isFinality(owed) && finalHeightBy(entry) >= owed.certificate.height) this.#owed.delete(other);
+    this.#pending.delete(key);
+    for (const [other, { entry: pending }] of this.#pending)
+      if (isFinality(pending) && finalHeightBy(entry) >= pending.certificate.height) this.#pending.delete(other);
     if (this.#done.has(key)) return false;
-    if (this.#done.size >= obligationsMax) for (const first of [...this.#done].slice(0, 1)) this.#done.delete(first);
+    if (this.#done.size >= expectedEntriesMax) for (const first of [...this.#done].slice(0, 1)) this.#done.delete(first);
     this.#done.add(key);
     return true;
   }
 
   /** Something that the leader should replicate came from elsewhere. */
-  owe(entry: LogEntry, now: number): void {
+  expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
-    if (this.#done.has(key) || this.#owed.has(key) || this.#owed.size >= obligationsMax) return;
+    if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
     // Of final blocks the oldest counts: a leader who brings a later one has done enough.
-    if (isFinality(entry) && [...this.#owed.values()].some((obligation) => isFinality(obligation.entry))) return;
-    this.#owed.set(key, { entry, since: now, isTold: false });
+    if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
+    this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
 
   /** A new leader owes everything anew. */
   onNewLeader(now: number): void {
     this.#done = new Set();
-    for (const obligation of this.#owed.values()) obligation.since = now;
+    for (const expected of this.#pending.values()) expected.since = now;
   }
 
   /** Forgets what no longer matters; that a block is final does, also to those who know it. */
-  keep(isNews: (entry: LogEntry) => boolean): void {
-    for (const [key, { entry }] of this.#owed) if (!isNews(entry) && !isFinality(entry)) this.#owed.delete(key);
+  keep(isRelevant: (entry: LogEntry) => boolean): void {
+    for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isFinality(entry)) this.#pending.delete(key);
   }
 
   /** What is owed for too long; `untold` are those that the group was not told of before. */
-  late(now: number): { readonly isLate: boolean; readonly untold: readonly LogEntry[] } {
+  late(now: number): { readonly isLate: boolean; readonly toBroadcast: readonly LogEntry[] } {
     let isLate = false;
-    const untold: LogEntry[] = [];
-    for (const obligation of this.#owed.values()) {
-      if (now - obligation.since < obligationMs / tickMs) continue;
+    const toBroadcast: LogEntry[] = [];
+    for (const expected of this.#pending.values()) {
+      if (now - expected.since < replicationTimeoutMs / tickMs) continue;
       isLate = true;
-      if (!obligation.isTold) untold.push(obligation.entry);
-      obligation.isTold = true;
+      if (!expected.isBroadcast) toBroadcast.push(expected.entry);
+      expected.isBroadcast = true;
     }
-    return { isLate, untold };
+    return { isLate, toBroadcast };
   }
 }
 
@@ -74,8 +74,8 @@ function isFinality(entry: LogEntry): entry is CertificateEntry & { certificate:
 /** The height up to which a leader who brings an entry shows that blocks are final. */
 function finalHeightBy(entry: LogEntry): number {
   switch (entry.kind) {
-    case 'offer':
-      return entry.offer.proposal.height - 1;
+    case 'pre-prepare':
+      return entry.prePrepare.proposal.height - 1;
     case 'certificate':
       return isFinality(entry) ? entry.certificate.height : entry.certificate.height - 1;
     case 'new-view':
@@ -85,9 +85,9 @@ function finalHeightBy(entry: LogEntry): number {
 
 function keyOf(entry: LogEntry): string {
   switch (entry.kind) {
-    case 'offer': {
-      const { height, view, blockHash }: Proposal = entry.offer.proposal;
-      return `offer ${height} ${view} ${blockHash}`;
+    case 'pre-prepare': {
+      const { height, view, blockHash }: Proposal = entry.prePrepare.proposal;
+      return `pre-prepare ${height} ${view} ${blockHash}`;
     }
     case 'certificate': {
       const { phase, height, view, blockHash } = entry.certificate;
