@@ -1,4 +1,4 @@
-/** MinIO and SeaweedFS on loopback, each with an empty bucket. */
+/** Starts MinIO and SeaweedFS on loopback, each with an empty bucket. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -51,7 +51,7 @@ export async function startBucketServer(program: keyof typeof argumentsOf): Prom
   try {
     await once(child, 'spawn');
     await vi.waitFor(() => client.send(new CreateBucketCommand({ Bucket: 'files' })), { timeout: 180_000, interval: 500 });
-    // A fresh SeaweedFS holds one of its first writes for longer than a proxy's clients wait.
+    // Warm-up: a new SeaweedFS delays one of its first writes beyond the timeout of a proxy's clients.
     for (let write = 0; write < 20; write++) await client.send(new PutObjectCommand({ Bucket: 'files', Key: `warm-${write}`, Body: 'up' }));
   } catch (cause) {
     await stop();

@@ -31,7 +31,7 @@ export function writeCertificate(folder: string): CertificateFiles {
   return files;
 }
 
-/** Has this process trust the certificate, as one that the operating system trusts. */
+/** Makes this process trust the certificate like a system certificate. */
 export function trustCertificate(): void {
   setDefaultCACertificates([...getCACertificates('default'), certificate]);
 }

@@ -1,15 +1,15 @@
-/** A passphrase that is quick to check and easy to guess: tests open many homes, each for half a second otherwise. */
+/** Weak passphrase hashing for tests. They open many homes, and the real cost is half a second each. */
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { DocumentLock, PassphraseCost } from '../../core/crypto/sealed-document.ts';
 
 export const cheapCost: PassphraseCost = { memoryKibibytes: 64, passes: 1, lanes: 1 };
 
-/** Seals the key of a home again, so that commands that open it spend no time on the passphrase. */
+/** Reseals a home's key with the cheap hash, so commands open the home quickly. */
 export async function makeOpeningCheap(home: string, passphrase: string): Promise<void> {
   await changeLock(home, { passphrase }, { passphrase, cost: cheapCost });
 }
 
-/** Gives a home that nobody uses another lock; its documents stay as they are. */
+/** Changes the lock of a closed home. Its documents are unchanged. */
 export async function changeLock(home: string, current: DocumentLock, next: DocumentLock): Promise<void> {
   const { key } = await (await HomeStore.openForBackup(home, current)).snapshot();
   await HomeStore.adopt(home, next, key);

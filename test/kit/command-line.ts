@@ -1,4 +1,4 @@
-/** The command line as a user runs it, in processes of its own: commands to their end, services until they are stopped, and an existing chain. */
+/** Runs commands and services as child processes, the way a user does. Also starts anvil as an external chain. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-/** A command that hangs is ended before its test times out, so that the test can say what it printed. Shorter than the heavy tests' own limit. */
+/** A hung command is killed before the heavy tests time out, so the test can show its output. */
 const commandMsMax = 840_000;
 
 /** A test that times out must not leave its commands running. */
@@ -15,7 +15,7 @@ process.once('exit', () => {
   for (const child of running) child.kill('SIGTERM');
 });
 
-/** What a command printed and how it ended. */
+/** The output and exit status of a command. */
 interface Ended {
   readonly code: number | null;
   readonly output: string;
@@ -23,12 +23,12 @@ interface Ended {
 }
 
 export interface Run {
-  /** Goes through file descriptor 3, as `--passphrase-fd 3` asks. */
+  /** Written to file descriptor 3, for `--passphrase-fd 3`. */
   readonly passphrase?: string;
-  /** Goes through file descriptor 4, as `--phrase-fd 4` asks. */
+  /** Written to file descriptor 4, for `--phrase-fd 4`. */
   readonly phrase?: string;
   readonly environment?: Readonly<Record<string, string>>;
-  /** For a command whose test may take longer than others. */
+  /** Overrides the default timeout. */
   readonly msMax?: number;
 }
 
@@ -45,14 +45,14 @@ function start(words: readonly string[], { passphrase, phrase, environment }: Ru
     [4, phrase],
   ] as const) {
     const pipe = child.stdio[fd] as NodeJS.WritableStream;
-    // A command that ends before it has read leaves a broken pipe; its exit says so.
+    // The pipe breaks if the command exits before reading. Its exit status reports the failure.
     pipe.on('error', () => undefined);
     pipe.end(secret === undefined ? '' : `${secret}\n`);
   }
   return child;
 }
 
-/** Runs a command to its end. */
+/** Runs a command and waits for it to exit. */
 export async function vouchsafe(words: readonly string[], run: Run = {}): Promise<Ended> {
   const child = start(words, run);
   const hanging = setTimeout(() => child.kill('SIGTERM'), run.msMax ?? commandMsMax);
@@ -68,7 +68,7 @@ export async function vouchsafe(words: readonly string[], run: Run = {}): Promis
   return { code, output, errors };
 }
 
-/** A command that goes on by itself, watched from outside. */
+/** Starts a command in the background. */
 export function begin(words: readonly string[], run: Run = {}) {
   const child = start(words, run);
   let text = '';
@@ -77,9 +77,9 @@ export function begin(words: readonly string[], run: Run = {}) {
       text += chunk.toString();
     });
   return {
-    /** All that it has printed. */
+    /** Returns the output so far. */
     said: () => text,
-    /** Waits until it has printed `words`, so many times. */
+    /** Waits until the output contains the text `times` times. */
     says: (what: string, times = 1) =>
       new Promise<void>((resolve, reject) => {
         const look = () => {
@@ -89,7 +89,7 @@ export function begin(words: readonly string[], run: Run = {}) {
         child.once('exit', (code) => reject(new Error(`${words.join(' ')} ended with ${code}: ${text}`)));
         look();
       }),
-    /** Ends it, unless it has ended, and waits until it has. */
+    /** Sends the signal if the command is still running, and waits for it to exit. */
     async end(signal: NodeJS.Signals): Promise<void> {
       if (child.exitCode !== null || child.signalCode !== null) return;
       const exit = once(child, 'exit');
@@ -104,14 +104,14 @@ export interface Service {
   stop(): Promise<void>;
 }
 
-/** Starts a command that serves, and waits until it has said so often that a service is ready. */
+/** Starts a command and waits until `count` services report that they are ready. */
 export async function serve(words: readonly string[], count: number, run: Run = {}): Promise<Service> {
   const service = begin(words, run);
   await service.says('ready: ', count);
   return { stop: () => service.end('SIGTERM') };
 }
 
-/** Anvil, a chain that somebody else runs, on a free port. */
+/** Starts anvil on a free port, as an external chain. */
 export async function startAnvil(): Promise<Service & { readonly url: string }> {
   const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
   const child = spawn(binary, ['--port', '0'], { stdio: ['ignore', 'pipe', 'inherit'] });

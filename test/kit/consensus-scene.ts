@@ -1,4 +1,4 @@
-/** Votes, certificates and statements made by hand for tests of the consensus, with real Ed25519. */
+/** Builds votes, certificates and statements for consensus tests, with real Ed25519 signatures. */
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
 import { type Proposal, type ProposedBlock, proposalBytes } from '../../core/consensus/proposal.ts';
@@ -9,7 +9,7 @@ import { ed25519Keys } from '../simulator/keys.ts';
 export const { verify } = ed25519Keys;
 export const genesisHash = hashOf(0);
 
-/** A hash by number. */
+/** Returns a test hash derived from `number`. */
 export function hashOf(number: number): Hex {
   return `0x${number.toString(16).padStart(64, '0')}`;
 }
@@ -79,12 +79,12 @@ export function proposal(committee: Committee, member: MemberId, height: number,
   return { ...fields, member, signature: signerOf(member)(proposalBytes(committee, fields)) };
 }
 
-/** The NEW-VIEW of statements by majorities of the first groups, unless others are named. */
+/** Builds a NEW-VIEW message from the given statements. */
 export function newViewOf(view: number, proven: readonly ProvenViewChange[], proofs: Partial<NewView> = {}): NewView {
   return { view, viewChanges: proven.map(({ viewChange: said }) => said), finalCertificate: null, lockCertificate: null, ...proofs };
 }
 
-/** The first majority of each of the first groups that make a quorum. */
+/** Returns a majority of each given group. By default, it uses the first groups that form a quorum. */
 export function quorumOf(committee: Committee, groups = Array.from({ length: committee.quorum }, (_, group) => group)): MemberId[] {
   return groups.flatMap((group) => committee.members(group).slice(0, committee.majority(group)));
 }

@@ -1,4 +1,4 @@
-/** Arbitrary values of what the consensus writes and sends, for property tests. They have the right shape; nothing in them is signed. */
+/** Generates consensus records and messages for property tests. They are well-formed, but their signatures are not valid. */
 import fc from 'fast-check';
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { memberIdMax, signatureBytes } from '../../core/consensus/encoded-parts.ts';
@@ -59,7 +59,7 @@ const block: fc.Arbitrary<ProposedBlock> = fc.record({
 });
 const prePrepare: fc.Arbitrary<PrePrepare> = fc.record({ proposal, block, groupVote: fc.option(groupVote) });
 
-/** What a member may write. */
+/** Any record of the vote log. */
 export const durableRecord: fc.Arbitrary<DurableRecord> = fc.oneof(
   fc.record({ kind: fc.constant('vote' as const), vote: memberVote }),
   fc.record({ kind: fc.constant('view-change' as const), proven }),
@@ -108,7 +108,7 @@ const pastBlock = fc.record({
 });
 const stateKey = fc.uint8Array({ maxLength: 53 });
 
-/** What a member may say. */
+/** Any consensus message. */
 const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant('raft' as const), message: raftMessage }),
   fc.record({ kind: fc.constant('vote' as const), vote: memberVote }),

@@ -1,4 +1,4 @@
-/** A short chain with certificates that hold, to copy from: contracts with code and slots, failures, and a change of the members. */
+/** A short chain with valid certificates, for tests of ledger copying. */
 import { createEthereumjsEvm } from '../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../core/adapters/ledger/ledger-crypto.ts';
 import { loadMclBn254 } from '../../core/adapters/ledger/mcl-bn254.ts';
@@ -29,14 +29,14 @@ export const genesis = createGenesisDocument({
   validators,
 });
 
-/** What a copy in a store stands on. */
+/** Returns the options for copying a ledger into `store`. */
 export async function copyOptions(store: LedgerStore): Promise<LedgerCopyOptions> {
   const crypto = await loadLedgerCrypto();
   const decodeTransaction = transactionDecoder(ledgerCommon(chainId, crypto));
   return { store, genesis, keccak256: crypto.keccak256, decodeTransaction, verify, pause: async () => undefined };
 }
 
-/** A copy in a store that begins with a ledger of the genesis block alone. */
+/** Starts a copy in `store`, from a ledger that has only the genesis block. */
 export async function begunIn(store: LedgerStore): Promise<LedgerCopy> {
   const own = memoryStore();
   await openLedger(own);
@@ -57,7 +57,7 @@ export async function openLedger(store: LedgerStore): Promise<Ledger> {
   });
 }
 
-/** Makes a block of a transaction of the first wallet final, by the votes of the members of its epoch. */
+/** Commits a block with one transaction of the first wallet, certified by the members of its epoch. */
 export async function append(
   ledger: Ledger,
   call: { readonly to: Hex | null; readonly data?: Hex; readonly value?: bigint },
@@ -68,12 +68,15 @@ export async function append(
   if (!verdict.ok) throw new Error(verdict.reason);
   const committee = new Committee(ledger.genesisHash, ledger.epoch.number, membersOf(ledger.epoch.validators));
   const executed = await ledger.propose({ view: 0 });
-  // The second group's members change, and their keys here are numbered as they were.
+  // The second group does not vote. Its members change, and the test keys follow the old numbering.
   const votes = certificate(committee, 'commit', { height: executed.block.header.height, view: 0, blockHash: executed.hash }, [0, 2, 3]);
   await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, votes) });
 }
 
-/** Slots of two contracts, some of them emptied again; a creation and a call that fail; a transfer to somebody new; another epoch. */
+/**
+ * Builds a chain with two contracts, written and cleared slots, and a transfer to a new account. It also has a failed creation, a
+ * failed call and an epoch change.
+ */
 export async function makeChain(): Promise<{ store: LedgerStore; ledger: Ledger }> {
   const store = memoryStore();
   const ledger = await openLedger(store);

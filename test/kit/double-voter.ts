@@ -1,4 +1,4 @@
-/** A member of a running network that signs what it must not: votes for two blocks in one place, which it tells all the others. */
+/** A faulty member of a running network. It votes for two blocks at the same height and view, and sends both votes to all members. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { askValidators } from '../../core/adapters/chain/epoch-reader.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -13,7 +13,7 @@ import { voteBytes } from '../../core/consensus/vote.ts';
 import { type ListedValidator, membersOf } from '../../core/ledger/validators.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 
-/** Votes twice until the others have had it recorded; the member with these keys must not run beside. */
+/** Sends double votes until the other members record the misbehaviour. The real validator with these keys must be stopped. */
 export async function voteTwice(network: Network, keys: ValidatorKeys): Promise<void> {
   const provider = new ChainProvider(network.chain.rpcUrls, network.chain.chainId);
   const name = publicKeyName(keys.consensus);

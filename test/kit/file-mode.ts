@@ -1,6 +1,6 @@
-/** Windows has no modes: it shows 666 for everything that may be written, and 444 otherwise. */
+/** Windows has no file modes. It reports 666 for writable files and 444 for all others. */
 
-/** The mode that this system shows for a file or folder that was made with `mode`. */
+/** Returns the mode that this system reports for a file or folder created with `mode`. */
 export function shownMode(mode: number): number {
   if (process.platform !== 'win32') return mode;
   return mode & 0o200 ? 0o666 : 0o444;

@@ -1,6 +1,7 @@
 /**
- * A network of version 1 with a trade in every state, its chain and the homes of an owner and a buyer: test/vectors/network-version-1.tar.gz. It was made by the
- * program that still proved by version 1, so it holds what nothing else can make. Its chain's clock stands where it was left.
+ * Runs the version 1 network in test/vectors/network-version-1.tar.gz. The archive has a chain with a trade in every state, and the
+ * homes of an owner and a buyer. The chain's clock resumes at the archived time.
+ * The current code cannot recreate the archive, because it makes no version 1 proofs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,25 +21,25 @@ import { type Running, startService } from '../../core/services/service-home.ts'
 import { cheapCost } from './cheap-passphrase.ts';
 
 const archive = new URL('../vectors/network-version-1.tar.gz', import.meta.url);
-/** The homes name the ports of the chain and the services. */
+/** The ports are fixed, because the archived homes contain them. */
 const CHAIN_PORT = 17_810;
 const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 
 interface Contents {
   readonly datasetId: Hex;
-  /** Imported, and not published. */
+  /** A dataset that was imported but not published. */
   readonly unpublished: Hex;
   /** Offers by their state. */
   readonly offers: Readonly<Record<'none' | 'proving' | 'verified' | 'accepted' | 'granted' | 'paid', string>>;
-  /** A requirement that nobody answered, with the money for two offers. */
+  /** A requirement without offers, funded for two. */
   readonly unused: Hex;
-  /** Unix seconds at which it was left. */
+  /** The chain's time when it was archived, in Unix seconds. */
   readonly endedAt: number;
 }
 
 export type FirstNetwork = Awaited<ReturnType<typeof startFirstNetwork>>;
 
-/** Unpacks it and starts everything. */
+/** Unpacks the archive and starts the chain and the services. */
 export async function startFirstNetwork() {
   const folder = mkdtempSync(join(tmpdir(), 'first-network-'));
   await unpack(folder);
@@ -67,7 +68,7 @@ export async function startFirstNetwork() {
       people.push(participant);
       return participant;
     },
-    /** Gives the network a market of today. Whoever works with it opens the home again. */
+    /** Adds a version 2 market. Reopen a home to use it. */
     async upgrade(): Promise<void> {
       await upgradeNetwork({ home, lock });
       await stopServices();
@@ -79,7 +80,7 @@ export async function startFirstNetwork() {
       await provider.send('evm_mine', []);
     },
     async end(): Promise<void> {
-      for (const participant of people) await participant.close().catch(() => undefined); // closed by its test
+      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it.
       await stopServices();
       provider.destroy();
       const exit = once(anvil, 'exit');

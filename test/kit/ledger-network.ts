@@ -1,4 +1,4 @@
-/** What the ledger's tests share: a genesis with rich accounts, a folder that goes away, contracts compiled from source. */
+/** Shared set-up of the ledger tests: a genesis with funded accounts, temporary folders, and a Solidity compiler. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ export function testGenesis(chainId = 7331): GenesisDocument {
   return createGenesisDocument({ chainId, timestampSeconds: 1_700_000_000, development: true, alloc });
 }
 
-/** Runs `work` with a folder of its own. */
+/** Runs `work` in a temporary folder. */
 export async function withFolder<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-ledger-'));
   try {
@@ -36,7 +36,6 @@ export async function withFolder<Result>(work: (folder: string) => Promise<Resul
   }
 }
 
-/** A compiled contract. */
 interface CompiledContract {
   readonly abi: readonly object[];
   readonly bytecode: string;
@@ -58,7 +57,6 @@ export function compileContract(source: string, name: string): CompiledContract 
   return { abi: contract.abi, bytecode: `0x${contract.evm.bytecode.object}` };
 }
 
-/** A store that forgets everything at the end. */
 export function memoryStore(entries = new Map<string, Uint8Array>()): LedgerStore {
   const spell = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   return {

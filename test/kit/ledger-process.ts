@@ -1,4 +1,7 @@
-/** A validator in a process of its own, for tests that kill it: `ledger-process.ts <folder> <port>`. Prints its URL as one line of JSON. */
+/**
+ * Runs a validator in its own process, for tests that kill it. Prints its URL as one line of JSON.
+ * Usage: ledger-process.ts <folder> <port>
+ */
 import { start } from '../../core/services/validator.ts';
 import { testGenesis } from './ledger-network.ts';
 import { alone } from './local-proposer.ts';

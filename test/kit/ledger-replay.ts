@@ -1,4 +1,4 @@
-/** Checks a stopped validator's ledger: every block executed again from genesis gives the same blocks and the same state. */
+/** Checks a stopped validator's ledger. A replay from genesis must produce the same blocks and state. */
 import { createEthereumjsEvm } from '../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../core/adapters/ledger/ledger-crypto.ts';
 import { openLevelLedgerStore } from '../../core/adapters/ledger/level-ledger-store.ts';
@@ -13,7 +13,7 @@ import { ledgerCommon, transactionDecoder } from '../../core/ledger/transaction.
 import { verifyBlock } from '../../core/services/block-verification.ts';
 import { memoryStore } from './ledger-network.ts';
 
-/** Replays the ledger in `folder`. Gives height and state root of its head; throws at the first difference, naming the block. */
+/** Replays the ledger in `folder` and returns the head's height and state root. Throws at the first block that differs. */
 export async function replayLedger(folder: string, genesis: GenesisDocument): Promise<{ height: number; stateRoot: Hex }> {
   const store = await openLevelLedgerStore(folder);
   try {
@@ -57,7 +57,7 @@ async function openLedger(store: LedgerStore, genesis: GenesisDocument): Promise
   });
 }
 
-/** The flat state and the trie nodes agree as well, not only the root in the header. */
+/** Compares the flat state and the trie nodes, not only the root in the header. */
 async function requireSameState(store: LedgerStore, replayedStore: LedgerStore): Promise<void> {
   for (const kind of ['a', 's', 'n', 'm']) {
     const range = { from: Uint8Array.of(kind.charCodeAt(0)), to: Uint8Array.of(kind.charCodeAt(0) + 1), limit: 1_000_000 };

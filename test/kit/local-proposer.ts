@@ -1,7 +1,6 @@
 /**
- * A double of the consensus for tests of the ledger: whatever it proposes is final. It proposes as soon as a
- * transaction can be executed, never an empty block, and takes what arrives meanwhile into the next block.
- * It tolerates no fault and says so in its certificates, which are of the kind `local` and carry no votes.
+ * Replaces consensus in ledger tests: every proposed block is final. It proposes as soon as a transaction is executable, and never
+ * proposes an empty block. It tolerates no faults. Its certificates have the kind `local` and carry no votes.
  */
 import type { BlockCertificate } from '../../core/ledger/block.ts';
 import type { OrderedLedger, Ordering } from '../../core/ledger/ordering.ts';
@@ -14,12 +13,12 @@ export class LocalProposer implements Ordering {
   #running: Promise<void> | null = null;
   #stopped = false;
 
-  /** `onFailure` is told of a block that could not be executed or written; nothing is proposed after that. */
+  /** Calls `onFailure` and stops proposing if a block cannot be executed or written. */
   constructor(onFailure: (error: unknown) => void) {
     this.#onFailure = onFailure;
   }
 
-  /** Begins; called once, when the ledger is open. */
+  /** Call once, after the ledger is open. */
   start(ledger: OrderedLedger): void {
     const wake = (): void => {
       if (this.#stopped || this.#running !== null) return;
@@ -54,7 +53,7 @@ export class LocalProposer implements Ordering {
   }
 }
 
-/** Orders a validator's ledger without others. */
+/** Orders the blocks of a single validator. */
 export const alone: StartOrdering = async (ledger, { onFailure }) => {
   const proposer = new LocalProposer(onFailure);
   proposer.start(ledger);

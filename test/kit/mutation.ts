@@ -1,19 +1,18 @@
-/** Mutated and random bytes for fuzz tests of decoders, from a seed: whatever a decoder takes must be what its encoder makes. */
+/** Fuzzes decoders with seeded mutations and random bytes. Every accepted input must encode back to the same bytes. */
 import { concatBytes, equalBytes } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
 import { Seeded } from '../simulator/seeded.ts';
 
-/** What came of a run. */
 interface FuzzOutcome {
-  /** Inputs that the decoder took, each the encoding of what it gave. */
+  /** The number of inputs that the decoder accepted. */
   readonly taken: number;
-  /** Inputs that it refused with a {@link DecodeError}. */
+  /** The number of inputs refused with a {@link DecodeError}. */
   readonly refused: number;
 }
 
 /**
- * Feeds `count` inputs to a decoder: samples with bits flipped, bytes replaced, cut, doubled or spliced, and plain noise.
- * Throws whatever else than a DecodeError is thrown, and an Error on an input that is taken but would be encoded otherwise.
+ * Feeds a decoder `count` inputs: random bytes, and samples that are flipped, overwritten, truncated, duplicated or spliced.
+ * @throws If the decoder throws anything but a DecodeError, or accepts an input that is not canonical.
  */
 export function fuzz<T>(options: {
   readonly seed: number;

@@ -1,4 +1,4 @@
-/** A network that nobody runs, for what only reads its file. */
+/** A network file without a running network, for tests that only read the file. */
 import type { NetworkContent } from '../../core/sharing/network-file.ts';
 
 export const repeated = (byte: string, length: number) => `0x${byte.repeat(length)}` as const;

@@ -1,7 +1,4 @@
-/**
- * The pairing engine on @noble/curves: plain JavaScript, audited, the reference with which tests
- * compare the engine of the product (core/crypto/mcl-engine.ts).
- */
+/** A pairing engine on @noble/curves, an audited JavaScript library. Tests use it as the reference for core/crypto/mcl-engine.ts. */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { equalBytes } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
@@ -23,8 +20,8 @@ const element2 = (point: G2Point): G2Element => point as unknown as G2Element;
 const elementT = (value: Fp12Element): GtElement => value as unknown as GtElement;
 
 /**
- * base^exponent for a base of order p: the exponent's four digits to the base |u|, each applied to a
- * power of base that the Frobenius map gives for nothing. Needs p < |u|^4, which holds.
+ * Computes base^exponent for a base of order p. Since p < |u|^4, the exponent has four digits in radix |u|. The Frobenius map cheaply
+ * gives the power of `base` for each digit.
  */
 function power(base: Fp12Element, exponent: bigint): Fp12Element {
   let result = Fp12.ONE;
@@ -43,7 +40,7 @@ interface Point {
   toBytes(compressed: boolean): Uint8Array;
 }
 
-/** `fromBytes` checks curve and order; comparing with the encoding of the result leaves one form for each point. */
+/** `fromBytes` checks curve and order. Encoding the result again rejects non-canonical input. */
 function decodePoint<P extends Point>(group: string, length: number, fromBytes: (bytes: Uint8Array) => P, bytes: Uint8Array): P {
   if (bytes.length !== length) throw new DecodeError(`an element of ${group} has ${length} bytes`);
   let point: P;
@@ -57,7 +54,6 @@ function decodePoint<P extends Point>(group: string, length: number, fromBytes: 
   return point;
 }
 
-/** Makes the engine. */
 export function createNobleEngine(): PairingEngine {
   return {
     name: 'noble',

@@ -1,6 +1,6 @@
 /**
- * A folder whose power fails at a chosen system call. What was not synced then is lost, there in part, or there with holes, as the seed
- * says; a name that was not synced leads to the old file or to the new one.
+ * Simulates a folder that loses power at a chosen system call. The seed decides whether unsynced data is lost, truncated or has holes.
+ * An unsynced file name points to either the old or the new file.
  */
 import type { LogFile, LogFiles } from '../../core/adapters/validator/log-files.ts';
 import { concatBytes } from '../../core/base/bytes.ts';
@@ -16,29 +16,29 @@ export class PowerLossDisk implements LogFiles {
   /** System calls so far. */
   calls = 0;
   syncs = 0;
-  /** The call that does not come back, and nothing after it does. */
+  /** The number of the first system call that fails. All later calls fail too. */
   failAt = Number.POSITIVE_INFINITY;
-  /** The code of that error. */
+  /** The error code of a failed call. */
   failure = 'EIO';
-  /** What a sync waits for. */
+  /** Every sync waits for this promise. */
   gate: Promise<void> = Promise.resolve();
   readonly #open = new Set<Content | undefined>();
   #names = new Map<string, Content>();
   #syncedNames = new Map<string, Content>();
 
-  /** What is in a file now. */
+  /** Returns the current contents of a file. */
   bytesOf(name: string): Uint8Array {
     return this.#names.get(name)?.written ?? new Uint8Array(0);
   }
 
-  /** Puts a file there, durably. */
+  /** Creates a file that is already synced. */
   put(name: string, bytes: Uint8Array): void {
     const content = { synced: bytes, written: bytes };
     this.#names.set(name, content);
     this.#syncedNames.set(name, content);
   }
 
-  /** The folder after the power came back. */
+  /** Returns the folder as it is after the power loss. */
   survivor(random: Seeded): PowerLossDisk {
     const disk = new PowerLossDisk();
     const names = random.chance(0.5) ? this.#names : this.#syncedNames;
@@ -69,7 +69,7 @@ export class PowerLossDisk implements LogFiles {
     this.#call();
     const content = this.#names.get(from);
     if (content === undefined) throw Object.assign(new Error('no such file'), { code: 'ENOENT' });
-    // As on Windows.
+    // Like Windows, refuse to replace an open file.
     if (this.#open.has(this.#names.get(to))) throw Object.assign(new Error('the file is open'), { code: 'EPERM' });
     this.#names.delete(from);
     this.#names.set(to, content);
@@ -90,7 +90,7 @@ export class PowerLossDisk implements LogFiles {
     return {
       append: async (bytes) => {
         const isLast = this.calls + 1 === this.failAt;
-        // The call that fails may have written a part.
+        // The failing call may write part of its data.
         if (isLast) content.written = concatBytes(content.written, bytes.slice(0, Math.floor(bytes.length / 2)));
         this.#call();
         content.written = concatBytes(content.written, bytes);
@@ -128,7 +128,7 @@ function survived(random: Seeded, { synced, written }: Content): Uint8Array {
     case 2:
       return concatBytes(synced, new Uint8Array(unsynced.length));
     case 3: {
-      // Its pages reached the disk in another order.
+      // The pages reached the disk out of order.
       const hole = random.below(unsynced.length + 1);
       unsynced.fill(0, hole, hole + 1 + random.below(64));
       return concatBytes(synced, unsynced);

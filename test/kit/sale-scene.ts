@@ -1,4 +1,4 @@
-/** Sales of version 2 on a chain in memory: a dataset with its header and file, a request, and the grant of an offer. */
+/** Builds version 2 sales on an in-memory chain: a dataset with header and file, a request, and an offer's grant. */
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ import { freshPseudonym, network, type World } from './services-scene.ts';
 export const DAY = 24n * 3600n;
 const CHUNK = 65_536;
 
-/** The market as maps, with a clock of its own. */
+/** An in-memory market with its own clock. */
 export class MemoryTrade {
   readonly requests = new Map<Hex, TradeRequest>();
   readonly offers = new Map<bigint, TradeOffer>();
@@ -43,7 +43,7 @@ export class MemoryTrade {
   blockSeconds = async () => this.now;
   timeSeconds = this.blockSeconds;
 
-  /** As the only market of a network. */
+  /** Returns a reader for a network that has only this market. */
   readerOf(market: TradeMarket): Markets {
     return acrossMarkets(
       () => [market],
@@ -58,7 +58,7 @@ export function marketOfOne(): TradeMarket {
   return { version: 2, address: address('44'), verifier: address('55'), circuits: {}, threshold: 1, proxies: [] };
 }
 
-/** A recorded dataset. `header` makes another one than its owner should. */
+/** Records a dataset. The `header` option substitutes a false header. */
 export function recordDataset(
   world: World,
   parameters: PublicParameters,
@@ -138,7 +138,7 @@ export function setOffer(
   return offerId;
 }
 
-/** The grant for a market's proxies, with what `change` makes false in it. */
+/** Creates the grant for a market's proxies. `change` lets a test falsify it. */
 export async function makeGrant(
   world: World,
   market: TradeMarket,

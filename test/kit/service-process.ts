@@ -1,6 +1,7 @@
 /**
- * A proxy or PKG in a process of its own, for tests that kill it: `service-process.ts <pkg|proxy> <folder> <port>`.
- * The chain is what `chain.json` in the folder says. Prints the service's URL as one line of JSON.
+ * Runs a proxy or PKG in its own process, for tests that kill it. Reads the chain state from `chain.json` in the folder, and prints the
+ * service's URL as one line of JSON.
+ * Usage: service-process.ts <pkg|proxy> <folder> <port>
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +24,7 @@ const { owner, requestKey, operatorKey, parameters } = JSON.parse(readFileSync(j
 if (!owner || !requestKey || !operatorKey || !parameters) throw new Error('chain.json is not complete');
 const chain = new MemoryChain();
 chain.entities.set(owner, { pseudonym: owner, requestKey, messageKey: requestKey, roles: 31, expiry: 1n << 40n, revoked: false });
-// The owner's one dataset has its request key as its id.
+// The owner has one dataset, whose id is the owner's request key.
 chain.records.set(requestKey, {
   datasetId: requestKey,
   owner,

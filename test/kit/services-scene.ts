@@ -1,4 +1,4 @@
-/** A small network for the tests of the services: a chain in memory, people with real keys, real cryptography, real HTTP. */
+/** A small network for service tests. The chain is in memory, while keys, cryptography and HTTP are real. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +43,7 @@ export const network = {
   sharingMarket: `0x${'33'.repeat(20)}` as Hex,
 };
 
-/** Sealed documents are another part's affair; here they only have to survive a restart of the service. */
+/** Unsealed documents that survive a restart of the service. Sealing has its own tests. */
 export class MemoryDocuments implements Documents {
   readonly texts = new Map<string, string>();
 
@@ -62,7 +62,7 @@ export class MemoryDocuments implements Documents {
   }
 }
 
-/** The final chain as maps. */
+/** The final state of the chain, in memory. */
 export class MemoryChain implements ChainReader {
   readonly entities = new Map<Hex, ChainEntity>();
   readonly records = new Map<Hex, ChainDataRecord>();
@@ -112,7 +112,7 @@ export function sharedEngine(): Promise<PairingEngine> {
 
 export type World = Awaited<ReturnType<typeof createWorld>>;
 
-/** Everything a test needs; `end` stops the services and removes the folders. */
+/** Creates the test environment. `end` stops the services and removes the folders. */
 export async function createWorld() {
   const engine = await sharedEngine();
   const chain = new MemoryChain();
@@ -221,7 +221,7 @@ export interface Trade {
   readonly receiverKey: ReturnType<typeof generateIdentityKey>;
 }
 
-/** A dataset on chain, an accepted offer with its grant, for the given proxies. */
+/** Records a dataset and an accepted offer, with a grant for the given proxies. */
 export async function createTrade(
   world: World,
   proxies: readonly { readonly signingKey: Uint8Array }[],
@@ -318,7 +318,7 @@ export async function createTrade(
   };
 }
 
-/** The owner's part at one proxy, as encodings. */
+/** Returns the encoded grant and share that the owner sends to one proxy. */
 export async function grantMessage(world: World, trade: Trade, position: number, messageKey: Uint8Array) {
   const share = trade.shares[position];
   assert(share !== undefined, 'the trade has this share');

@@ -1,4 +1,4 @@
-/** One PKG, one dataset, one offer, and a grant of t among n proxies: the scene of the re-encryption tests. */
+/** Set-up for the re-encryption tests: a PKG, a dataset, an offer, and a grant for t of n proxies. */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';
 import type { GrantContext, SourceContext } from '../../core/crypto/context.ts';
@@ -18,7 +18,7 @@ export const market = repeated('a2', 20);
 export const owner = repeated('b1', 20);
 export const consumer = repeated('b2', 20);
 
-/** The context of dataset number `number` of the owner. */
+/** Returns the context of the owner's dataset with this number. */
 export function sourceContextOf(number: number): SourceContext {
   const datasetId = `0x${number.toString(16).padStart(64, '0')}` as Hex;
   const ownerIdentity = formatIdentity({ kind: 'dataset', chainId, contract: records, pseudonym: owner, datasetId });
@@ -87,7 +87,7 @@ export function fragmentsOf(
   return shares.map((share) => createFragment(net.engine, net.publicParameters, grantContext, grant, share, header, random));
 }
 
-/** The delivery whose hashes are recorded as they are. */
+/** Builds a delivery whose recorded hashes match its contents. */
 export function deliveryOf(
   net: Network,
   dataset: Pick<Dataset, 'sourceContext' | 'header'>,

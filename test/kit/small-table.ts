@@ -5,7 +5,6 @@ import { type Column, EMPTY, type Table } from '../../core/dataset/table/table.t
 /** A column with its cells: integers or texts, null for an empty cell. */
 export type FilledColumn = Column & { readonly cells: readonly (bigint | string | null)[] };
 
-/** A table whose cells are given. */
 export function tableOf(columns: readonly FilledColumn[]): Table {
   const blocks = <Cell>(position: number): (Cell | null)[][] => {
     const { cells } = columns[position] as FilledColumn;

@@ -1,4 +1,4 @@
-/** What a proxy does with ciphertexts wherever it keeps them, over real HTTP. */
+/** Tests that every storage backend of a proxy must pass, over real HTTP. */
 import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { type BucketChoice, moveStorage } from '../../core/services/proxy-storag
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { codeOf, createWorld, freshPseudonym, MemoryDocuments } from './services-scene.ts';
 
-/** A running proxy that keeps its files there, and an owner with a file. */
+/** Starts a proxy with the chosen storage (null for the disk), and creates an owner with a file. */
 export async function storageScene(choice: BucketChoice | null, bytes = 1000, content = randomBytes(bytes)) {
   const world = await createWorld();
   onTestFinished(() => world.end());
@@ -66,7 +66,7 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     expect((await ask('GET', { range: 'bytes=1000-' })).status).toBe(416);
   });
 
-  test('stores nothing that differs from its hash', async () => {
+  test('does not store a file that differs from its hash', async () => {
     const { upload, ask, file } = await storageScene(choice());
     writeFileSync(file.path, randomBytes(file.bytes));
     expect(await codeOf(upload())).toBe('PROXY_UPLOAD_DIGEST_MISMATCH');
@@ -81,7 +81,7 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     expect(await other.isServed()).toBe(true);
   });
 
-  test('moves files from the disk, again without effect, and back', async () => {
+  test('moves files from the disk and back, and a repeated move changes nothing', async () => {
     const scene = await storageScene(null);
     await scene.upload();
     for (const target of [choice(), choice(), null]) {
@@ -91,7 +91,7 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     }
   });
 
-  test('names a damaged file instead of moving it, and takes it again', async () => {
+  test('reports a damaged file instead of moving it, and accepts a new upload of it', async () => {
     const scene = await storageScene(null);
     const { sha256 } = scene.file;
     await scene.upload();

@@ -1,4 +1,4 @@
-/** A small network on free ports and a small file to share: what a harness needs before it tells the story. */
+/** Set-up for harnesses that run the story (the demo trade): a network on free ports and a small data file. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -10,11 +10,11 @@ import { cheapCost } from './cheap-passphrase.ts';
 
 const sample = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const chainId = 76_402;
-/** The product gives ports from 20,000 on: a service that is down must not lose its port to a network that another test makes. */
+/** The product assigns ports from 20,000 up. Staying below keeps other tests from taking the port of a killed service. */
 const portsFrom = 10_000;
 const portsTo = 20_000;
 
-/** A process: services of one kind, and their homes. */
+/** The services of one process, all of one kind, and their homes. */
 export interface ServiceHomes {
   readonly name: string;
   readonly kind: ServiceName;
@@ -24,12 +24,11 @@ export interface ServiceHomes {
 /** Four groups of three validators. */
 const groups = [3, 3, 3, 3];
 const validators = groups.reduce((total, members) => total + members, 0);
-/** The shape of the network. */
 export const storyShape = { proxies: 4, groups };
-/** Its services: validators, the PKG and the proxies. */
+/** The number of services: the PKG, the proxies and the validators. */
 export const storyServices = 1 + storyShape.proxies + validators;
 
-/** Makes a network of twelve validators (a process a group), the PKG and proxies of which two must answer in `folder`/network. */
+/** Creates a network in `folder`/network: twelve validators (one process per group), the PKG, and proxies with a threshold of two. */
 export async function createStoryNetwork(folder: string, passphrase: string): Promise<{ network: Network; services: ServiceHomes[] }> {
   const home = join(folder, 'network');
   const network = await createNetwork({
@@ -39,7 +38,7 @@ export async function createStoryNetwork(folder: string, passphrase: string): Pr
     chainId,
     ...storyShape,
     threshold: 2,
-    // The PKG, the proxies, and two for each validator.
+    // One port for the PKG, one per proxy and two per validator.
     firstPort: await freePortsInARow(1 + storyShape.proxies + 2 * validators),
   });
   const folders = networkFolders(home, storyShape);
@@ -51,13 +50,13 @@ export async function createStoryNetwork(folder: string, passphrase: string): Pr
   return { network, services };
 }
 
-/** The header and the first rows of the sample, as a file. */
+/** Writes the header and the first rows of the sample to a file. */
 export async function writeSampleRows(path: string, rows: number): Promise<void> {
   const lines = (await readFile(sample, 'utf8')).split('\n', rows + 1);
   await writeFile(path, `${lines.join('\n')}\n`);
 }
 
-/** The first of `count` neighbouring ports, at or above `from`, that nobody listens on now. */
+/** Returns the first of `count` consecutive free ports, at or above `from`. */
 export async function freePortsInARow(
   count: number,
   from = portsFrom + ((process.pid * count) % Math.floor((portsTo - portsFrom) / 2)),

@@ -1,8 +1,7 @@
 /**
- * The story in a process of its own, for harnesses that kill it or listen to it: `story-process.ts <folder> <data>
- * [<owner's name> <consumer's name>]`, with the passphrase of all homes on file descriptor 3. Writes what happens as lines
- * of JSON: the story's own lines, then `ended`, or `failed` with the error's code. Exits with 0 only when the story was
- * told to its end.
+ * Runs the story (the demo trade) in its own process, for harnesses that kill or observe it.
+ * Usage: story-process.ts <folder> <data> [<owner's name> <buyer's name>], with the homes' passphrase on file descriptor 3.
+ * Prints JSON lines: the story's output, then `ended`, or `failed` with the error code. Exits with 0 only if the story completes.
  */
 import { readPassphrase } from '../../core/adapters/home/passphrase-input.ts';
 import { AppError } from '../../core/base/app-error.ts';

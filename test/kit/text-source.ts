@@ -1,4 +1,4 @@
-/** A text in memory as the rows of a file. */
+/** Reads rows from a string as if it were a file. */
 import { delimiterOf, rowsOf } from '../../core/dataset/import/layout.ts';
 import { RecordSplitter } from '../../core/dataset/import/records.ts';
 import type { RowSource } from '../../core/dataset/import/rows.ts';

@@ -1,4 +1,4 @@
-/** A network on a chain whose clock a test can move, with its services in this process, an owner and a buyer. */
+/** A test network with an owner and a buyer. Its services run in this process, and tests can advance the chain's clock. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,7 @@ const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 
 export type TradeNetwork = Awaited<ReturnType<typeof startTradeNetwork>>;
 
-/** Starts everything. `log` hears the services. */
+/** Starts the chain and the services. `log` receives the services' events. */
 export async function startTradeNetwork(log: (event: string, data?: unknown) => void = () => undefined) {
   const folder = mkdtempSync(join(tmpdir(), 'trade-'));
   const home = join(folder, 'network');
@@ -48,7 +48,7 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
   const provider = new ChainProvider([anvil.url], 31337);
   const people: Participant[] = [];
 
-  /** Opens a home, or joins; a home that was closed is that of somebody who was offline. */
+  /** Opens a member's home, and joins first if needed. Tests close a home to take its member offline. */
   const person = async (name: string, roles: number): Promise<Participant> => {
     const config = { home: join(folder, name), lock, artifactFolder: folders.artifacts };
     const networkFile = await readFile(folders.networkFile, 'utf8');
@@ -95,7 +95,7 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
       }
     },
     async end(): Promise<void> {
-      for (const participant of people) await participant.close().catch(() => undefined); // closed by its test
+      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it.
       for (const service of [...running.keys()]) await stop(service);
       provider.destroy();
       await anvil.stop();

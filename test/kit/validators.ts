@@ -1,4 +1,4 @@
-/** A network of validators alone, without contracts, PKG and proxies: for tests of the consensus with real sockets and disks. */
+/** A network of validators without contracts, PKG or proxies, for consensus tests with real sockets and disks. */
 import { join } from 'node:path';
 import { type BaseWallet, parseEther } from 'ethers';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
@@ -9,7 +9,7 @@ import { networkFolders } from '../../core/services/network-folders.ts';
 import { makeValidatorHomes } from '../../core/services/validator-homes.ts';
 import { freePortsInARow } from './story-network.ts';
 
-/** Homes of validators and how to reach them, in the order of the groups and members. */
+/** The homes and addresses of the validators, ordered by group and member. */
 export interface ValidatorNetwork {
   readonly genesis: GenesisDocument;
   readonly genesisFile: string;
@@ -17,7 +17,7 @@ export interface ValidatorNetwork {
   readonly rpcUrls: readonly string[];
 }
 
-/** Makes the homes in `folder`; the wallets hold a million coins each, and the first may change the members. */
+/** Creates the homes in `folder`. Each wallet has a million coins, and the first wallet may change the membership. */
 export async function makeValidators(options: {
   readonly folder: string;
   readonly groups: readonly number[];

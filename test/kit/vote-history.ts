@@ -1,4 +1,4 @@
-/** What a member may write in a life: blocks, view changes, terms and epochs in a plausible order, from a seed. Nothing in it is signed. */
+/** Generates a plausible vote log from a seed, with blocks, view changes, terms and epochs. The signatures are not valid. */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import type { Certificate, Phase } from '../../core/consensus/vote.ts';
@@ -23,7 +23,7 @@ export function voteOf(phase: Phase, height: number, view: number): DurableRecor
   return { kind: 'vote', vote: { phase, height, view, blockHash: hashOf(height), member: 0, signature } };
 }
 
-/** The records of some blocks, each as it is appended, and the blocks that are final after each. */
+/** Returns the records for `blocks` blocks, with one array per append. */
 export function voteHistory(seed: number, blocks: number): readonly (readonly DurableRecord[])[] {
   const random = new Seeded(seed);
   const appends: DurableRecord[][] = [];
@@ -55,7 +55,7 @@ export function voteHistory(seed: number, blocks: number): readonly (readonly Du
     if (random.chance(0.1)) appends.push([{ kind: 'proposal', proposal: { member: 0, height, view, blockHash: block.hash, signature } }]);
     appends.push([voteOf('prepare', height, view)]);
     appends.push([{ kind: 'lock', certificate: certificateOf('prepare', height, view) }, voteOf('commit', height, view)]);
-    // A block may become final in a lower view than the own one, or in a higher.
+    // A block may become final in a view below or above the member's current view.
     const finalView = random.chance(0.2) ? Math.max(0, view - 1) : view + (random.chance(0.1) ? 1 : 0);
     appends.push([{ kind: 'final', certificate: certificateOf('commit', height, finalView) }]);
     view = Math.max(view, finalView);
