@@ -1,4 +1,4 @@
-/** The quick ways of reading integers and writing hexadecimal give what the plain ones give, errors included. */
+/** Compares the fast integer and hexadecimal codecs with simple reference versions, including their errors. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromBigEndian, toHex } from '../../core/base/bytes.ts';
@@ -6,7 +6,7 @@ import { DecodeError, Decoder } from '../../core/base/codec.ts';
 
 const plainHex = (bytes: Uint8Array) => `0x${[...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('')}`;
 
-/** Reads an integer at an offset the plain way: the value, or the error's message. */
+/** The reference reader. Returns the integer at `offset`, or the error message. */
 function plainCount(bytes: Uint8Array, offset: number, byteLength: number): number | string {
   if (offset + byteLength > bytes.length) return 'input ends early';
   const part = bytes.slice(offset, offset + byteLength);
@@ -23,7 +23,7 @@ function outcome<T>(read: () => T): T | string {
   }
 }
 
-/** Bytes, often with what matters for integers: zeros before, all ones, and the edge of what is safe. */
+/** Bytes biased towards edge cases: leading zeros, all ones, and the largest safe integer. */
 const bytes = fc.oneof(
   fc.uint8Array({ maxLength: 40 }),
   fc
@@ -36,8 +36,8 @@ const bytes = fc.oneof(
   }),
 );
 
-describe('quick forms', () => {
-  it('hexadecimal', () => {
+describe('the fast codec', () => {
+  it('writes hexadecimal like the reference', () => {
     fc.assert(
       fc.property(bytes, (value) => toHex(value) === plainHex(value)),
       { numRuns: 20_000 },
@@ -45,7 +45,7 @@ describe('quick forms', () => {
     expect(toHex(Uint8Array.from({ length: 256 }, (_, byte) => byte))).toBe(plainHex(Uint8Array.from({ length: 256 }, (_, byte) => byte)));
   });
 
-  it('integers, and why one is refused, also one after another', () => {
+  it('reads and refuses consecutive integers like the reference', () => {
     let refused = 0;
     let taken = 0;
     fc.assert(
@@ -57,7 +57,7 @@ describe('quick forms', () => {
           expect(outcome(() => decoder.count(length))).toBe(expected);
           if (typeof expected === 'number') taken++;
           else refused++;
-          // What does not fit leaves the place as it was; what is too large was read.
+          // A truncated integer leaves the offset unchanged. An integer that is too large advances it.
           if (expected !== 'input ends early') offset += length;
         }
         expect(outcome(() => decoder.finish())).toBe(offset === value.length ? undefined : 'bytes after the end');
@@ -67,7 +67,7 @@ describe('quick forms', () => {
     expect(Math.min(refused, taken)).toBeGreaterThan(10_000);
   });
 
-  it('large integers', () => {
+  it('reads large integers like the reference', () => {
     fc.assert(
       fc.property(bytes, (value) => {
         const plain = value.length === 0 ? 0n : BigInt(plainHex(value));

@@ -1,4 +1,4 @@
-/** What the consensus writes and sends: one encoding a value, limits on both sides, and decoders that no input surprises. */
+/** Tests the encodings of consensus records and messages: one encoding per value, size limits, and decoding of arbitrary input. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeAs } from '../../core/base/binary-format.ts';
@@ -34,7 +34,7 @@ const one = <T>(values: readonly T[]): T => {
 };
 
 describe('records of the vote log', () => {
-  it('come back as they were, and have one encoding', () => {
+  it('survive a round trip and have one encoding', () => {
     fc.assert(
       fc.property(durableRecord, (record) => {
         const encoding = encodeRecord(record);
@@ -45,7 +45,7 @@ describe('records of the vote log', () => {
     );
   });
 
-  it('are refused cut short or with bytes after the end', () => {
+  it('are refused if truncated or followed by extra bytes', () => {
     fc.assert(
       fc.property(durableRecord, fc.nat(), (record, at) => {
         const encoding = encodeRecord(record);
@@ -55,7 +55,7 @@ describe('records of the vote log', () => {
     );
   });
 
-  it('any input gives a value with just this encoding, or a DecodeError', () => {
+  it('decode only from canonical input, and otherwise throw a DecodeError', () => {
     const samples = fc.sample(durableRecord, { numRuns: 400, seed: 1 }).map(encodeRecord);
     const { taken, refused } = fuzz({ seed: 1, count: fuzzInputs, samples, decode: decodeRecord, encode: encodeRecord });
     expect(taken + refused).toBe(fuzzInputs);
@@ -64,7 +64,7 @@ describe('records of the vote log', () => {
 });
 
 describe('envelopes', () => {
-  it('come back as they were, and have one encoding', () => {
+  it('survive a round trip and have one encoding', () => {
     fc.assert(
       fc.property(envelope, (value) => {
         const encoding = one(encodeEnvelope(value));
@@ -75,7 +75,7 @@ describe('envelopes', () => {
     );
   });
 
-  it('are refused cut short or with bytes after the end', () => {
+  it('are refused if truncated or followed by extra bytes', () => {
     fc.assert(
       fc.property(envelope, fc.nat(), (value, at) => {
         const encoding = one(encodeEnvelope(value));
@@ -85,7 +85,7 @@ describe('envelopes', () => {
     );
   });
 
-  it('any input gives a value with just this encoding, or a DecodeError', () => {
+  it('decode only from canonical input, and otherwise throw a DecodeError', () => {
     const samples = fc.sample(envelope, { numRuns: 400, seed: 2 }).map((value) => one(encodeEnvelope(value)));
     const { taken, refused } = fuzz({
       seed: 2,
@@ -98,7 +98,7 @@ describe('envelopes', () => {
     expect(Math.min(taken, refused)).toBeGreaterThan(fuzzInputs / 20);
   });
 
-  it('refuse what no encoder makes', () => {
+  it('refuse input that the encoder never produces', () => {
     const head = (count: number) => new Encoder().uint(0, 8).uint(count, 2).finish();
     const poll = (isEntered: number) => new Encoder().uint(9, 1).uint(0, 8).uint(0, 8).uint(isEntered, 1).finish();
     expect(decodeEnvelope(concatBytes(head(1), poll(1)))).toEqual({
@@ -185,7 +185,7 @@ describe('the limits', () => {
     },
   });
 
-  it('are those of the ledger', () => {
+  it('equal the limits of the ledger', () => {
     expect(spreadTransactionBytesMax).toBe(transactionBytesMax);
     const largest = encodeBlock({
       header: {
@@ -206,8 +206,8 @@ describe('the limits', () => {
     expect(largest.length + blockTransactionsMax).toBeLessThanOrEqual(proposedBlockBytesMax);
   });
 
-  it('let the largest message of each kind through, in one piece', () => {
-    // A block full of bytes, at 4 gas each, leaves so much gas for logs, at 8 gas a byte.
+  it('allow the largest message of each kind in one piece', () => {
+    // Block bytes cost 4 gas each. The remaining gas of a full block goes to logs, at 8 gas per byte.
     const receipts = new Uint8Array((Number(blockGasMax) - 4 * blockBytesMax) / 8);
     const largest: Message[] = [
       { kind: 'pre-prepare', prePrepare },
@@ -227,7 +227,7 @@ describe('the limits', () => {
     expect(decodeRecord(encodeRecord({ kind: 'body', block })).kind).toBe('body');
   });
 
-  it('cut an envelope into several that say the same in their order', () => {
+  it('split a large envelope and keep the order of its messages', () => {
     const blocks = Array.from({ length: catchUpBlocksMax }, () => ({ block, certificate }));
     const messages: Message[] = [
       { kind: 'poll', finalHeight: 0, view: 0, isEntered: true },
@@ -257,7 +257,7 @@ describe('the limits', () => {
     expect(said.flatMap((message) => (message.kind === 'transactions' ? message.transactions : []))).toHaveLength(100);
   });
 
-  it('cut an envelope of many messages too', () => {
+  it('split an envelope with too many messages', () => {
     const messages = Array.from({ length: 2 * envelopeMessagesMax + 1 }, (_, finalHeight): Message => {
       return { kind: 'poll', finalHeight, view: 0, isEntered: false };
     });
@@ -266,7 +266,7 @@ describe('the limits', () => {
     expect(read.flatMap((value) => value.messages)).toEqual(messages);
   });
 
-  it('hold for what is encoded as for what is decoded', () => {
+  it('apply to both encoding and decoding', () => {
     const blocks = Array.from({ length: catchUpBlocksMax + 1 }, () => ({ block: { ...block, bytes: new Uint8Array(0) }, certificate }));
     expect(() => encodeEnvelope({ epoch: 0, messages: [{ kind: 'blocks', blocks }] })).toThrow('integer is at most');
     expect(() => encodeEnvelope({ epoch: 0, messages: [append(appendEntriesMax + 1)] })).toThrow('integer is at most');

@@ -1,6 +1,6 @@
 /**
- * The machine is given messages that are well-formed and absurd: every number at its extremes, in every kind, in any order, from any member,
- * and every signature counts as good. Whatever it is told it must not throw, and what it does must be bounded and encodable.
+ * Feeds the consensus machine well-formed messages with extreme numbers, in any order and from any member. Every signature counts as
+ * valid. The machine must never throw, and its output must be bounded and encodable.
  */
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../core/consensus/envelope-encoding.ts';
@@ -23,17 +23,17 @@ const signature = new Uint8Array(64);
 const trust = { committee, verify: () => true, epochStart: { height: 0, blockHash: genesisHash }, isWellFormed: () => true };
 const extremes = [counterMax - 1, counterMax, counterMax + 1, 2 ** 31, 2 ** 32, 2 ** 52, Number.MAX_SAFE_INTEGER];
 
-/** The next height, as far as one can be encoded. */
+/** Returns the next height, capped at the largest encodable value. */
 function after(height: number): number {
   return Math.min(height + 1, Number.MAX_SAFE_INTEGER);
 }
 
-/** Whatever a liar with every key could say. */
+/** Generates the messages of an attacker who has every key. */
 class Liar {
   readonly #random: Seeded;
-  /** Where the machine is: the numbers that matter are near it. */
+  /** The machine's current position. Numbers near it are the most likely to find bugs. */
   place = { height: 1, view: 0, term: 1, parentHash: genesisHash };
-  /** What the machine asked for its own votes with. */
+  /** The nonce that the machine sent when it asked for its lost votes. */
   nonce = 0;
   readonly self: number;
 
@@ -210,7 +210,7 @@ class Liar {
     return hashOf(1 + this.#random.below(40));
   }
 
-  /** Mostly near a number, often at an extreme. */
+  /** Returns a number close to `near`, or sometimes an extreme value. */
   #number(near: number): number {
     return this.#random.chance(0.7)
       ? Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, near + this.#random.below(4) - 1))
@@ -227,7 +227,7 @@ interface Tally {
   records: number;
 }
 
-/** One machine, and what a liar makes of it. */
+/** Runs one machine against the attacker. */
 function attack(seed: number, steps: number, tally: Tally): void {
   const random = new Seeded(seed);
   const self = random.below(committee.size);
@@ -262,7 +262,7 @@ function attack(seed: number, steps: number, tally: Tally): void {
     records.push(...persist);
     tally.records += persist.length;
     for (const packet of send) {
-      // What one receiver is sent is bounded by what this member holds, and by a few messages for each that it was told.
+      // Output per receiver is bounded by the member's stored messages, plus a few for each message received.
       expect(packet.messages.length).toBeLessThanOrEqual(500 + 10 * given);
       tally.sent += packet.messages.length;
       for (const message of packet.messages) {
@@ -303,8 +303,8 @@ function attack(seed: number, steps: number, tally: Tally): void {
   }
 }
 
-describe('a machine that is lied to by everybody', () => {
-  it('never throws, and sends and writes what can be encoded, whatever the numbers are', () => {
+describe('a machine whose peers all lie', () => {
+  it('never throws, and sends and writes only encodable values', () => {
     const tally: Tally = { taken: {}, sent: 0, signed: 0, rejoined: 0, steps: 0, records: 0 };
     for (let seed = 1; seed <= 150; seed++) attack(seed, 400, tally);
     expect(tally.steps).toBe(150 * 400);
@@ -329,7 +329,7 @@ describe('a machine that is lied to by everybody', () => {
     expect(Math.min(tally.signed, 100 * tally.rejoined)).toBeGreaterThan(500);
   });
 
-  it('numbers that cannot be counted on from are refused, the last that can be are taken', () => {
+  it('accepts counters up to their maximum and refuses larger ones', () => {
     const poll = (finalHeight: number): Message => ({ kind: 'poll', finalHeight, view: 0, isEntered: true });
     expect(isAuthentic(trust, 0, 1, poll(counterMax))).toBe(true);
     expect(isAuthentic(trust, 0, 1, poll(counterMax + 1))).toBe(false);

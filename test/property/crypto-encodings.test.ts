@@ -1,4 +1,4 @@
-/** Decoders: 10,000 byte strings that encode nothing, refused by both engines; and the attack for which the order of GT is tested. */
+/** Checks that both engines refuse 10,000 malformed encodings. Also shows the attack that the order check in GT prevents. */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -43,7 +43,7 @@ const times = <Value>(count: number, make: (position: number) => Value): Value[]
 const flipped = (bytes: Uint8Array, bit: number) =>
   bytes.map((byte, position) => (position === bit >> 3 ? byte ^ (0x80 >> (bit & 7)) : byte));
 const withFlags = (bytes: Uint8Array, flags: number) => bytes.map((byte, position) => (position === 0 ? (byte & 0x1f) | flags : byte));
-/** Any bit, without the sign of y: flipping that one gives the negative point, which is an element too. */
+/** Flips any bit except the sign of y. Flipping the sign gives the negated point, which is valid. */
 const anyBit = (bytes: Uint8Array, from = 0) => {
   for (;;) {
     const bit = Number(below(BigInt(8 * bytes.length)));
@@ -67,7 +67,7 @@ const points = times(24, () => {
 });
 const point = (kind: 'g1' | 'g2' | 'gt', position: number) => (points[position % points.length] as (typeof points)[number])[kind];
 
-/** A coefficient raised by q, where that still fits beside the flags: another number, the same element. */
+/** Adds q to a coefficient if the sum fits beside the flags. The result is a non-canonical encoding of the same element. */
 const raised = (bytes: Uint8Array, offset: number, bits: number): Uint8Array | null => {
   const flags = (bytes[offset] ?? 0) & (bits === 381 ? 0xe0 : 0);
   const value = (fromBigEndian(bytes.slice(offset, offset + 48)) & ((1n << BigInt(bits)) - 1n)) + q;
@@ -79,12 +79,12 @@ const raised = (bytes: Uint8Array, offset: number, bits: number): Uint8Array | n
 
 const fp12 = (coefficients: bigint[]): Fp12Element => Fp12.fromBigTwelve(coefficients as Parameters<typeof Fp12.fromBigTwelve>[0]);
 const randomField = () => fp12(times(12, () => below(q)));
-/** Raised to (q^6 - 1)(q^2 + 1): into the cyclotomic subgroup, of which GT is a small part. */
+/** Raises a value to (q^6 - 1)(q^2 + 1). This maps it into the cyclotomic subgroup, which contains GT. */
 const cyclotomic = (value: Fp12Element) => {
   const half = Fp12.div(Fp12.frobeniusMap(value, 6), value);
   return Fp12.mul(Fp12.frobeniusMap(half, 2), half);
 };
-/** A third root of unity. It lies in Fp, where 3 divides q - 1. */
+/** A cube root of unity. It is in Fp because 3 divides q - 1. */
 const thirdRoot = Fp.pow(2n, (q - 1n) / 3n);
 const rootOfUnity = fp12([thirdRoot, ...times(11, () => 0n)]);
 
@@ -134,11 +134,11 @@ const dataset = net.dataset(1);
 const { grantContext, ownerKey, grant, shares } = grantOf(net, dataset, 1n, 2, 3);
 const [fragment] = fragmentsOf(net, grantContext, grant, shares.slice(0, 1), dataset.header) as [Fragment];
 
-/** Every composite value: its encoding, and its decoder followed by its encoder. */
+/** Each composite value has an encoding, and a function that decodes and re-encodes it. */
 const composites: {
   name: string;
   bytes: Uint8Array;
-  /** The bytes that encode elements of GT, from and to. */
+  /** The byte range that encodes elements of GT. */
   gt: readonly [number, number] | null;
   decode: Decode;
   again: (engine: PairingEngine, bytes: Uint8Array) => Uint8Array;
@@ -215,7 +215,7 @@ const malformed: { name: string; decode: Decode; inputs: Uint8Array[] }[] = [
       ...times(200, () => bytes.slice(0, Number(below(BigInt(bytes.length))))),
       ...times(50, () => concatBytes(bytes, random.bytes(1 + Number(below(40n))))),
       ...times(50, (position) => concatBytes(Uint8Array.of(position === 0 ? 0 : position + 1), bytes.slice(1))),
-      // A first field that no value has: a scalar, coefficient or count too large, a point off the curve or of another order.
+      // An invalid first field: a number that is too large, or a point that is off the curve or has the wrong order.
       ...times(50, () => random.bytes(bytes.length).map((byte, position) => (position === 0 ? 1 : position === 1 ? byte | 0x80 : byte))),
       ...times(gt === null ? 0 : 100, () => {
         const [from, to] = gt as readonly [number, number];
@@ -253,31 +253,31 @@ describe('well-formed encodings', () => {
     for (const engine of engines) expect(toHex(again(engine, bytes))).toBe(toHex(bytes));
   });
 
-  test('a newer version says so', () => {
+  test('a newer format version is reported as such', () => {
     expect(() => decodeHeader(noble, concatBytes(Uint8Array.of(2), encodeHeader(noble, dataset.header).slice(1)))).toThrow(
       'newer than this program reads',
     );
   });
 });
 
-describe('the order of GT', () => {
+describe('the order check in GT', () => {
   const parameter = -bls12_381.params.ateLoopSize;
 
-  test('the two conditions of the test leave order p: gcd(q^4 - q^2 + 1, q - u) = p', () => {
+  test('has two conditions that imply order p: gcd(q^4 - q^2 + 1, q - u) = p', () => {
     const gcd = (left: bigint, right: bigint): bigint => (right === 0n ? left : gcd(right, left % right));
     expect(gcd(q ** 4n - q ** 2n + 1n, q - parameter)).toBe(groupOrder);
     expect((q ** 4n - q ** 2n + 1n) % groupOrder).toBe(0n);
     expect(groupOrder < parameter ** 4n).toBe(true);
   });
 
-  test('it agrees with the definition, value^p = 1', () => {
+  test('agrees with the definition, value^p = 1', () => {
     const inGroup = fc
       .bigInt({ min: 1n, max: groupOrder - 1n })
       .map((exponent) => Fp12.fromBytes(noble.encodeGt(noble.powerGt(noble.gt, toScalar(exponent)))));
     const coefficients = fc.array(fc.bigInt({ min: 0n, max: q - 1n }), { minLength: 12, maxLength: 12 });
     const anywhere = coefficients.filter((list) => list.some((coefficient) => coefficient !== 0n)).map(fp12);
     const inCyclotomic = anywhere.map(cyclotomic);
-    // Of the order that is left when p is divided out: cyclotomic, and outside of GT although for p's own cofactor.
+    // Raising to p leaves an order that divides the cofactor. The result is cyclotomic, but outside GT.
     const inCofactor = inCyclotomic.map((value) => Fp12.pow(value, groupOrder));
     const withRoot = inGroup.map((value) => Fp12.mul(value, rootOfUnity));
     fc.assert(
@@ -288,16 +288,16 @@ describe('the order of GT', () => {
     );
   });
 
-  test('without it, a proxy gets a wrong fragment through its proof in about three tries', () => {
+  test('is needed: without it, a proxy proves a wrong fragment in about three tries', () => {
     const share = shares[0] as (typeof shares)[number];
     const raw = (element: GtElement) => element as unknown as Fp12Element;
     const made = (value: Fp12Element) => value as unknown as GtElement;
-    // Plain exponentiation: the engines' own assumes order p, which is luck and not a defence.
+    // Uses textbook exponentiation. The engines' version assumes order p, so it would stop the attack only by accident.
     const textbook = { ...noble, powerGt: (base: GtElement, exponent: bigint) => made(Fp12.pow(raw(base), exponent)) };
     const forge = () => {
       for (let tries = 1; tries <= 30; tries++) {
         const { respond, ...claim } = fragmentOf(noble, dataset.header.c2, share.share, randomScalar(random));
-        // F * w for w of order 3. One in three challenges leaves w as it is, and t2 * w^2 takes that back.
+        // The forgery is F * w, where w has order 3. One challenge in three leaves w unchanged, and t2 * w^2 then cancels it.
         const f = made(Fp12.mul(raw(claim.f), rootOfUnity));
         const t2 = made(Fp12.mul(raw(claim.t2), Fp12.sqr(rootOfUnity)));
         const statement = { index: 1, f, t1: claim.t1, t2 };

@@ -1,4 +1,4 @@
-/** The fast engine against its plain twin: every operation gives the same bytes on random inputs. */
+/** Compares the fast pairing engine with the reference engine. Every operation must return the same bytes on random inputs. */
 import fc from 'fast-check';
 import curveOfProofs from 'mcl-wasm';
 import { describe, expect, test } from 'vitest';
@@ -17,14 +17,14 @@ const scalar = fc.bigInt({ min: 1n, max: groupOrder - 1n }).map((value) => value
 const edge = fc.constantFrom(0n, 1n, 2n, groupOrder - 1n).map((value) => value as Scalar);
 const exponent = fc.oneof({ weight: 4, arbitrary: scalar }, { weight: 1, arbitrary: edge });
 
-/** The same on both engines. */
+/** Expects the same result from both engines. */
 const agree = (compute: (engine: PairingEngine) => Uint8Array[]) => {
   const [first, second] = engines.map((engine) => compute(engine).map(toHex));
   expect(second).toEqual(first);
 };
 const distinct = fc.tuple(scalar, scalar, exponent).filter(([left, right]) => left !== right && left + right !== groupOrder);
 
-describe('operations', () => {
+describe('both engines agree on', () => {
   test('G1', () => {
     fc.assert(
       fc.property(distinct, ([left, right, factor]) =>
@@ -97,7 +97,7 @@ describe('operations', () => {
   });
 });
 
-test('the whole scheme from one seed', () => {
+test('the whole scheme gives the same bytes on both engines', () => {
   fc.assert(
     fc.property(fc.string(), (seed) =>
       agree((engine) => {
@@ -141,7 +141,7 @@ test('elements of one engine are refused by the other', () => {
   expect(() => plain.encodeG1(fast.g1)).toThrow();
 });
 
-test('mcl on another curve in the same process, as the ledger has it, changes nothing', async () => {
+test('results are unchanged when the ledger uses mcl on another curve in the same process', async () => {
   const [plain, fast] = engines as [PairingEngine, PairingEngine];
   await curveOfProofs.init(curveOfProofs.BN_SNARK1);
   const point = fast.multiplyG1(fast.g1, 2n as Scalar);

@@ -1,4 +1,4 @@
-/** The scheme as its users see it: what opens, what does not, and who is named. */
+/** Tests the re-encryption scheme end to end: which deliveries open, and which party is blamed for a failure. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { toHex } from '../../core/base/bytes.ts';
@@ -66,7 +66,7 @@ describe.each(engines)('round trips on $name', (engine) => {
     expect(decapsulate(engine, net.publicParameters, other, header, sourceContext)).toBeNull();
   });
 
-  test('one proxy, t = n = 1', () => {
+  test('a delivery through a single proxy opens (t = n = 1)', () => {
     const net = network(engine, 'single');
     const dataset = net.dataset(1);
     const { grantContext, grant, shares } = grantOf(net, dataset, 1n, 1, 1);
@@ -89,7 +89,7 @@ test.each([
   [2, 4],
   [3, 4],
   [4, 4],
-])('%i of %i: every set of that size opens, every smaller one is too few', (threshold, count) => {
+])('%i of %i: every set of t fragments opens, and no smaller set does', (threshold, count) => {
   const net = network(engine, `threshold ${threshold} of ${count}`);
   const dataset = net.dataset(1);
   const { grantContext, grant, shares } = grantOf(net, dataset, 1n, threshold, count);
@@ -104,7 +104,7 @@ test.each([
   }
 });
 
-test('headers of any context and element open again', () => {
+test('a header opens for any context and element', () => {
   const net = network(engine, 'any context');
   fc.assert(
     fc.property(fc.nat(), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.nat(), (number, plaintextLength, chunkSize) => {
@@ -126,7 +126,7 @@ describe('refusals', () => {
   const delivery = deliveryOf(net, dataset, grantContext, grant, fragments.slice(0, 2));
   const tweak = (element: GtElement) => engine.multiplyGt(element, engine.gt);
 
-  /** What an owner records who grants with these pieces, and whether it opens with honest proxies. */
+  /** Records a dishonest owner's grant and tries to open it through honest proxies. */
   const openWith = (dishonest: Grant, points = shares, context = grantContext, header = dataset.header, source = dataset.sourceContext) => {
     const answers = fragmentsOf(net, context, dishonest, points.slice(0, 2), header);
     return open(engine, parameters, receiverKey, deliveryOf(net, { sourceContext: source, header }, context, dishonest, answers));
@@ -142,7 +142,7 @@ describe('refusals', () => {
     }
   });
 
-  test('any other source context is not the recorded one', () => {
+  test('a source context that differs from the record is refused', () => {
     const other = { ...dataset.sourceContext };
     for (const sourceContext of [
       { ...other, chunkSize: other.chunkSize + 1 },
@@ -157,7 +157,7 @@ describe('refusals', () => {
     }
   });
 
-  test('any other header is not the recorded one, and does not open by itself', () => {
+  test('a header that differs from the record is refused, and does not open directly either', () => {
     const { c1, c2, c4 } = dataset.header;
     for (const header of [
       { c1: tweak(c1), c2, c4 },
@@ -176,7 +176,7 @@ describe('refusals', () => {
     expect(decapsulate(engine, parameters, ownerKey, dataset.header, { ...dataset.sourceContext, chunkSize: 1 })).toBeNull();
   });
 
-  test('any other grant or grant context is not the recorded one', () => {
+  test('a grant or grant context that differs from the record is refused', () => {
     const [w1, ...others] = grant.commitments;
     for (const altered of [
       { ...grant, k1: engine.addG2(grant.k1, engine.g2) },
@@ -210,7 +210,7 @@ describe('refusals', () => {
       expect(openWith(grant, shares, { ...grantContext, ...change })).toMatchObject({ fault: 'GRANT_CONTEXT', party: 'owner' });
   });
 
-  test('a grant of another t or n than the owner recorded is the owner’s fault, with however many fragments', () => {
+  test('a grant whose t or n differs from the record is the owner’s fault, for any number of fragments', () => {
     for (const change of [{ threshold: grant.threshold - 1 }, { threshold: grant.threshold + 1 }, { proxies: grant.proxies.length + 1 }])
       for (const given of [[], fragments]) {
         const recorded = { ...delivery.recorded, ...change };
@@ -221,7 +221,7 @@ describe('refusals', () => {
       }
   });
 
-  test('a fragment that fails its proof names its proxy, and honest ones still suffice', () => {
+  test('an invalid fragment is blamed on its proxy, and the honest fragments still open', () => {
     const honest = at(fragments, 1);
     const other = at(fragments, 0);
     for (const altered of [
@@ -246,7 +246,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a fragment of another header, grant or context does not prove here', () => {
+  test('a fragment for another header, grant or context fails its proof', () => {
     const second = net.dataset(1);
     const [share] = shares;
     if (share === undefined) throw new RangeError('the grant has shares');
@@ -257,7 +257,7 @@ describe('refusals', () => {
     }
   });
 
-  test('an index counts once, and one beyond the grant counts for nobody', () => {
+  test('a duplicate index counts once, and an index outside the grant does not count', () => {
     const first = at(fragments, 0);
     expect(open(engine, parameters, receiverKey, { ...delivery, fragments: [first, first, first] })).toMatchObject({
       fault: 'FRAGMENTS',
@@ -271,7 +271,7 @@ describe('refusals', () => {
     expect(() => combineFragments(engine, grant, [first])).toThrow('exactly t');
   });
 
-  test('W off the polynomial: proofs hold, sets disagree, proxies and receiver refuse, the owner is named', () => {
+  test('a commitment W off the polynomial is refused and blamed on the owner, although the proofs are valid', () => {
     const bent = shares.map((share) => (share.index === 3 ? { ...share, share: engine.addG2(share.share, engine.g2) } : share));
     const dishonest = { ...grant, commitments: bent.map(({ share }) => commitmentOf(engine, share)) };
     const answers = fragmentsOf(net, grantContext, dishonest, bent, dataset.header);
@@ -301,13 +301,13 @@ describe('refusals', () => {
     expect(openWith(dishonest, bent)).toMatchObject({ fault: 'COMMITMENTS', party: 'owner' });
   });
 
-  test('a share that is not behind its commitment is refused by its proxy', () => {
+  test('a proxy refuses a share that does not match its commitment', () => {
     const [first, second] = [at(shares, 0), at(shares, 1)];
     expect(checkProxyShare(engine, grant, { ...first, share: second.share })).toBe(false);
     expect(checkProxyShare(engine, grant, { ...first, index: 4 })).toBe(false);
   });
 
-  test('R for somebody else is the owner’s fault', () => {
+  test('an R for another receiver is the owner’s fault', () => {
     const forAnother = generateReEncryptionKey(
       engine,
       parameters,
@@ -326,7 +326,7 @@ describe('refusals', () => {
     expect(openWith(mixed.grant, mixed.shares)).toMatchObject({ fault: 'RE_ENCRYPTION_KEY', party: 'owner' });
   });
 
-  test('a recorded header that is no encapsulation is the owner’s fault', () => {
+  test('a recorded header that is not a valid encapsulation is the owner’s fault', () => {
     for (const header of [
       { ...dataset.header, c1: tweak(dataset.header.c1) },
       { ...dataset.header, c4: engine.addG1(dataset.header.c4, engine.g1) },
@@ -339,7 +339,7 @@ describe('refusals', () => {
   });
 });
 
-describe('what a leak gives', () => {
+describe('leaked shares', () => {
   const net = network(engine, 'leaks');
   const parameters = net.publicParameters;
   const first = net.dataset(1);
@@ -349,7 +349,7 @@ describe('what a leak gives', () => {
   const receiverKey = net.keyOf(receivingIdentityOf(1n));
   const masked = (grant: typeof granted) => {
     const [one, two] = [at(grant.shares, 0), at(grant.shares, 1)];
-    // K2 from two shares on a line: K2_1^2 / K2_2.
+    // Interpolates K2 from two shares: K2_1^2 / K2_2.
     return engine.subtractG2(engine.multiplyG2(one.share, toScalar(2n)), two.share);
   };
   /** The key of the source identity that a receiver recovers with t shares. */
@@ -359,12 +359,12 @@ describe('what a leak gives', () => {
     return { a1: granted.grant.k1, a2: engine.subtractG2(masked(granted), maskOf(engine, x, encoded)) };
   })();
 
-  test('t proxies with the receiver have the key of that one dataset', () => {
+  test('t proxies and the receiver together recover the key of that dataset', () => {
     expect(checkIdentityKey(engine, parameters, first.sourceContext.ownerIdentity, stolen)).toBe(true);
     expect(decapsulate(engine, parameters, stolen, first.header, first.sourceContext)).toEqual(first.key);
   });
 
-  test('and nothing of another dataset of the same owner, nor of the receiver’s other offers', () => {
+  test('the leak reveals nothing of the owner’s other datasets or the receiver’s other offers', () => {
     expect(checkIdentityKey(engine, parameters, second.sourceContext.ownerIdentity, stolen)).toBe(false);
     expect(decapsulate(engine, parameters, stolen, second.header, second.sourceContext)).toBeNull();
     const x = decapsulationOf(engine, receiverKey, elsewhere.grant.receiverHeader);
@@ -380,7 +380,7 @@ describe('what a leak gives', () => {
     expect(openR(stolen, receivingIdentityOf(1n), granted)).toBeNull();
   });
 
-  test('t - 1 shares do not serve, even with the receiver', () => {
+  test('t - 1 shares are not enough, even with the receiver', () => {
     const [share] = fragmentsOf(net, granted.grantContext, granted.grant, granted.shares.slice(0, 1), first.header);
     const delivery = deliveryOf(net, first, granted.grantContext, granted.grant, share === undefined ? [] : [share]);
     expect(open(engine, parameters, receiverKey, delivery)).toMatchObject({ opened: false, fault: 'FRAGMENTS' });
@@ -392,7 +392,7 @@ describe('what a leak gives', () => {
     );
   });
 
-  test('why an identity has one header: old shares open a new header of the same identity, and none of another', () => {
+  test('old shares open a new header only under the same identity, so each identity must have one header', () => {
     const x = decapsulationOf(engine, receiverKey, granted.grant.receiverHeader);
     const mask = maskOf(engine, x, encodeGrantContext(granted.grantContext));
     const openWithOldShares = (target: typeof first) => {

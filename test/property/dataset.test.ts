@@ -1,4 +1,4 @@
-/** Laws of the dataset: one Poseidon in two libraries, exact rounding, times in order, and a container that survives any change but one. */
+/** Property tests of Poseidon, decimal rounding, stored values and CSV parsing. */
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ import { plainPoseidon } from '../vectors/plain-commitment.ts';
 const calendar = { format: 'calendar', zoneOffsetMinutes: 0 } as const;
 const decimal = fc.record({ digits: fc.bigInt(-(10n ** 25n), 10n ** 25n), exponent: fc.integer({ min: -30, max: 30 }) });
 const power = (exponent: number) => 10n ** BigInt(exponent);
-/** The value times 10^60, an integer for all of the above. */
+/** Returns the value times 10^60, which is an integer for every generated decimal. */
 const scaled = ({ digits, exponent }: Decimal) => digits * power(exponent + 60);
 
 describe('Poseidon', () => {
@@ -53,7 +53,7 @@ describe('decimals', () => {
     );
   });
 
-  test('compare like the numbers they are', () => {
+  test('compare by numeric value', () => {
     fc.assert(
       fc.property(decimal, decimal, (left, right) => {
         const difference = scaled(left) - scaled(right);
@@ -62,7 +62,7 @@ describe('decimals', () => {
     );
   });
 
-  test('round to the nearest fixed-point number, a tie to the even one, with the exact error', () => {
+  test('round half to even and report the exact error', () => {
     fc.assert(
       fc.property(decimal, fc.integer({ min: 0, max: 18 }), (value, scale) => {
         const fixed = toFixedPoint(value, scale);
@@ -84,7 +84,7 @@ describe('decimals', () => {
 });
 
 describe('stored values', () => {
-  test('a number that was stored reads as itself', () => {
+  test('a number survives a round trip', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(16 as const, 32 as const, 64 as const),
@@ -103,7 +103,7 @@ describe('stored values', () => {
     );
   });
 
-  test('a time reads as the millisecond it is', () => {
+  test('a time is read exactly to the millisecond', () => {
     fc.assert(
       fc.property(
         fc.date({ min: new Date('0100-01-01T00:00:00Z'), max: new Date('9999-12-31T23:59:59.999Z'), noInvalidDate: true }),
@@ -148,7 +148,7 @@ test('keywords do not change when they are normalized again', () => {
   );
 });
 
-test('any rows of any cells come back from CSV, however it is cut', async () => {
+test('any rows survive a round trip through CSV, for any chunk size', async () => {
   const cell = fc.string({ unit: fc.constantFrom('a', 'ü', '"', ',', ';', '\n', ' ', '1') });
   const row = fc.array(cell, { minLength: 2, maxLength: 2 });
   await fc.assert(

@@ -1,4 +1,4 @@
-/** Round trips at every size around the borders of chunks and blocks, and mutation of every region, on real files. */
+/** Tests encrypted files on disk: round trips at sizes near chunk and block boundaries, and changes to every region. */
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ const labelFor = (plaintext: Uint8Array, bytes = chunkBytes): FileLabel => ({
   chunkBytes: bytes,
 });
 
-/** Cuts bytes into blocks of the given sizes, over and over. */
+/** Splits bytes into blocks, cycling through `sizes`. */
 async function* blocksOf(bytes: Uint8Array, sizes: readonly number[]): AsyncGenerator<Uint8Array> {
   for (let offset = 0, turn = 0; offset < bytes.length; turn++) {
     const size = sizes[turn % sizes.length] ?? 1;
@@ -55,7 +55,7 @@ describe('files on disk', () => {
   const borders = [0, 1, 15, 16, 17].concat(
     [1, 2, 3, 255, 256, 257].flatMap((chunks) => [-1, 0, 1].map((offset) => chunks * chunkBytes + offset)),
   );
-  test.each(borders)('%i bytes come back, and the digests are those of the files', async (length) => {
+  test.each(borders)('%i bytes survive a round trip, and the digests match the files', async (length) => {
     const plaintext = new Uint8Array(randomBytes(length));
     const { key, label, report, ciphertext } = await encrypted(plaintext);
     const sha256 = (bytes: Uint8Array) => new Uint8Array(createHash('sha256').update(bytes).digest());
@@ -70,7 +70,7 @@ describe('files on disk', () => {
     expect(Buffer.compare(await readFile(outputPath), plaintext)).toBe(0);
   });
 
-  test('the ciphertext does not depend on how the source comes in pieces', async () => {
+  test('the ciphertext does not depend on the block sizes of the source', async () => {
     const plaintext = new Uint8Array(randomBytes(3 * chunkBytes + 100));
     const key = new Uint8Array(randomBytes(32));
     const whole = await encrypted(plaintext, key);
@@ -89,7 +89,7 @@ describe('files on disk', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('decryption refuses', () => {
   const plaintext = new Uint8Array(Array.from({ length: 3 * chunkBytes + 50 }, (_, index) => (index * 7) % 256));
 
   test('any flipped bit in header, chunks, tags and last chunk', async () => {
@@ -134,7 +134,7 @@ describe('what is refused', () => {
       expect(await codeOfDecrypting(concatBytes(ciphertext, extra), key, label)).toBe('FILE_TRAILING_BYTES');
   });
 
-  test('chunks in another order, doubled, or from another file', async () => {
+  test('chunks that are reordered, duplicated or from another file', async () => {
     const { key, label, ciphertext } = await encrypted(plaintext);
     const other = await encrypted(plaintext);
     const head = ciphertext.subarray(0, fileHeaderBytes);

@@ -1,4 +1,4 @@
-/** Whatever is imported is a table that the commitment accepts. */
+/** Checks that the import and the commitment agree on which tables are valid. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -34,7 +34,7 @@ const file = fc.array(fc.constantFrom(...(Object.keys(cell) as (keyof typeof cel
   }),
 );
 
-test('whatever is imported passes the checks of the commitment', async () => {
+test('every imported table passes the checks of the commitment', async () => {
   const hash = await loadPoseidon();
   let committed = 0;
   await fc.assert(

@@ -1,4 +1,4 @@
-/** The BN254 precompiles on mcl equal those of the stock implementation, on valid, malformed and foreign points alike. */
+/** Compares our BN254 precompiles on mcl with the stock implementation, on valid, malformed and out-of-group points. */
 import { NobleBN254 } from '@ethereumjs/evm';
 import { bn254 } from '@noble/curves/bn254.js';
 import fc from 'fast-check';
@@ -56,7 +56,7 @@ const foreignG2 = fc.bigInt({ min: 1n, max: 2n ** 64n }).map((start) => {
     try {
       return encodeG2({ x, y: Fp2.sqrt(square) });
     } catch {
-      // Not a square: the next x.
+      // Not a square, so try the next x.
     }
   }
 });
@@ -142,7 +142,7 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('leave the curve of others who use mcl in this process alone', async () => {
+  it('do not change the curve for other users of mcl in this process', async () => {
     await mcl.init(mcl.BLS12_381);
     expect(mcl.hashAndMapToG1('x').serialize().length).toBe(48);
     expectEqual('add', concatBytes(word(1n), word(2n), word(1n), word(2n)));

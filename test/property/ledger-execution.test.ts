@@ -1,7 +1,6 @@
 /**
- * The ledger's EVM against the stock @ethereumjs/vm with its own trie, recovery and precompiles: the same
- * random transactions lead to the same state root, gas, status and logs after every block, also when the
- * ledger's EVM is opened anew from its store between blocks.
+ * Compares the ledger's EVM with the stock @ethereumjs/vm on random transactions. State root, gas, status and logs must match after
+ * every block, even if the ledger's EVM is reopened from its store between blocks.
  */
 import { createBlock } from '@ethereumjs/block';
 import { createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common';
@@ -72,14 +71,14 @@ const g2 = fc.bigInt({ min: 1n, max: 2n ** 250n }).map((factor) => {
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
 const joined = (...parts: fc.Arbitrary<Uint8Array>[]) => fc.tuple(...parts).map((all) => concatBytes(...all));
 const small = fc.integer({ min: 0, max: 12 });
-/** Few, so that a contract often appears where another ended in the same block. */
+/** With few salts, a contract is often created at the address of one destroyed in the same block. */
 const salt = fc.integer({ min: 0, max: 1 });
 const account = fc.oneof(
   fc.integer({ min: 0, max: senders + 2 }).map((index) => testWallet(index).address),
   fc.constant(firstKitchen),
   fc.integer({ min: 0, max: 20 }).map((value) => `0x${value.toString(16).padStart(40, '0')}`),
 );
-/** All precompiles of Cancun but the point evaluation, which this network leaves without a set-up. */
+/** All Cancun precompiles except point evaluation, for which this network has no trusted set-up. */
 const precompileCall = fc.oneof(
   fc.tuple(fc.constantFrom(1, 2, 3, 4, 5, 6, 7, 8, 9), bytes(400)),
   fc.tuple(fc.constant(6), joined(g1, g1)),
@@ -281,7 +280,7 @@ describe('execution', () => {
       }),
       { seed, numRuns: 60 },
     );
-    // The comparison is worth something only if all kinds of transactions ran.
+    // The comparison is meaningful only if every kind of transaction ran.
     expect(Math.min(counts.executed / 4, counts.failed, counts.logs, counts.created)).toBeGreaterThan(50);
   });
 });

@@ -1,4 +1,4 @@
-/** The lazily hashed trie equals the stock one after any changes, and its store holds the nodes of the latest trie and nothing else. */
+/** Compares the lazily hashed trie with the stock trie after random changes. Its store must hold only the current nodes. */
 
 import { genTransactionsTrieRoot } from '@ethereumjs/block';
 import { MerklePatriciaTrie as StockTrie } from '@ethereumjs/mpt';
@@ -18,7 +18,7 @@ const rounds = fc.array(
   { maxLength: 12 },
 );
 
-/** A trie over a map of its nodes by path. */
+/** Opens a trie whose nodes are stored in a map, keyed by path. */
 function trieOver(nodes: Map<string, Uint8Array>, root: Uint8Array): MerklePatriciaTrie {
   return new MerklePatriciaTrie({ keccak256: keccak_256, read: (path) => nodes.get(toHex(path)), root });
 }
@@ -91,7 +91,7 @@ describe('the trie', () => {
     }
   });
 
-  it('gives lists the root that Ethereum gives them', async () => {
+  it('computes the same root for a list as Ethereum', async () => {
     for (const count of [0, 1, 2, 127, 128, 129, 200]) {
       const items = Array.from({ length: count }, (_, index) => new Uint8Array(1 + (index % 70)).fill(index + 1));
       const transactions = items.map((item) => ({ serialize: () => item })) as never;

@@ -1,4 +1,7 @@
-/** Each changed payload gets a verdict. An error instead would keep the judge from deciding, and a cheating owner would keep the deposit. */
+/**
+ * Every altered payload must get a verdict. An exception would stop the judge from deciding, and a cheating owner would keep the
+ * deposit.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

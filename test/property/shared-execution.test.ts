@@ -1,6 +1,6 @@
 /**
- * Validators that share a process share what they got from executing a block. Invariant: nobody can tell. After any blocks, whoever lagged
- * or was started again meanwhile, each has the state, to the byte, of one that shares nothing and executes everything itself.
+ * Validators in one process share the results of block execution. Their state must be byte-identical to that of a validator that
+ * executes every block itself, even after lag or a restart.
  */
 import { getBytes } from 'ethers';
 import fc from 'fast-check';
@@ -23,9 +23,9 @@ const seed = 20_261_217;
 const chainId = 7331;
 const senders = [0, 1, 2];
 const validators = 4;
-/** The last shares with nobody. */
+/** The last validator shares no results. */
 const alone = validators - 1;
-/** Writes the second word it is given to the slot that the first names: zero takes it away. */
+/** A contract that stores its second argument in the slot given by the first. Zero clears the slot. */
 const keeper = `0x${'55'.repeat(20)}` as const;
 const keeperCode = '0x6020355f3555';
 const genesis = createGenesisDocument({
@@ -39,7 +39,7 @@ const genesis = createGenesisDocument({
 interface Validator {
   readonly ledger: Ledger;
   readonly port: OrderedConsensusLedger;
-  /** Never resolves; rejects with what ended the port. */
+  /** Never resolves. Rejects with the error that stopped the port. */
   readonly failed: Promise<never>;
 }
 
@@ -89,7 +89,7 @@ async function open(store: LedgerStore, { blocks, decode }: Shared, onExecution:
   return { ledger, port, failed };
 }
 
-/** As it comes from another validator. */
+/** Copies a block, as if it came from another validator. */
 const sent = (block: ProposedBlock): ProposedBlock => ({ ...block, bytes: block.bytes.slice() });
 const answerOf = <Answer>({ failed }: Validator, ask: (done: (answer: Answer) => void) => void) =>
   Promise.race([failed, new Promise<Answer>(ask)]);
@@ -106,10 +106,10 @@ async function entriesOf(store: LedgerStore): Promise<string[]> {
 }
 
 const who = fc.nat({ max: validators - 1 });
-/** The others may lag by more blocks than anybody remembers. */
+/** Validator 0 builds most blocks, so the others can lag beyond the cached results. */
 const builder = fc.constantFrom(0, 0, 0, 0, 1, alone);
 const step = fc.oneof(
-  // Some write, pay or make a contract; somebody builds a block of it, and everybody who has got so far executes it.
+  // One validator builds a block of writes, transfers and creations. All validators that are up to date execute it.
   {
     weight: 3,
     arbitrary: fc.record({
@@ -125,7 +125,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('restart' as const), who }) },
 );
 
-test('validators that share executions have the state of one that does not', async () => {
+test('sharing execution results does not change the state of a validator', async () => {
   let executions = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 60 }), async (steps) => {
@@ -177,7 +177,7 @@ test('validators that share executions have the state of one that does not', asy
       const expected = await entriesOf(stores[alone] as LedgerStore);
       for (const [index, { ledger }] of running.entries()) {
         expect(await entriesOf(stores[index] as LedgerStore)).toEqual(expected);
-        // What is kept in memory is what is in the store.
+        // The state in memory must match the store.
         const reopened = await start(index);
         expect(ledger.head()).toEqual(reopened.ledger.head());
         for (const sender of senders) {

@@ -1,4 +1,4 @@
-/** The facts of random tables beside a plain calculation of what docs/data-and-proofs.md says. */
+/** Compares the facts of random tables with a direct implementation of docs/data-and-proofs.md. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -47,7 +47,7 @@ const round = (value: bigint, by: bigint, up: boolean): bigint => {
 };
 const ascending = (a: bigint, b: bigint): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** The facts by sorting and counting everything. */
+/** Computes the facts by sorting and counting all cells. */
 function plainFacts({ kind, decimals, cells }: FilledColumn): bigint[] {
   const present = cells.filter((cell) => cell !== null && cell !== '');
   const [n, rows] = [present.length, BigInt(cells.length)];
@@ -73,7 +73,7 @@ function plainFacts({ kind, decimals, cells }: FilledColumn): bigint[] {
   return [...counts, ...texts, ...new Array<bigint>(10).fill(0n)];
 }
 
-test('the facts of a table are those that sorting and counting find', async () => {
+test('the facts of a table match the reference implementation', async () => {
   await fc.assert(
     fc.asyncProperty(table, async (columns) => {
       const { columns: committed } = await commitTable(tableOf(columns), { seed: new Uint8Array(32), original: null, datasetId: 1n }, hash);

@@ -1,4 +1,4 @@
-/** The vote log against a model, and compaction against the machine: whoever starts from what is left stands where it would have stood. */
+/** Tests the vote log against a model. Also checks that a member restores the same state with and without compaction. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FileVoteLog } from '../../core/adapters/validator/vote-log.ts';
@@ -19,7 +19,7 @@ import { World } from '../simulator/world.ts';
 const textOf = (records: readonly DurableRecord[]) => records.map((record) => toHex(encodeRecord(record))).join('\n');
 
 describe('the log', () => {
-  it('holds what was acknowledged and a first part of the rest, whatever is appended, closed, cut off and compacted', async () => {
+  it('keeps all acknowledged records and a prefix of the rest, across appends, restarts, power loss and compaction', async () => {
     const act = fc.oneof(
       { weight: 12, arbitrary: fc.constant('append' as const) },
       { weight: 4, arbitrary: fc.constant('wait' as const) },
@@ -86,7 +86,7 @@ describe('the log', () => {
     expect(losses).toBeGreaterThan(300);
   });
 
-  it('needs the same whether it was compacted before or not', () => {
+  it('needs the same records with or without an earlier compaction', () => {
     fc.assert(
       fc.property(fc.nat(), fc.nat({ max: 30 }), fc.nat({ max: 30 }), (seed, at, settled) => {
         const history = voteHistory(seed, 30);
@@ -103,7 +103,7 @@ describe('the log', () => {
 
 const [groups, groupMembers] = [4, 3];
 
-/** A network after faults: links that lose, crashes with unsynced writes, and a member that is replaced. */
+/** Simulates a network with lossy links, crashes with unsynced writes, and a replaced member. */
 function troubledWorld(seed: number): World {
   const options = {
     ...setUpOf(seed),
@@ -132,7 +132,7 @@ function troubledWorld(seed: number): World {
   return world;
 }
 
-/** What a member does that starts from some records on a ledger of some height: how it stands, and what it sends unasked. */
+/** Restarts a member from the given records and ledger height. Returns its state and the messages that it sends first. */
 function lifeFrom(world: World, nodeId: number, restored: readonly DurableRecord[], ledgerHeight: number): unknown {
   const node = world.nodes[nodeId]!;
   const members = Array.from({ length: groups }, (_, group) =>
@@ -178,7 +178,7 @@ function lifeFrom(world: World, nodeId: number, restored: readonly DurableRecord
 }
 
 describe('compaction', () => {
-  it('changes nothing of where a member stands, in simulated networks with faults, view changes and epochs', () => {
+  it('preserves the state of a member in simulated networks with faults, view changes and epochs', () => {
     let views = 0;
     let epochs = 0;
     let dropped = 0;
