@@ -1,4 +1,4 @@
-/** Colours and lengths are written once, in renderer/app/tokens.css; everything else uses their names. */
+/** Colours and lengths are defined only in renderer/app/tokens.css. All other files use the token names. */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -6,14 +6,14 @@ const tokens = 'renderer/app/tokens.css';
 const names =
   'aqua|black|blue|brown|coral|crimson|cyan|fuchsia|gold|gray|green|grey|indigo|lime|magenta|maroon|navy|olive|orange|orchid|pink|plum|purple|red|salmon|silver|tan|teal|tomato|turquoise|violet|white|yellow';
 const rawColour = /#[0-9a-fA-F]{3,8}\b|\b(?:rgba?|hsla?|hwb|lab|lch|oklab|oklch|color|color-mix)\(/;
-/** A name as a value of a declaration, or of an attribute that paints. */
+/** Matches a colour name in a CSS declaration or a colour attribute. */
 const namedInStyles = new RegExp(`:[^;{]*(?<![-\\w])(?:${names})(?![-\\w])`);
 const namedInPages = new RegExp(
   `\\b(?:color|background|backgroundColor|borderColor|fill|stroke|stopColor)\\s*[=:]\\s*\\{?["'\`](?:${names})["'\`]`,
 );
 const rawLength = /(?<![\w-])-?\d*\.?\d+px\b/;
 
-/** Lines of `text` that hold a raw value, without comments. */
+/** Returns the lines of `text` that contain a raw value outside comments. */
 function rawValues(text: string, isStyle: boolean): string[] {
   return text
     .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))
@@ -26,7 +26,7 @@ function rawValues(text: string, isStyle: boolean): string[] {
 describe('design tokens', () => {
   const files = projectFiles().filter((file) => /^renderer\/.*\.(?:css|tsx)$/.test(file));
 
-  test('no raw colour and no raw length outside the tokens', () => {
+  test('raw colours and lengths appear only in the tokens', () => {
     const found = files
       .filter((file) => file !== tokens)
       .flatMap((file) => rawValues(readProjectFile(file), file.endsWith('.css')).map((line) => `${file}:${line}`));
@@ -34,9 +34,9 @@ describe('design tokens', () => {
   });
 
   test('every token that is used is defined', () => {
-    // Besides the tokens: what a component measures and hands to its own style sheet.
+    // Includes the variables that a component sets for its own style sheet.
     const defined = new Set(files.flatMap((file) => [...readProjectFile(file).matchAll(/(--[\w-]+)'?\s*:/g)].map(([, name]) => name)));
-    // React Aria tells a popover the width of what opened it.
+    // React Aria sets this variable on a popover.
     const given = new Set(['--trigger-width']);
     const unknown = files.flatMap((file) =>
       [...readProjectFile(file).matchAll(/var\((--[\w-]+)/g)]
@@ -54,7 +54,7 @@ describe('design tokens', () => {
     expect(colours(dark).toSorted()).toEqual(colours(light).toSorted());
   });
 
-  test('the rules themselves see what they are for', () => {
+  test('the check detects raw values', () => {
     const styles = [
       'a { color: #abc; }',
       'a { color: red; }',

@@ -1,7 +1,6 @@
 /**
- * The layer rules of ARCHITECTURE.md hold only if the lint rules bite. Each rule gets a planted
- * violation, in a folder of its own under the very biome.json of the project: one file for every
- * ordered pair of core's folders, and one for each thing that the pure layers, the renderer and the Electron side may not do.
+ * Checks that the lint rules enforce the layers of ARCHITECTURE.md, by planting violations under the project's biome.json. There is one
+ * file per ordered pair of core's folders. Each restriction on the pure layers, the renderer and Electron has one too.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +12,7 @@ import { layers, projectRoot } from './project.ts';
 interface Planted {
   readonly file: string;
   readonly source: string;
-  /** The rule that must report the file; null where it must stay clean. */
+  /** The rule that must report the file, or null if no rule may report it. */
   readonly rule: string | null;
 }
 
@@ -157,7 +156,7 @@ describe('lint rules', () => {
     expect(missed).toEqual([]);
   });
 
-  test('what the rules allow is not reported', () => {
+  test('allowed code is not reported', () => {
     const wronged = planted.filter(({ file, rule }) => rule === null && reported.has(file)).map(({ file }) => [file, reported.get(file)]);
     expect(wronged).toEqual([]);
   });

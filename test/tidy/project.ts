@@ -1,4 +1,4 @@
-/** What the tidiness tests know of the project: its layers, as ARCHITECTURE.md draws them, and its files. */
+/** The project's files and its layers (see ARCHITECTURE.md), for the tidy tests. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -20,10 +20,10 @@ export const layers = [
   { folder: 'cli', layer: 8 },
 ] as const;
 
-/** The rooms of the house: everything that people write is below these folders, or at the top. */
+/** The top-level source folders. */
 const rooms = ['circuits', 'contracts', 'core', 'docs', 'electron', 'renderer', 'resources', 'scripts', 'test'];
 
-/** Every file below the rooms, relative to the project, with forward slashes. */
+/** Lists all files in the source folders, as project-relative paths with forward slashes. */
 export function projectFiles(): string[] {
   return rooms
     .filter((room) => existsSync(path.join(projectRoot, room)))
@@ -35,7 +35,6 @@ export function projectFiles(): string[] {
     .sort();
 }
 
-/** The text of a file of the project. */
 export function readProjectFile(file: string): string {
   return readFileSync(path.join(projectRoot, file), 'utf8');
 }

@@ -1,8 +1,8 @@
-/** Finds in the source what core and the shell can say to a user: every template of a sentence, and sentences that no catalogue could know. */
+/** Extracts the templates of user-facing messages from the source. Also finds error messages that cannot be translated. */
 import { parseAst } from 'rolldown/parseAst';
 import { projectFiles, readProjectFile } from './project.ts';
 
-/** The command line speaks English, and what only it says needs no other language. */
+/** Excludes core/cli, because the command line is English only. */
 const spoken = /^(?:core\/(?!cli\/)|electron\/|renderer\/).*\.tsx?$/;
 const sentenceNames = ['what', 'consequence', 'remedy'];
 
@@ -12,15 +12,14 @@ interface Node {
   readonly [field: string]: unknown;
 }
 
-/** What was found. */
 interface SaidInSource {
-  /** Each template with the file that says it. */
+  /** Maps each template to the file that contains it. */
   readonly templates: ReadonlyMap<string, string>;
-  /** Sentences of errors that are put together without `say`. */
+  /** Locations of error messages that insert values without `say`. */
   readonly loose: readonly string[];
 }
 
-/** Reads all of it. */
+/** Parses the source files and collects their messages. */
 export function saidInSource(): SaidInSource {
   const templates = new Map<string, string>();
   const loose: string[] = [];
@@ -66,7 +65,7 @@ function templateOf({ quasis }: Node): string {
     .reduce((text, part, index) => `${text}{${index - 1}}${part}`);
 }
 
-/** The sentences in what is given to a new error, or will be: an object that has a consequence. */
+/** Returns the sentences of an AppError's argument, or of any object with a `consequence` property. */
 function sentencesOfError(node: Node): Node[] {
   const ofError = node.type === 'NewExpression' && (node.callee as Node).name === 'AppError' ? (node.arguments as Node[])[1] : undefined;
   const object = ofError ?? node;
@@ -77,7 +76,7 @@ function sentencesOfError(node: Node): Node[] {
   return isError ? named.map(({ value }) => value as Node) : [];
 }
 
-/** What an expression may come to: both sides of a choice, the content of a constant, what a function is called with. */
+/** Resolves an expression to its possible values. Follows conditionals, constants and function arguments. */
 function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: readonly Node[], depth = 0): Node[] {
   const behind = (part: unknown) => expressionsBehind(part as Node, nodes, everywhere, depth + 1);
   if (depth > 8) return [];

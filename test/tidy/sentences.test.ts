@@ -1,4 +1,4 @@
-/** The second language of what core and the shell say: German has every template that the source has, and no other. */
+/** Checks that the German catalogue has exactly the message templates that the source uses. */
 import { describe, expect, test } from 'vitest';
 import { listed, say, sentenceOf, verbatim } from '../../core/base/sentence.ts';
 import { inLanguage } from '../../electron/language.ts';
@@ -10,22 +10,22 @@ const german = JSON.parse(readProjectFile('electron/texts/de.json')) as Record<s
 const places = (text: string) => (text.match(/\{\d+\}/g) ?? []).toSorted().join();
 
 describe('sentences', () => {
-  test('are found where they are said', () => {
+  test('are found in the source', () => {
     const found = ['The chain does not answer.', 'There is no room on the disk to write {0}.', 'Your data was bought', 'Lock now'];
     expect(found.filter((template) => !templates.has(template))).toEqual([]);
     expect(templates.size).toBeGreaterThan(900);
   });
 
-  test('of errors with values in them are written with `say`', () => {
+  test('use `say` to insert values into an error', () => {
     expect(loose).toEqual([]);
   });
 
-  test('all have their German', () => {
+  test('all have a German translation', () => {
     const missing = [...templates].filter(([template]) => !Object.hasOwn(german, template) || german[template]?.trim() === '');
     expect(missing.map(([template, file]) => `${file}: ${template}`)).toEqual([]);
   });
 
-  test('that are no longer said have no German, and the rest stands in order', () => {
+  test('in the German catalogue are all used, and are sorted', () => {
     const keys = Object.keys(german);
     expect(keys.filter((template) => !templates.has(template))).toEqual([]);
     expect(keys).toEqual(keys.toSorted());
@@ -38,7 +38,7 @@ describe('sentences', () => {
 });
 
 describe('a language', () => {
-  test('says a sentence with the words and values that stand in it', () => {
+  test('translates a sentence with its nested phrases and values', () => {
     const reason = say`it is longer than ${1_234_567} bytes`;
     const sentence = say`The ${say`proxy ${2}`} gave an answer that cannot be read: ${reason}.`;
     expect(inLanguage(sentence, 'en')).toBe('The proxy 2 gave an answer that cannot be read: it is longer than 1,234,567 bytes.');
@@ -47,7 +47,7 @@ describe('a language', () => {
     );
   });
 
-  test('says plain text, and leaves what others said and what looks like a place as it is', () => {
+  test('translates plain text, and leaves foreign text and placeholders in values unchanged', () => {
     expect(inLanguage('Vouchsafe is locked.', 'de')).toBe('Vouchsafe ist gesperrt.');
     const quoted = say`The ${say`PKG`} says: ${verbatim('Come back on {0} Monday.')}`;
     expect(inLanguage(quoted, 'de')).toBe('PKG meldet: Come back on {0} Monday.');
@@ -56,7 +56,7 @@ describe('a language', () => {
     );
   });
 
-  test('writes moments as people there do', () => {
+  test('formats times for its locale', () => {
     const sentence = say`The other side still has time until ${new Date(Date.UTC(2030, 4, 17, 12))}.`;
     expect(inLanguage(sentence, 'de')).toMatch(/^Die andere Seite hat noch Zeit bis 17\.05\.2030, \d\d:00:00\.$/);
   });

@@ -1,4 +1,4 @@
-/** Style that no lint rule checks: names of files, headers, nothing left for later, no test left out. */
+/** Checks style that no lint rule covers: file names, comments, unfinished work and skipped tests. */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -6,7 +6,7 @@ const files = projectFiles();
 const withExtension = (...extensions: string[]) => files.filter((file) => extensions.some((extension) => file.endsWith(extension)));
 const code = withExtension('.ts', '.tsx', '.mjs', '.sol', '.circom', '.grit');
 
-/** Files in which `pattern` occurs, with the line. */
+/** Returns each line that matches `pattern`, with its file and line number. */
 function linesMatching(pattern: RegExp, among: readonly string[]): string[] {
   return among.flatMap((file) =>
     readProjectFile(file)
@@ -26,19 +26,19 @@ describe('names', () => {
     expect(misnamed).toEqual([]);
   });
 
-  test('no file or folder is a drawer for odds and ends', () => {
+  test('no file or folder has a catch-all name such as utils', () => {
     const drawer = /(?:^|[/.-])(?:utils?|helpers?|managers?|misc|common)(?=[/.-]|$)/i;
     expect(files.filter((file) => drawer.test(file))).toEqual([]);
   });
 });
 
 describe('text', () => {
-  test('every file of code says at its top what it is', () => {
+  test('every source file has a header', () => {
     const header = /^(?:#!.*\n)?(?:\/\*\*|\/\/)/;
     expect(withExtension('.ts', '.tsx', '.mjs').filter((file) => !header.test(readProjectFile(file)))).toEqual([]);
   });
 
-  test('nothing is left for later', () => {
+  test('no file marks unfinished work', () => {
     expect(
       linesMatching(
         /\b(?:TO_?DO|FIX_?ME|X{3}|HA_?CK)\b(?!_)/,
@@ -47,7 +47,7 @@ describe('text', () => {
     ).toEqual([]);
   });
 
-  test('no error is ignored without the reason beside it', () => {
+  test('every ignored error has a comment with the reason', () => {
     const silentCatch = /(?:catch\s*(?:\([^)]*\))?\s*\{\s*\}|\.catch\(\(\)\s*=>\s*(?:\{\s*\}|undefined|null)\))(?!.*\/\/ \w)/;
     expect(
       linesMatching(

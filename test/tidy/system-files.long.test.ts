@@ -1,4 +1,4 @@
-/** Files that other programs read, checked by these programs: systemd units, GitHub's workflows, and completions. */
+/** Checks systemd units, GitHub workflows and shell completions with the external tools that read them. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -12,7 +12,7 @@ const sources = {
   zsh: 'apt-get install zsh',
 };
 
-/** All that a program prints; it must succeed. */
+/** Runs a program, expects success and returns its output. */
 function printedBy(program: keyof typeof sources, ...words: string[]): string {
   const { error, status, stdout, stderr } = spawnSync(program, words, { cwd: projectRoot, encoding: 'utf8' });
   if (error !== undefined) throw new Error(`This test needs ${program}: ${sources[program]}`, { cause: error });
@@ -43,7 +43,7 @@ test('fish completes commands and options', async () => {
   expect(printedBy('fish', '--no-config', '-c', output + asked)).toBe('remove\nreplace\n--network-home\n');
 });
 
-test('zsh completes a command at a Tab', async () => {
+test('zsh completes a command on Tab', async () => {
   const { output } = await vouchsafe(['completion', 'zsh']);
   const typing = `zmodload zsh/zpty; export SCRIPT=$1; zpty user zsh -f
     zpty -w user 'autoload compinit; compinit -D -u; eval $SCRIPT; vouchsafe() { echo "ran: $*." }'

@@ -1,4 +1,4 @@
-/** The catalogues of texts: both languages say the same things, and what the screens ask for is there. */
+/** Checks that the English and German catalogues match, and that they contain every key that the screens use. */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -14,7 +14,7 @@ describe('texts', () => {
     expect(german).toEqual(areas);
   });
 
-  test.each(areas)('%s has the same keys in both languages, flat, none empty', (area) => {
+  test.each(areas)('%s has the same flat keys in both languages, and no empty text', (area) => {
     const english = catalogue('en', area);
     const german = catalogue('de', area);
     expect(Object.keys(german).toSorted()).toEqual(Object.keys(english).toSorted());
@@ -29,7 +29,7 @@ describe('texts', () => {
     expect(different.map(([key]) => key)).toEqual([]);
   });
 
-  test('every key that is written out in a screen is in the catalogue', () => {
+  test('every literal key in a screen is in the catalogue', () => {
     const missing = files
       .filter((file) => /^renderer\/.*\.tsx$/.test(file))
       .flatMap((file) => {

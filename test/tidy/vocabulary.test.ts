@@ -62,7 +62,7 @@ test.each(['en', 'de'] as const)('the screens of owners and buyers use the plain
   ).toEqual([]);
 });
 
-test('the menu, notifications and the errors of a trade use them too', () => {
+test('the menu, notifications and trade errors use the plain terms', () => {
   const german = JSON.parse(readProjectFile('electron/texts/de.json')) as Record<string, string>;
   const said = [...saidInSource().templates].filter(([, file]) => saidToTraders.test(file));
   expect(said.length).toBeGreaterThan(50);

@@ -1,4 +1,4 @@
-/** What the windows are made of: the rules that need no secret, and nothing that computes with keys, ledgers or chains. */
+/** Checks the windows' bundle. It may contain core's rules, but no code for keys, ledgers or chains. */
 import { beforeAll, expect, test } from 'vitest';
 import { readProjectFile } from './project.ts';
 
