@@ -1,12 +1,12 @@
-/** Where a secret may stand, and why. Whatever is found elsewhere is a leak. */
+/** Lists where each secret is allowed, and why. A secret found anywhere else is a leak. */
 import type { Hit } from './search.ts';
 
-/** One kind of place. `file` is matched against the path under the folder of the run, `secret` against the name of the secret. */
+/** `file` matches the path relative to the run's folder, and `secret` matches the secret's name. */
 export interface AllowedPlace {
   readonly file: RegExp;
   readonly secret: RegExp;
   readonly reason: string;
-  /** Something must be found there: else the search, or what it searches, is not what it is taken for. */
+  /** The search must find a secret here. Otherwise the search or the recording is broken. */
   readonly mustHold?: true;
 }
 
@@ -79,7 +79,7 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   },
 ];
 
-/** The place that makes a hit no leak, if there is one. */
+/** Returns the place that allows this hit, if any. */
 export function placeOf({ pattern }: Hit, file: string, places = allowedPlaces): AllowedPlace | undefined {
   return places.find((allowed) => allowed.file.test(file) && allowed.secret.test(pattern.secret.name));
 }

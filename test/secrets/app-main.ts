@@ -1,4 +1,7 @@
-/** The second half of `npm run check:secrets`: uses the app with planted secrets and looks for them. Runs on a desktop (scripts/secrets.mjs). */
+/**
+ * The second half of `npm run check:secrets`. Runs the app with planted secrets and searches for them. Needs a desktop
+ * (scripts/secrets.mjs).
+ */
 import { checkAppSecrets } from './app-run.ts';
 import { noteSince, printFindings } from './report.ts';
 

@@ -1,9 +1,8 @@
 /**
- * Where in the app a secret may stand, and why. Files are the messages between processes by their method
- * (message-recorder.ts), memory by moment and process, and the user's folder as it is on the disk.
- *
- * What is not here is as much of a promise: nothing allows a phrase, a passphrase or a key in the main window, in any
- * message to or from it, or on the disk, and nothing at all in what a crash leaves behind.
+ * Lists where each secret is allowed in the app, and why. The searched files are recorded messages (message-recorder.ts), memory dumps
+ * and the user's data folder.
+ * No entry may allow a phrase, passphrase or key in the main window, in its messages or on disk. No entry may allow any secret in a
+ * crash dump.
  */
 import type { AllowedPlace } from './allowed-places.ts';
 
@@ -11,7 +10,7 @@ import type { AllowedPlace } from './allowed-places.ts';
 const readings = /^(a reading|readings) as /;
 const realNames = /^the (real name|contact) of the (owner|consumer)$/;
 const wordsOf = (who: string) => new RegExp(`^words of the phrase of the ${who}$`);
-/** All that comes from a person's phrase, and the key of that person's home. */
+/** Matches every secret derived from a person's phrase, and the key of that person's home. */
 const keysOf = (who: string) =>
   `words of the phrase of the ${who}|the (entropy|seed) of the phrase of the ${who}|the (applicant|chain|request|message|home) key of the ${who}`;
 
@@ -33,7 +32,7 @@ const groups = [1, 2, 3, 4].map(
 );
 
 export const appPlaces: readonly AllowedPlace[] = [
-  // The search sees what it has to see
+  // Controls, which prove that the search works.
   {
     file: /^memory\/[^/]+\/main window$/,
     secret: /^what was planted in the page$/,
@@ -46,7 +45,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     reason: 'the harness planted it through main',
   },
 
-  // Phrases and passphrases: the secret window, and the way to it
+  // Phrases and passphrases are allowed in the secret window and on their way to and from it.
   {
     file: /^memory\/the phrase is shown\/secret window$/,
     secret: wordsOf('owner'),
@@ -90,7 +89,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
-  // The sealing key: main, and who opens a home with it
+  // The sealing key is allowed in main and in the services that open a home.
   {
     file: /^recorded\/ports\/main--(vault|operator|validator|pkg|proxy)-[a-z0-9-]+\/start\/request$/,
     secret: /^the sealing key$/,
@@ -109,7 +108,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
-  // People's names: typed in the main window, for the operator of the PKG
+  // People type their names in the main window, and the PKG's operator reads them.
   {
     file: /^recorded\/(bridge\/call\/(profile\.create\/request|ownNetwork\.(applications|decide)\/answer)|ports\/main--(vault-(owner|consumer)\/identity\.apply\/request|operator-network\/ownNetwork\.(applications|decide)\/answer))$/,
     secret: realNames,
@@ -123,7 +122,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
-  // Each service at work
+  // Each running service holds its own secrets.
   {
     file: /^memory\/[^/]+\/vault-owner$/,
     secret: new RegExp(
@@ -158,7 +157,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     reason: 'K1 of every grant is A1, by the scheme: proxies and receiver have it; what keeps a key secret is A2',
   },
 
-  // The data, and the key and seed of one dataset with the work that needs them
+  // A dataset's readings, key and seed are allowed where they are processed.
   {
     file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/tables\.work\/(request|answer)$/,
     secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,

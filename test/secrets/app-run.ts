@@ -1,7 +1,7 @@
 /**
- * Uses the app with planted secrets, from the first start over a whole trade to crashes made on purpose, and looks for every
- * secret in what crossed between its processes, in the memory of each of them at three moments, in all that it wrote to
- * disk, in its log, and in what its crashes left. Linux only: elsewhere the memory of another process cannot be read.
+ * Runs the app with planted secrets, from the first start through a trade to forced crashes. Then searches IPC messages, files, logs,
+ * crash dumps and three memory dumps of each process.
+ * Linux only, because it reads the memory of other processes.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -30,12 +30,12 @@ const passphrase = 'planted passphrase 3b9d: whoever reads this found a leak';
 const recordedApp = fileURLToPath(new URL('./recorded-app.ts', import.meta.url));
 const rows = 12;
 const proxies = 4;
-/** How long a step of the window may take on a machine with much to do. */
+/** The timeout for one step in the window, long enough for a busy machine. */
 const patienceMs = 300_000;
 const coins = (10n ** 20n).toString();
 const names = { owner: 'Theodora Planted-Suomalainen', consumer: 'Casimir Planted-Okonkwo' } as const;
 
-/** Runs it; the folder is kept, and named in a note, when something is wrong. */
+/** Runs the check. On failure it keeps the folder and reports the path through `onNote`. */
 export async function checkAppSecrets(onNote: (text: string) => void): Promise<SecretsReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-secrets-app-'));
   const run = new AppRun(folder, onNote);
@@ -54,7 +54,7 @@ export async function checkAppSecrets(onNote: (text: string) => void): Promise<S
 class AppRun {
   readonly #folder: string;
   readonly #onNote: (text: string) => void;
-  /** Names by which files speak of the ids that the app made. */
+  /** Maps the app's random ids to the role names used in file names. */
   readonly #roles = new Map<string, string>();
   #running: RunningApp | undefined;
   #coresMissing: string | undefined;
@@ -72,13 +72,13 @@ class AppRun {
       program: recordedApp,
       userData: this.#path('user-data'),
       environment: { VOUCHSAFE_RECORDED: this.#path('recorded') },
-      // Chromium forbids every process to read a page's memory; here it is what is searched.
+      // Without this flag, Chromium lets no process read a page's memory.
       words: ['--allow-sandbox-debugging'],
     });
     this.#running = running;
     const { window } = running;
     running.app.context().setDefaultTimeout(patienceMs);
-    // What must be found again wherever the window's memory is: else the copy of it is not what it is taken for.
+    // A control value. If a dump of the window's memory lacks it, the dump is broken.
     const control = `planted in the page ${toHex(systemRandom.bytes(16))}`;
     await window.evaluate((text) => Reflect.set(globalThis, 'planted', text), control);
 
@@ -127,7 +127,7 @@ class AppRun {
     return { ...findings, coresMissing: this.#coresMissing };
   }
 
-  /** Ends the app if it runs. */
+  /** Stops the app if it is running. */
   async end(): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
@@ -143,7 +143,7 @@ class AppRun {
     return this.#running;
   }
 
-  /** Makes a call that opens the secret window, and answers it there. */
+  /** Makes a call that opens the secret window, and fills in that window. */
   async #answering<Result>(call: () => Promise<Result>, answer: (secretWindow: Page) => Promise<void>): Promise<Result> {
     const opened = this.#app.app.waitForEvent('window', { timeout: patienceMs });
     const [result] = await Promise.all([call(), opened.then(answer)]);
@@ -160,7 +160,7 @@ class AppRun {
     );
   }
 
-  /** A profile whose phrase the app makes and shows; all memory is copied while it is shown. */
+  /** Creates a profile with a new phrase, and dumps all memory while the phrase is on screen. */
   async #ownerWithNewPhrase(networkId: string) {
     let words: string[] = [];
     const { profileId } = await this.#answering(
@@ -181,7 +181,7 @@ class AppRun {
     return { id: profileId, phrase: words.join(' ') };
   }
 
-  /** A profile whose phrase is typed, as by somebody who comes back; the PKG's operator lets it in. */
+  /** Creates a profile from a typed phrase, like a returning user. The PKG's operator approves it. */
   async #consumerWithTypedPhrase(networkId: string) {
     const { window } = this.#app;
     const phrase = createPhrase(systemRandom);
@@ -206,7 +206,7 @@ class AppRun {
     return { name: who, realName: names[who], contact: `${who}@example.org`, roles: [who], network: { own: networkId } };
   }
 
-  /** Imports the data for the owner. The window asks for no look at it: whoever looks has rows in the page's memory. */
+  /** Imports the owner's data without a preview, which would put rows into the page's memory. */
   async #import(profileId: string): Promise<void> {
     const { app, window } = this.#app;
     await ask(window, 'profile.switch', { profileId });
@@ -232,7 +232,7 @@ class AppRun {
     this.#onNote(`${moment}: the memory of ${processes.length} processes, ${Math.round(bytes / 2 ** 20)} MiB`);
   }
 
-  /** All processes of the app, each named once. Services have the names of their ids, pages those of their windows. */
+  /** Lists the app's processes with unique names. Services are named by id, and pages by window. */
   async #processes(): Promise<{ readonly pid: number; readonly name: string }[]> {
     const { metrics, pages } = await this.#app.app.evaluate(({ app, webContents }) => ({
       metrics: app.getAppMetrics().map(({ pid, type, name, serviceName }) => ({ pid, type, name, serviceName })),
@@ -255,7 +255,7 @@ class AppRun {
     });
   }
 
-  /** Crashes a service, keeps what the crash left, and waits until the app has started it again. */
+  /** Crashes a service, saves its crash files, and waits until the app has restarted it. */
   async #crash(service: string): Promise<void> {
     const { window } = this.#app;
     const before = (await ask(window, 'app.services', {})).find(({ id }) => id === service);
@@ -286,7 +286,7 @@ class AppRun {
     await this.#keepCores('main window');
   }
 
-  /** Core files are written to a process' working folder, which is that of the user's data. */
+  /** The kernel writes core files to the working folder, which is the user's data folder. */
   async #keepCores(name: string): Promise<boolean> {
     const cores = (await readdir(this.#path('user-data'))).filter((file) => /^core(\.\d+)?$/.test(file));
     for (const core of cores) await packSparse(this.#path('user-data'), core, this.#path(join('crashes', name)));
@@ -294,7 +294,7 @@ class AppRun {
     return cores.length > 0;
   }
 
-  /** Opened as the app opens it: by the system's keychain, which main alone can ask, and by the passphrase. */
+  /** Opens the sealing key like the app does, with the passphrase and the system keychain. Only main can use the keychain. */
   async #sealingKey(): Promise<Uint8Array> {
     const { state } = z
       .object({ state: z.object({ keychain: z.object({ mode: z.literal('keychain-and-passphrase'), sealed: z.string() }) }) })
@@ -307,7 +307,7 @@ class AppRun {
     return fromHex(opened.key);
   }
 
-  /** Names with roles in place of ids. */
+  /** Replaces the ids in a name with roles. */
   #byRole(name: string): string {
     return [...this.#roles].reduce((text, [id, role]) => text.replaceAll(id, role), name);
   }
@@ -317,14 +317,13 @@ class AppRun {
   }
 }
 
-/** The fields of a page, once there are so many. */
+/** Waits until the page has `count` fields and returns them. */
 async function fieldsOf(page: Page, count: number) {
   const fields = page.locator('input');
   await fields.nth(count - 1).waitFor();
   return fields.all();
 }
 
-/** The label that a field has. */
 function labelOf(field: Awaited<ReturnType<typeof fieldsOf>>[number]): Promise<string> {
   return field.evaluate((element) => (element as unknown as { labels: { textContent: string }[] }).labels[0]?.textContent ?? '');
 }
@@ -333,19 +332,19 @@ function submit(page: Page): Promise<void> {
   return page.locator('button[type=submit]').click();
 }
 
-/** Real readings with six decimals each, which is how a table shows them. */
+/** Writes real readings with six decimals, so they look the same in the file and in a table. */
 async function plantedData(path: string): Promise<void> {
   const sample = await readFile(new URL('../../resources/sample/machine-temperature.csv', import.meta.url), 'utf8');
   const [header, ...lines] = sample.split('\n', rows + 1);
   const planted = lines.map((line) => {
     const [time, value] = line.split(',');
-    // The last digit is no zero, which a table would leave out.
+    // The last digit is 7, because a table would drop a trailing zero.
     return `${time},${Number(value).toFixed(5)}7`;
   });
   await writeFile(path, `${[header, ...planted].join('\n')}\n`);
 }
 
-/** Packs a file without its holes and takes it away. */
+/** Archives a sparse file without its holes, and deletes the original. */
 async function packSparse(folder: string, name: string, target: string): Promise<void> {
   execFileSync('tar', ['--create', '--sparse', '--hole-detection=seek', '--file', target, '--directory', folder, name]);
   await rm(join(folder, name));

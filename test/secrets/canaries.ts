@@ -1,7 +1,7 @@
-/** Leaks made on purpose, by plain means that share no code with the search: each must be found. */
+/** Creates deliberate leaks that the search must find. Shares no code with the search. */
 import type { Secret } from './encodings.ts';
 
-/** The secret in each form in which a careless program would let it out, with its description. */
+/** Returns the secret in each encoding that a program might leak, with a description. */
 export function leaksOf({ bytes, form }: Secret): [string, Buffer][] {
   const raw = Buffer.from(bytes);
   const leaks: [string, Buffer][] = [

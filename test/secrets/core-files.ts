@@ -1,10 +1,10 @@
-/** Core files of processes that are ended by SIGABRT, where the machine's kernel writes them as plain files. */
+/** Enables core files for processes killed by SIGABRT, if the kernel writes them as plain files. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /**
- * Lets this process and those that it starts from now on leave core files in `folder`, which becomes the working folder.
- * Gives the reason when the machine does not allow it.
+ * Changes to `folder` and enables core files for this process and its future children. Returns the reason if the machine does not allow
+ * it.
  */
 export function allowCoreFiles(folder: string): string | undefined {
   if (process.platform !== 'linux') return `core files of ${process.platform} are not known to this program`;

@@ -1,14 +1,15 @@
 /**
- * Every form in which a secret could stand in a file: raw bytes in both orders (integers in memory are little-endian),
- * hexadecimal in both cases, base64 and base64url at all three alignments, decimal for numbers, and for text also
- * as JSON escapes it and two bytes a letter, as JavaScript keeps some strings.
+ * Lists the encodings in which a secret could appear in a file:
+ * - raw bytes in both byte orders, because integers in memory are little-endian
+ * - hexadecimal in both cases, and base64 and base64url at all three alignments
+ * - decimal for numbers, and JSON escapes and UTF-16 for text
  */
 
 /** A value that must not be found. */
 export interface Secret {
   readonly name: string;
   readonly bytes: Uint8Array;
-  /** What the bytes are: text has no byte order, and only a number (big-endian) has a decimal form. */
+  /** Selects the encodings. Text has no byte order, and only a number (big-endian) has a decimal form. */
   readonly form: 'text' | 'bytes' | 'number';
 }
 
@@ -19,7 +20,6 @@ export interface Pattern {
   readonly bytes: Buffer;
 }
 
-/** All patterns of a secret. */
 export function patternsOf(secret: Secret): Pattern[] {
   const { bytes, form } = secret;
   const raw = Buffer.from(bytes);
@@ -39,7 +39,7 @@ export function patternsOf(secret: Secret): Pattern[] {
   return [...distinct.values()];
 }
 
-/** The digits that depend on nothing but the secret, when `before` bytes of something else stand before it. */
+/** Returns the base64 digits that depend only on the secret, when `before` other bytes precede it. */
 function innerBase64(bytes: Buffer, before: number, encoding: 'base64' | 'base64url'): string {
   const digits = Buffer.concat([Buffer.alloc(before), bytes])
     .toString(encoding)

@@ -1,4 +1,4 @@
-/** Searches the folder of a run for its secrets, after it has shown that the search can find every one of them. */
+/** Searches a run's folder for secrets, after proving that the search can find each of them. */
 import { open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { AllowedPlace } from './allowed-places.ts';
@@ -12,28 +12,27 @@ interface Findings {
   readonly patterns: number;
   /** Files and bytes that were searched, by the kind of place. */
   readonly searched: ReadonlyMap<string, { files: number; bytes: number }>;
-  /** Finds in allowed places, by the place's reason: the names of the secrets. */
+  /** The names of secrets found in allowed places, keyed by the place's reason. */
   readonly expected: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Each is a sentence; none is good. */
+  /** One sentence per violation. Empty if the check passed. */
   readonly violations: readonly string[];
 }
 
-/** What a run found. */
 export interface SecretsReport extends Findings {
   /** Why there are no core files, if there are none. */
   readonly coresMissing: string | undefined;
 }
 
-/** What is searched, and how it is judged. */
+/** The folder to search, the secrets, and their allowed places. */
 interface SearchPlan {
   readonly folder: string;
   readonly secrets: readonly Secret[];
   readonly places: readonly AllowedPlace[];
-  /** Below the folder: a file in a copy of which everything is leaked. */
+  /** A file path relative to the folder. The deliberate leaks go into copies of this file. */
   readonly leakInto: string;
 }
 
-/** Leaks everything on purpose, and then searches everything. */
+/** Tests the search with deliberate leaks, then searches the folder. */
 export async function findSecrets({ folder, secrets, places, leakInto }: SearchPlan): Promise<Findings> {
   const patterns = secrets.flatMap(patternsOf);
   const search = new Search(patterns);
@@ -65,9 +64,9 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
   return { secrets: secrets.length, patterns: patterns.length, searched, expected, violations };
 }
 
-/** Leaks every secret into a copy of a file, one copy an encoding, and says which are not found. */
+/** Leaks every secret into one copy of a file per encoding, and reports the leaks that the search misses. */
 async function canaries(search: Search, secrets: readonly Secret[], { from, copy }: { from: string; copy: string }): Promise<string[]> {
-  // The first leak lies across the end of what is read at a time.
+  // The first leak spans a chunk boundary.
   const before = Buffer.alloc(chunkBytes - 10, await beginningOf(from));
   const violations: string[] = [];
   const leaks = secrets.flatMap((secret) => leaksOf(secret).map(([encoding, leak]) => ({ secret, encoding, leak })));
@@ -80,7 +79,7 @@ async function canaries(search: Search, secrets: readonly Secret[], { from, copy
   return violations;
 }
 
-/** As much of a file as is read at a time. */
+/** Returns the first chunk of a file. */
 async function beginningOf(path: string): Promise<Buffer> {
   const file = await open(path, 'r');
   try {
@@ -91,7 +90,7 @@ async function beginningOf(path: string): Promise<Buffer> {
   }
 }
 
-/** All files below a folder; links are not followed, what they name is below it as well. */
+/** Lists all files in a folder recursively. Skips links, because their targets are in the folder too. */
 async function filesBelow(folder: string): Promise<string[]> {
   const entries = await readdir(folder, { withFileTypes: true, recursive: true });
   return entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));

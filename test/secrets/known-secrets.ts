@@ -1,4 +1,4 @@
-/** Collects what must not be found: the planted phrases, names and passphrase, and every secret that the story made, read from the sealed homes. */
+/** Collects the secrets to search for: the planted phrases, names and passphrase, and every generated secret in the sealed homes. */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ import type { networkFolders } from '../../core/services/network-folders.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
 import type { Secret } from './encodings.ts';
 
-/** A person of the story, with the phrase that was planted. */
+/** An owner or buyer, with the planted phrase. */
 export interface Person {
   readonly name: string;
   readonly contact: string;
@@ -42,7 +42,7 @@ export interface Person {
 
 interface KnownPlaces {
   readonly passphrase: string;
-  /** What opens all homes. */
+  /** The lock of all homes. */
   readonly lock: DocumentLock;
   readonly owner: Person;
   readonly consumer: Person;
@@ -50,9 +50,9 @@ interface KnownPlaces {
   readonly data: string;
 }
 
-/** Words of a phrase that stand in a row: fewer could be ordinary text. */
+/** This many consecutive words of a phrase count as a leak. Fewer could be ordinary text. */
 const wordsInARow = 4;
-/** Rows of the data of which one after another must not be found. */
+/** This many consecutive rows of the data count as a leak. */
 const rowsInARow = 3;
 
 const hex = z.custom<Hex>(isHex);
@@ -63,12 +63,12 @@ const key = (name: string, value: Hex | Uint8Array): Secret => ({
   form: 'number',
 });
 
-/** The second half of a compressed point of G2 is a coordinate without any flag: every encoding of the point holds it. */
+/** Uses the second half of a compressed G2 point. It is a coordinate without flags, so every encoding of the point contains it. */
 function point(engine: PairingEngine, name: string, element: G2Element): Secret {
   return key(name, engine.encodeG2(element).subarray(g2Bytes / 2));
 }
 
-/** Secrets that stay in the homes, which nobody may use meanwhile. */
+/** Reads the secrets from the homes, which must be closed. */
 export async function knownSecrets({ passphrase, lock, owner, consumer, network, data }: KnownPlaces): Promise<Secret[]> {
   const engine = await createMclEngine();
   const secrets = [text('the passphrase', passphrase)];
@@ -122,7 +122,7 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
   return [...secrets, ...(await grantSecrets(engine, network.proxies, lock)), ...(await readings(owner.home, dataset.datasetId, data))];
 }
 
-/** The shares of the re-encryption keys, which the proxies keep sealed, and the part that they hide. */
+/** Returns the proxies' sealed shares of the re-encryption keys, and the secret that the shares combine to. */
 async function grantSecrets(engine: PairingEngine, proxies: readonly string[], lock: DocumentLock): Promise<Secret[]> {
   const byOffer = new Map<string, ProxyShare[]>();
   for (const home of proxies) {
@@ -177,7 +177,7 @@ async function homeKey(who: string, home: string, lock: DocumentLock): Promise<S
   return key(`the home key of ${who}`, opened.key);
 }
 
-/** The data: rows of the file as text, and the integers of its columns as they are in memory. */
+/** Returns the readings as rows of text, and as column integers in their memory layout. */
 async function readings(ownerHome: string, datasetId: Hex, data: string): Promise<Secret[]> {
   const lines = (await readFile(data, 'utf8')).trim().split('\n').slice(1);
   const rows = lines.slice(0, -rowsInARow).map((_, first) => lines.slice(first, first + rowsInARow));
@@ -194,7 +194,7 @@ async function readings(ownerHome: string, datasetId: Hex, data: string): Promis
   return secrets;
 }
 
-/** What `schema` takes of the document of that name, or of the only one that begins with it. */
+/** Reads the document with this name or unique name prefix, and parses it with `schema`. */
 async function documentOf<Value>(home: string, lock: DocumentLock, start: string, schema: z.ZodType<Value>): Promise<Value> {
   const store = await HomeStore.open(home, lock);
   try {

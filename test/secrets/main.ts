@@ -1,4 +1,7 @@
-/** The first half of `npm run check:secrets`: tells the story once with planted secrets and looks for them wherever a process writes or sends. */
+/**
+ * The first half of `npm run check:secrets`. Runs the demo trade with planted secrets and searches everything that a process writes or
+ * sends.
+ */
 import { parseArgs } from 'node:util';
 import { noteSince, printFindings } from './report.ts';
 import { checkSecrets } from './secrets-run.ts';

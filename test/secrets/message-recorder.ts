@@ -1,11 +1,8 @@
 /**
- * Writes down every message of the app as it crosses from one process to another: the bridge of both windows, and the ports
- * between main and a service and between two services. Imported before the app's own start (recorded-app.ts), it stands
- * between main and Electron; main and the services run as they are.
- *
- * Messages are written as structured clones, the form in which they cross: bytes as bytes, text as text. Each kind of
- * message has a file of its own below the folder that VOUCHSAFE_RECORDED names:
- * `bridge/<call|secret>/<channel>/<request|answer>`, `bridge/event/<name>`, `ports/<one>--<other>/<method>/<request|answer|progress|event>`.
+ * Records every IPC message of the app as a structured clone, the form in which it is sent.
+ * recorded-app.ts imports this file first. It wraps Electron's API, so main and the services run unchanged.
+ * Each kind of message has a file in the folder VOUCHSAFE_RECORDED: `bridge/<call|secret>/<channel>/<request|answer>`,
+ * `bridge/event/<name>` or `ports/<one>--<other>/<method>/<request|answer|progress|event>`.
  */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -21,7 +18,7 @@ function record(place: string, value: unknown): void {
   appendFileSync(file, serialize(value));
 }
 
-/** A name that a process gave, as a file's name. */
+/** Turns a name from a message into a safe file name. */
 const fileName = (name: unknown) => String(name).replaceAll(/[^A-Za-z0-9.-]/g, '_');
 
 interface LinkMessage {
@@ -30,7 +27,7 @@ interface LinkMessage {
   readonly name?: string;
 }
 
-/** Both directions of one link; an answer belongs to the call of the same number from the other end. */
+/** Records both directions of a link. An answer is matched to the other side's call by its number. */
 function linkRecorder(place: string) {
   const called = { one: new Map<number, string>(), other: new Map<number, string>() };
   return (from: 'one' | 'other', message: unknown): void => {
@@ -78,7 +75,7 @@ utilityProcess.fork = (path, words, options) => {
   return child;
 };
 
-/** An end of a new channel to give away in place of `port`; what passes goes through main and is written down. */
+/** Returns a replacement for `port` that relays messages through main and records them. */
 function relayed(port: MessagePortMain, hear: ReturnType<typeof linkRecorder>): MessagePortMain {
   const { port1, port2 } = new MessageChannelMain();
   const pass = (from: MessagePortMain, to: MessagePortMain, name: 'one' | 'other') => {

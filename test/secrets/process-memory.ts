@@ -1,14 +1,11 @@
-/** The memory of running processes, read through /proc while they are held still. Linux only. */
+/** Reads the memory of suspended processes through /proc. Linux only. */
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 
 const pieceBytes = 1 << 20;
 const pageBytes = 4096;
 const zeroes = Buffer.alloc(pageBytes);
 
-/**
- * Copies what a process holds to a file: all memory that it can read and that is not merely a program's file mapped to be
- * read, page by page, without pages of zeroes. Gives the number of bytes.
- */
+/** Copies a process's readable memory to a file and returns the byte count. Skips read-only file mappings and zero pages. */
 export function copyMemory(pid: number, target: string): number {
   process.kill(pid, 'SIGSTOP');
   const [memory, file] = [openSync(`/proc/${pid}/mem`, 'r'), openSync(target, 'w')];
@@ -31,7 +28,7 @@ export function copyMemory(pid: number, target: string): number {
   return written;
 }
 
-/** Bytes that were read; none where a page cannot be, such as one beyond the end of a mapped file. */
+/** Returns the number of bytes read. Returns 0 for an unreadable page, such as one past the end of a mapped file. */
 function readAt(memory: number, piece: Buffer, wanted: number, position: number): number {
   try {
     return readSync(memory, piece, 0, wanted, position);
@@ -41,7 +38,7 @@ function readAt(memory: number, piece: Buffer, wanted: number, position: number)
   }
 }
 
-/** Neighbouring pages that hold anything. */
+/** Yields the ranges of consecutive non-zero pages. */
 function* runsOfPages(bytes: Buffer): Generator<[number, number]> {
   let start = -1;
   for (let page = 0; page < bytes.length; page += pageBytes) {

@@ -1,6 +1,6 @@
-/** The app with every message between its processes written down: what `npm run check:secrets` starts in place of main alone. */
+/** The app's entry point for `npm run check:secrets`. Starts main with all IPC messages recorded. */
 import './message-recorder.ts';
 
-/** Built, so that no type of it is known here. */
+/** The bundle is a build output and has no types. */
 const main = new URL('../../build/main/main.js', import.meta.url).href;
 void import(main);

@@ -1,4 +1,4 @@
-/** What `npm run check:secrets` prints. */
+/** Prints the report of `npm run check:secrets`. */
 import type { SecretsReport } from './findings.ts';
 
 /** Prints notes with the seconds since the beginning. */
@@ -6,7 +6,7 @@ export function noteSince(begun: number): (text: string) => void {
   return (text) => console.log(`${((performance.now() - begun) / 1000).toFixed(1).padStart(7)} s  ${text}`);
 }
 
-/** Prints what was searched and found; `leakedInto` is what everything was leaked into a copy of. */
+/** Prints the search results. `leakedInto` describes the file used for the deliberate leaks. */
 export function printFindings(
   { secrets, patterns, searched, expected, violations, coresMissing }: SecretsReport,
   leakedInto: string,

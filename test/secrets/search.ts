@@ -1,12 +1,12 @@
-/** Looks for many byte strings in files of any size at once, in constant memory. */
+/** Searches files of any size for many byte strings in one pass, in constant memory. */
 import { open } from 'node:fs/promises';
 import type { Pattern } from './encodings.ts';
 
-/** A secret that stands in a file. */
+/** A secret found in a file. */
 export interface Hit {
   readonly file: string;
   readonly pattern: Pattern;
-  /** Of the first occurrence. */
+  /** The position of the first occurrence. */
   readonly offset: number;
 }
 
@@ -17,14 +17,14 @@ const filterBits = 20;
 
 export class Search {
   readonly #byStart = new Map<number, { readonly pattern: Pattern; readonly zeros: number }[]>();
-  /** One entry a hash of four bytes: nearly every place in a file is dismissed by it. */
+  /** Indexed by a hash of four bytes. It rules out nearly every position in a file. */
   readonly #filter = new Uint8Array(1 << filterBits);
   readonly #longest: number;
 
   constructor(patterns: readonly Pattern[]) {
     for (const pattern of patterns) {
       if (pattern.bytes.length < startBytes) throw new Error(`${pattern.secret.name} is too short to look for`);
-      // Memory is mostly zeros, so a pattern is known by the bytes after its first zeros.
+      // Memory is mostly zeros, so a pattern is indexed by the bytes after its leading zeros.
       const zeros = pattern.bytes.findIndex((byte, at) => byte !== 0 || at === pattern.bytes.length - startBytes);
       const start = pattern.bytes.readUInt32LE(zeros);
       this.#byStart.set(start, [...(this.#byStart.get(start) ?? []), { pattern, zeros }]);
@@ -33,7 +33,7 @@ export class Search {
     this.#longest = Math.max(...patterns.map(({ bytes }) => bytes.length));
   }
 
-  /** Each pattern that occurs in the file, once. */
+  /** Returns one hit for each pattern that occurs in the file. */
   async file(path: string): Promise<Hit[]> {
     const hits = new Map<Pattern, Hit>();
     const handle = await open(path, 'r');
@@ -48,7 +48,7 @@ export class Search {
           if (!hits.has(pattern)) hits.set(pattern, { file: path, pattern, offset: position - kept + offset });
         });
         position += bytesRead;
-        // What may be the beginning of a pattern is looked at again together with what follows.
+        // A pattern may start at the end of this chunk, so the tail is searched again with the next chunk.
         const next = Math.min(filled, this.#longest - 1);
         buffer.copyWithin(0, filled - next, filled);
         kept = next;
@@ -59,7 +59,7 @@ export class Search {
     return [...hits.values()];
   }
 
-  /** Each pattern that occurs in `content`, once. */
+  /** Returns one hit for each pattern that occurs in `content`. */
   bytes(content: Buffer, name: string): Hit[] {
     const hits = new Map<Pattern, Hit>();
     this.#scan(content, (pattern, offset) => {
@@ -82,7 +82,7 @@ export class Search {
   }
 }
 
-/** It allocates nothing, because it runs millions of times. */
+/** Must not allocate, because it runs millions of times. */
 function standsAt(bytes: Buffer, offset: number, pattern: Buffer): boolean {
   for (let at = pattern.length - 1; at >= 0; at--) if (bytes[offset + at] !== pattern[at]) return false;
   return true;

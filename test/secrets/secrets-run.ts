@@ -1,7 +1,4 @@
-/**
- * Tells the story once, with everything that leaves a process recorded, and looks for every secret in all of it: logs,
- * data folders, HTTP traffic and the memory of each process.
- */
+/** Runs the story (the demo trade) once, then searches logs, data folders, HTTP traffic and process memory for every secret. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
@@ -26,7 +23,7 @@ import { TrafficRecorder } from './traffic-recorder.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
 const storyProcess = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
-/** At its beginning the shares are at the proxies, and the buyer has not yet opened anything. */
+/** Memory is dumped when this stage starts. The proxies then have their shares, and the buyer has not opened anything. */
 const stageOfCopy = '8 ';
 
 interface SecretsOptions {
@@ -34,7 +31,7 @@ interface SecretsOptions {
   readonly onNote: (text: string) => void;
 }
 
-/** Runs it; the folder is kept, and named in a note, when something is wrong. */
+/** Runs the check. On failure it keeps the folder and reports the path through `onNote`. */
 export async function checkSecrets(options: SecretsOptions): Promise<SecretsReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-secrets-'));
   const run = new SecretsRun(options, folder);
@@ -53,7 +50,7 @@ export async function checkSecrets(options: SecretsOptions): Promise<SecretsRepo
 class SecretsRun {
   readonly #options: SecretsOptions;
   readonly #folder: string;
-  /** With the service that clients reach through each: the validators are one to them, who ask another only when the first is silent. */
+  /** All validators count as one service, because clients use a second validator only if the first does not answer. */
   readonly #recorders: { readonly service: string; readonly recorder: TrafficRecorder }[] = [];
   readonly #running = new Map<string, ChildProcess>();
   readonly #violations: string[] = [];
@@ -93,7 +90,7 @@ class SecretsRun {
     return { ...findings, violations: [...this.#violations, ...findings.violations], coresMissing: undefined };
   }
 
-  /** Ends what still runs. */
+  /** Stops everything that is still running. */
   async end(): Promise<void> {
     for (const child of this.#running.values()) {
       if (child.exitCode !== null || child.signalCode !== null) continue;
@@ -113,7 +110,7 @@ class SecretsRun {
     return join(this.#folder, name);
   }
 
-  /** Makes a home with a planted phrase; the story joins with it. */
+  /** Creates a home with a planted phrase for the story to use. */
   async #person(home: string, name: string): Promise<Person> {
     const phrase = createPhrase(systemRandom);
     const networkFile = await readFile(this.#path('network/network.json'), 'utf8');
@@ -122,7 +119,7 @@ class SecretsRun {
     return { name, contact: `${home}@example.org`, home: this.#path(home), phrase };
   }
 
-  /** Moves every service to another port and puts a recorder on the one that the network file names. */
+  /** Moves every service to a new port and puts a recorder on its port from the network file. */
   async #startRecorded(services: readonly ServiceHomes[]): Promise<void> {
     const listening = await Promise.all(
       services.flatMap(({ homes }) => homes.map(async (home) => (await readServiceDescription(home)).listen.port)),
@@ -147,7 +144,7 @@ class SecretsRun {
     }
   }
 
-  /** Tells the story to its end, or to the stage that begins so, where its memory is copied and it is ended. */
+  /** Runs the story. At the stage whose title starts with `untilStage`, it dumps the story's memory and stops the process. */
   async #tellStory(data: string, names: readonly string[], untilStage?: string): Promise<void> {
     const story = spawn(process.execPath, [storyProcess, this.#folder, data, ...names], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', XDG_CACHE_HOME: this.#path('cache') },

@@ -1,4 +1,4 @@
-/** Stands in front of a service and writes down every byte that goes either way, one file for each direction of a connection. */
+/** A TCP relay in front of a service. It records all traffic, in one file per connection and direction. */
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export class TrafficRecorder {
     this.#server = server;
   }
 
-  /** Listens on `port` and passes on to `target`, both of 127.0.0.1. Files are named `<name>-<number>-request` and `-answer`. */
+  /** Forwards `port` to `target` on 127.0.0.1. Files are named `<name>-<number>-request` and `-answer`. */
   static async start(options: { name: string; folder: string; port: number; target: number }): Promise<TrafficRecorder> {
     const server = createServer();
     const recorder = new TrafficRecorder(server);
@@ -35,7 +35,7 @@ export class TrafficRecorder {
     return this.#bytes;
   }
 
-  /** Ends all connections; every file is complete when this returns. */
+  /** Closes all connections. Every file is complete when this returns. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const socket of this.#sockets) socket.destroy();
@@ -61,7 +61,7 @@ export class TrafficRecorder {
       file.write(bytes);
     });
     from.pipe(to);
-    // A connection that breaks on one side breaks on the other: the processes speak of it themselves.
+    // An error on one side closes the other side. The processes report it themselves.
     from.on('error', () => to.destroy());
     from.on('close', () => {
       this.#sockets.delete(from);
