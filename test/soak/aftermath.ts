@@ -1,4 +1,4 @@
-/** What must be true of the validators when everything is over, asked from outside. */
+/** Checks the validators over JSON-RPC after a soak run. */
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { verifyBlock } from '../../core/services/block-verification.ts';
 import type { ValidatorNetwork } from '../kit/validators.ts';
@@ -15,14 +15,13 @@ interface FinalBlock {
   readonly transactions: readonly Hex[];
 }
 
-/** What was found. */
 export interface Aftermath {
   readonly blocks: number;
   readonly transactions: number;
   readonly certificates: number;
 }
 
-/** Compares all blocks and roots of all validators, verifies every certificate of each, and looks for every acknowledged transaction. */
+/** Compares the blocks and roots of all validators, verifies their certificates, and looks up every acknowledged transaction. */
 export async function examineChain(
   { genesis }: ValidatorNetwork,
   members: readonly Member[],
@@ -95,7 +94,7 @@ function partsOf({ hash, stateRoot, receiptsRoot, transactions }: FinalBlock) {
   return { hash, stateRoot, receiptsRoot, transactions };
 }
 
-/** Some at a time, in their order. */
+/** Processes the items in order, a few at a time. */
 async function forEach<Item>(items: readonly Item[], work: (item: Item, index: number) => Promise<void>): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {

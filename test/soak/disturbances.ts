@@ -1,28 +1,28 @@
 /**
- * What is done to the validators while they work, drawn from a seed. Never more is away at once than the network survives: one whole
- * group, and one member of every other; a member that signs nothing because its log was cut counts as away.
+ * Plans the faults of a soak run from a seed. At most one whole group and one member of each other group are down at once, which the
+ * network tolerates. A member that cannot sign because of a truncated log counts as down.
  */
 import type { Seeded } from '../simulator/seeded.ts';
 
 export const disturbances = ['kill', 'kill-leaders', 'pause-leader', 'cut-group', 'kill-group', 'cut-and-kill', 'full-disk'] as const;
 export type Disturbance = (typeof disturbances)[number];
 
-/** A member by group and place in it. */
+/** A member's group and its index in that group. */
 export interface Place {
   readonly group: number;
   readonly index: number;
 }
 
-/** What the network looks like when a disturbance is chosen. */
+/** The state of the network when a disturbance is chosen. */
 export interface Scene {
   readonly groups: number;
   readonly membersPerGroup: number;
-  /** The members that lead, one a group where that is known. */
+  /** The leader of each group, if known. */
   readonly leaders: readonly Place[];
   readonly primaryGroup: number;
   /** Members that are up but sign nothing. */
   readonly mute: readonly Place[];
-  /** Members whose disk can be made full. */
+  /** Members whose disk can be filled. */
   readonly smallDisks: readonly Place[];
 }
 
@@ -30,25 +30,25 @@ interface Plan {
   readonly kill: readonly Place[];
   readonly pause: readonly Place[];
   readonly fill: readonly Place[];
-  /** How long they stay away. */
+  /** How long the members stay down. */
   readonly awayMs: number;
 }
 
-/** All kinds, each as often as the others, in an order of the seed. */
+/** Yields every kind equally often, in seeded order. */
 export function* disturbanceOrder(random: Seeded): Generator<Disturbance, never> {
   for (;;) yield* random.shuffled(disturbances);
 }
 
-/** Whom a disturbance strikes; nobody where somebody is away who may not be. */
+/** Chooses the members to disturb. Chooses none if too many members would be down. */
 export function planOf(kind: Disturbance, scene: Scene, random: Seeded): Plan {
   const groups = Array.from({ length: scene.groups }, (_, group) => group);
-  /** One of a group: the member that is away already, or else the one that is wanted. */
+  /** Returns the group's member that already counts as down, or the wanted member if there is none. */
   const oneOf = (group: number, wanted: number): Place => scene.mute.find((place) => place.group === group) ?? { group, index: wanted };
   const any = (group: number) => oneOf(group, random.below(scene.membersPerGroup));
   const leaderOf = (group: number) => oneOf(group, scene.leaders.find((place) => place.group === group)?.index ?? 0);
   const whole = (group: number) => Array.from({ length: scene.membersPerGroup }, (_, index) => ({ group, index }));
   const some = random.shuffled(groups).slice(0, 1 + random.below(scene.groups));
-  // The group that proposes half of the time: losing it costs a view.
+  // Half of the time, choose the proposing group, which forces a view change.
   const cut = random.chance(0.5) ? scene.primaryGroup : random.below(scene.groups);
   const awayMs = 500 + random.below(7_500);
   const nobody = { kill: [], pause: [], fill: [], awayMs };

@@ -1,4 +1,4 @@
-/** `npm run soak -- --minutes M --seed S`: twelve validators under load and disturbances, and what is left of them afterwards. */
+/** `npm run soak -- --minutes M --seed S` runs twelve validators under load and faults, then checks their chains. */
 import { parseArgs } from 'node:util';
 import { soak } from './soak-run.ts';
 

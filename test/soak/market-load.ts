@@ -1,6 +1,6 @@
 /**
- * Trades for the load: the real contracts, with verifying keys whose trapdoor is known, so that a proof costs the load no time.
- * One account is owner, buyer and proxy. Its nonces keep the steps in order while validators are away.
+ * Generates trades on the real contracts. The verifying keys have a known trapdoor, so proofs take no time. One account is owner, buyer
+ * and proxy. Its nonces keep the steps in order while validators are down.
  */
 
 import { type BaseWallet, toBeHex, Wallet } from 'ethers';
@@ -24,7 +24,7 @@ import { trapdoorKey, trapdoorProof } from '../contracts/trapdoor-proofs.ts';
 const PRICE = 1000n;
 const ROOT = 7n;
 const MONTH_SECONDS = 30 * 24 * 3600;
-/** Stands for each hash, salt and key that the contracts only store. */
+/** A placeholder for every hash, salt and key that the contracts only store. */
 const word = toBeHex(1, 32) as Hex;
 
 const callOf = (contract: ContractName, to: Hex, method: string, values: readonly unknown[], value = 0n) => ({
@@ -34,7 +34,7 @@ const callOf = (contract: ContractName, to: Hex, method: string, values: readonl
   gasLimit: 1_000_000n,
 });
 
-/** The transactions of one account, from its nonce on. */
+/** The transactions of one account, starting at its current nonce. */
 export interface MarketLoad {
   readonly firstNonce: number;
   readonly steps: Iterator<ReturnType<typeof callOf>, never>;

@@ -1,6 +1,6 @@
 /**
- * A disk that can be made full and given room again, for one validator. Where this user may mount, the home lies on a file system in
- * memory, whose size is set to what is used; elsewhere the system is told to let the process write no larger files (EFBIG instead of ENOSPC).
+ * A validator's disk that can be filled and freed. If the user may mount, it is a tmpfs that shrinks to its used size. Otherwise a file
+ * size limit on the process is used, which gives EFBIG instead of ENOSPC.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, statfs } from 'node:fs/promises';
@@ -11,24 +11,24 @@ const roomyBytes = 4 * 2 ** 30;
 
 export interface SmallDisk {
   readonly kind: 'full' | 'limited';
-  /** From now on nothing more can be written. */
+  /** Makes further writes fail. */
   fill(pid: number): Promise<void>;
   makeRoom(): Promise<void>;
   remove(): Promise<void>;
 }
 
-/** Makes the folder of a home, on a disk of its own where possible; null where neither way exists. */
+/** Creates a home folder, on its own disk if possible. Returns null if neither method is available. */
 export async function smallDisk(home: string): Promise<SmallDisk | null> {
   if (process.platform !== 'linux') return null;
   await mkdir(home, { recursive: true, mode: 0o700 });
   try {
     await run('mount', ['-t', 'tmpfs', '-o', `size=${roomyBytes},mode=700`, 'tmpfs', home]);
   } catch {
-    // Not root, or root of a container that may not mount.
+    // The user is not root, or the container forbids mounting.
     return {
       kind: 'limited',
       fill: async (pid) => void (await run('prlimit', ['--pid', String(pid), '--fsize=1:'])),
-      // A limit belongs to a process; the next one has none.
+      // The limit applies to one process, so a restart removes it.
       makeRoom: async () => undefined,
       remove: async () => undefined,
     };
@@ -42,7 +42,7 @@ export async function smallDisk(home: string): Promise<SmallDisk | null> {
         try {
           return await resize((blocks - bfree) * bsize);
         } catch {
-          // Written to in between: no file system shrinks below what it holds.
+          // The validator wrote more in the meantime, and a file system cannot shrink below its contents.
         }
       }
     },

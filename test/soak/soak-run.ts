@@ -1,6 +1,6 @@
 /**
- * Twelve validators as processes under a steady load, while they are killed, paused and cut off and their disks made full; then
- * everything that must be true of them afterwards is looked at.
+ * Runs twelve validator processes under steady load. Kills, pauses and disconnects them and fills their disks, then checks their
+ * chains.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -26,16 +26,16 @@ const passphrase = 'correct horse battery staple';
 const chainId = 7331;
 const groups = [3, 3, 3, 3];
 const accounts = 60;
-/** What each validator does with a fifth of: twelve share the machine's cores. */
+/** Transactions per second. The rate is low because twelve validators share the machine's cores. */
 const perSecond = 20;
 const followMs = 250;
-/** Between two disturbances, once everybody has recovered. */
+/** The pause between recovery and the next disturbance. */
 const breathMs = { min: 1_000, max: 4_000 };
-/** Whoever has not recovered after so long never will. */
+/** A validator that has not recovered after this long counts as failed. */
 const recoveryMsMax = 300_000;
-/** Memory of a process is looked at from this age on: before, its engine is still growing its heap. */
+/** Memory is measured only after this uptime. Until then, V8 is still growing its heap. */
 const warmMs = 45_000;
-/** How many times the memory of a warm process at the beginning one may have at the end. */
+/** The largest allowed ratio of final memory to memory after warm-up. */
 const growthMax = 2;
 
 const counterSource = `// SPDX-License-Identifier: GPL-3.0-or-later
@@ -48,7 +48,7 @@ contract Counter {
 }`;
 
 interface SoakOptions {
-  /** Without it the run ends when each disturbance has had its turn, and memory, which needs time, is not compared. */
+  /** If unset, each disturbance runs once. Such a run is too short to compare memory. */
   readonly minutes?: number;
   readonly seed: number;
   readonly onNote: (text: string) => void;
@@ -63,29 +63,29 @@ interface SoakReport {
   readonly fullDisks: number;
   /** Whether a disk was really full; otherwise the system refused larger files. */
   readonly diskKind: SmallDisk['kind'] | 'none';
-  /** What validators said when they stopped because of their disk. */
+  /** The messages of validators that stopped because of a full disk. */
   readonly diskWords: readonly string[];
   readonly viewChanges: number;
   readonly leaderChanges: number;
-  /** Members that asked for their votes after their log was cut. */
+  /** The number of members that asked for their votes after their log was truncated. */
   readonly cutLogs: number;
   readonly acknowledged: number;
-  /** Those of them that were steps of trades. */
+  /** The number of transactions that were trade steps. */
   readonly tradeSteps: number;
   readonly retries: number;
-  /** Milliseconds from sending to finality: half, 99 of 100, all. */
+  /** Time from sending to finality: median, 99th percentile and maximum. */
   readonly latencyMs: readonly [number, number, number];
-  /** MiB of the largest process: when it was warm, and at the end. Null if the run was not told how long to take. */
+  /** Memory of the largest process after warm-up and at the end. Null if `minutes` is unset. */
   readonly memoryMiB: readonly [number, number] | null;
   readonly aftermath: Aftermath;
 }
 
-/** Runs it; the folder is kept, and named in a note, when something is wrong. */
+/** Runs the soak test. On failure it keeps the folder and reports the path through `onNote`. */
 export async function soak(options: SoakOptions): Promise<SoakReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-soak-'));
   const run = new SoakRun(options, folder);
   let good = false;
-  // Nothing that is mounted stays behind a run that somebody ends.
+  // An interrupted run must unmount its disks too.
   const leave = () => void run.end(true).finally(() => process.exit(130));
   process.once('SIGINT', leave).once('SIGTERM', leave);
   try {
@@ -123,7 +123,7 @@ class SoakRun {
 
   async run(): Promise<SoakReport> {
     const { minutes, seed, onNote } = this.#options;
-    // What the first process compiles, those after it need not.
+    // Later processes reuse the code that the first one compiled.
     process.env.NODE_COMPILE_CACHE ??= join(this.#folder, 'compiled');
     // The last member of each group has a disk of its own.
     for (const group of groups.keys()) {
@@ -212,7 +212,7 @@ class SoakRun {
     };
   }
 
-  /** Leaves nothing behind but, where something is wrong, what was written. */
+  /** Stops and cleans up everything. Keeps the files if the run failed. */
   async end(good: boolean): Promise<void> {
     this.#isOver = true;
     await this.#processes?.killAll();
@@ -253,7 +253,7 @@ class SoakRun {
     this.#cutLogs += filled.filter((member) => statuses.get(member)?.isMute).length;
   }
 
-  /** Until the validator has stopped because of it. */
+  /** Fills the disk and waits until the validator exits. */
   async #fillDisk(processes: ValidatorProcesses, { process, home, name }: Member): Promise<void> {
     const ended = Promise.withResolvers<void>();
     this.#isDiskFull = true;
@@ -294,7 +294,7 @@ class SoakRun {
     };
   }
 
-  /** Until all are up again, and have what the first to be asked had. */
+  /** Waits until all validators are up and have reached the first reported height. */
   async #untilRecovered(processes: ValidatorProcesses, when: string): Promise<Map<Member, OrderingStatus>> {
     const begunMs = performance.now();
     await processes.untilReady();
@@ -315,7 +315,7 @@ class SoakRun {
     }
   }
 
-  /** Until everything that was sent is final everywhere. */
+  /** Waits until all sent transactions are final on every validator. */
   async #untilAllFinal(processes: ValidatorProcesses, load: TransferLoad): Promise<void> {
     const begunMs = performance.now();
     while (load.waiting > 0) {
@@ -326,13 +326,13 @@ class SoakRun {
       await delay(followMs);
     }
     await this.#untilRecovered(processes, 'when all was final');
-    // A validator that catches up executes blocks after it knows that they are final. The check afterwards reports who never does.
-    const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // a busy one is asked again
+    // A lagging validator learns that blocks are final before it executes them. The final check reports any that stays behind.
+    const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
     while (new Set(await Promise.all(processes.members.map(heightOf))).size > 1 && performance.now() - begunMs < recoveryMsMax)
       await delay(followMs);
   }
 
-  /** Tells the load what is final. */
+  /** Reports final blocks to the load generator. */
   async #follow(network: ValidatorNetwork, load: TransferLoad): Promise<void> {
     const provider = new ChainProvider(network.rpcUrls, chainId);
     let height = 0;
@@ -345,16 +345,16 @@ class SoakRun {
         }
         if (head < height) provider.askAnother();
       } catch {
-        provider.askAnother(); // one that is down just now
+        provider.askAnother(); // This validator is down at the moment.
       }
       await delay(followMs);
     }
     provider.destroy();
   }
 
-  /** Finds processes that have grown, and returns the MiB of a warm one and of the largest one now. */
+  /** Reports processes that grew too much. Returns the MiB after warm-up and the MiB of the largest process now. */
   async #compareMemory(processes: ValidatorProcesses): Promise<[number, number]> {
-    // So that those started last are warm, too.
+    // Waits until recently restarted processes have warmed up.
     while (processes.processes.some(({ startedMs }) => performance.now() - startedMs < warmMs)) await delay(followMs);
     const memory = this.#warmMemory(processes);
     const warm = median(this.#warm);
@@ -363,14 +363,14 @@ class SoakRun {
     return [mebi(warm), mebi(Math.max(...memory.values()))];
   }
 
-  /** Memory of those that have run long enough. */
+  /** Returns the memory of the processes that have warmed up. */
   #warmMemory(processes: ValidatorProcesses): Map<string, number> {
     const memory = processes.memory();
     for (const { fire, startedMs } of processes.processes) if (performance.now() - startedMs < warmMs) memory.delete(fire.name);
     return memory;
   }
 
-  /** No validator here is faulty, so none may accuse another, find a block invalid or lose what it was given. */
+  /** All validators are honest, so none may log an accusation, an invalid block or a lost transaction. */
   #hear(process: string, line: string): void {
     if (/misbehaviour|invalid-block|votes-lost|refused-message|was given up|request-failed/.test(line))
       this.#violation(`${process} says: ${line}`);
@@ -395,7 +395,7 @@ function viewOf(statuses: ReadonlyMap<Member, OrderingStatus>): number {
   return Math.max(...[...statuses.values()].map(({ view }) => view));
 }
 
-/** The terms of all groups together: one more for each leader that was elected. */
+/** Sums the Raft terms of all groups. Each election increases the sum. */
 function termsOf(statuses: ReadonlyMap<Member, OrderingStatus>): number {
   const terms = groups.map(() => 0);
   for (const [{ group }, { term }] of statuses) terms[group] = Math.max(terms[group] ?? 0, term);

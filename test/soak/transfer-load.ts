@@ -1,7 +1,7 @@
 /**
- * A steady load of transactions from many accounts to random validators: transfers, and every fifth a call of a contract that counts.
- * The first account trades at the market instead.
- * What a validator answered to counts as acknowledged; what none answered to is sent again, the same bytes, to another.
+ * Sends a steady load from many accounts to random validators. Every fifth transaction calls a counter contract, and the rest are
+ * transfers. The first account trades on the market instead.
+ * An answered transaction counts as acknowledged. An unanswered one is sent unchanged to another validator.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type BaseWallet, Interface, Transaction } from 'ethers';
@@ -16,16 +16,16 @@ interface LoadOptions {
   readonly chainId: number;
   /** The contract that counts its calls. */
   readonly counter: string;
-  /** Transactions a second, of all accounts together. */
+  /** Transactions per second, over all accounts. */
   readonly perSecond: number;
   readonly seed: number;
-  /** What the first account sends. */
+  /** The transactions of the first account. */
   readonly market: MarketLoad;
-  /** An answer that is an error of the validator. */
+  /** Called when a validator answers with an error. */
   readonly onError: (what: string) => void;
 }
 
-/** Transactions of one account that may wait, so that a machine that is too slow for the load is not buried under it. */
+/** Limits the pending transactions per account, so a slow machine is not overloaded. */
 const waitingMax = 4;
 const retryMs = 200;
 const everyFifth = 5;
@@ -39,9 +39,9 @@ export interface Acknowledged {
 }
 
 export class TransferLoad {
-  /** Once {@link stop} has resolved, all that are in it are. */
+  /** Includes transactions in flight. All entries are acknowledged once {@link stop} has resolved. */
   readonly acknowledged = new Map<Hex, Acknowledged>();
-  /** How often nobody answered, or with an error. */
+  /** Counts the requests that got no answer or an error. */
   retries = 0;
   readonly #options: LoadOptions;
   readonly #waiting: number[];
@@ -57,13 +57,13 @@ export class TransferLoad {
     this.#senders = Promise.all(this.#options.wallets.map((_, wallet) => this.#send(wallet)));
   }
 
-  /** Sends nothing new; resolves when what was being sent is answered. */
+  /** Stops sending. Resolves when all transactions in flight are answered. */
   async stop(): Promise<void> {
     this.#isOver = true;
     await this.#senders;
   }
 
-  /** A block is final. */
+  /** Marks the transactions of a block as final. */
   onFinal(hashes: readonly Hex[]): void {
     for (const hash of hashes) {
       const known = this.acknowledged.get(hash);
@@ -106,7 +106,7 @@ export class TransferLoad {
       const hash = Transaction.from(raw).hash as Hex;
       const sentMs = performance.now();
       for (let hops = random.below(rpcUrls.length); hops > 0; hops--) provider.askAnother();
-      // Before it is answered: it may be final by then.
+      // Added before sending, because the transaction may be final before the answer arrives.
       this.acknowledged.set(hash, { isCall, wallet, sentMs, finalMs: null });
       this.#waiting[wallet] = (this.#waiting[wallet] ?? 0) + 1;
       await this.#deliver(provider, raw);
@@ -114,7 +114,7 @@ export class TransferLoad {
     provider.destroy();
   }
 
-  /** Until somebody has answered: an account's next transaction needs this one. */
+  /** Retries until a validator answers, because the account's next transaction depends on this one. */
   async #deliver(provider: ChainProvider, raw: string): Promise<void> {
     for (;;) {
       try {
@@ -122,7 +122,7 @@ export class TransferLoad {
         return;
       } catch (error) {
         this.retries++;
-        // With a code of JSON-RPC it is an answer; without, nobody answered.
+        // An error with a JSON-RPC code came from a validator. Any other error means that none answered.
         const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
         if (answer?.code !== undefined) this.#options.onError(`${String(answer.code)} ${String(answer.message)}`);
         provider.askAnother();

@@ -1,6 +1,6 @@
 /**
- * A network of validators as processes of the command line, for whoever disturbs or measures them. A process runs one validator, or
- * all of a group. Invariant: a process that ends without having been told to is reported, with the end of what it wrote.
+ * Runs validators as command-line processes, for soak tests and benchmarks. A process runs one validator or one group. Every unexpected
+ * exit is reported with the process's last output.
  */
 import { execFileSync } from 'node:child_process';
 import { basename } from 'node:path';
@@ -12,7 +12,7 @@ import type { ValidatorNetwork } from '../kit/validators.ts';
 
 const answerMsMax = 5_000;
 const pollMs = 100;
-/** A process that is not ready after so long hangs. */
+/** A process that is not ready after this long counts as hung. */
 const startMsMax = 300_000;
 
 /** One validator, and the process that it runs in. */
@@ -24,14 +24,13 @@ export interface Member {
   readonly process: ValidatorProcess;
 }
 
-/** A process, and what it said. */
 export interface ValidatorProcess {
   readonly fire: ProcessUnderFire;
-  /** Whether all its validators said so since it was started. */
+  /** Whether all its validators have reported ready since the last start. */
   isReady: boolean;
   isPaused: boolean;
   startedMs: number;
-  /** What it said at its end, if it may end: set before. */
+  /** Set this before an expected exit. It receives the exit status and the last output. */
   mayEnd: ((code: number | null, tail: string) => void) | null;
 }
 
@@ -39,7 +38,7 @@ interface ProcessesOptions {
   readonly network: ValidatorNetwork;
   readonly passphrase: string;
   readonly perProcess: 'member' | 'group';
-  /** Lines that a validator logged, but for that it is ready. */
+  /** Receives every log line of a validator except the ready message. */
   readonly onLine: (process: string, line: string) => void;
   readonly onEnd: (what: string) => void;
 }
@@ -69,7 +68,7 @@ export class ValidatorProcesses {
     process.fire.start();
   }
 
-  /** kill -9; it stays ended. */
+  /** Sends SIGKILL and does not restart the process. */
   async kill(process: ValidatorProcess): Promise<void> {
     process.isReady = false;
     process.isPaused = false;
@@ -108,7 +107,7 @@ export class ValidatorProcesses {
     }
   }
 
-  /** Bytes of memory that the processes hold, by their names, of those that run. */
+  /** Returns the memory in bytes of each running process, by name. */
   memory(): Map<string, number> {
     const running = this.processes.filter(({ fire }) => fire.pid !== undefined);
     const listing = execFileSync('ps', ['-o', 'pid=,rss=', '-p', running.map(({ fire }) => fire.pid).join(',')], { encoding: 'utf8' });
@@ -151,7 +150,7 @@ export class ValidatorProcesses {
   }
 }
 
-/** Asks one validator; throws if it does not answer, or with an error. */
+/** Sends a JSON-RPC request to one validator. Throws on an error or if there is no answer. */
 export async function ask<Result>(rpcUrl: string, method: string, params: readonly unknown[], timeoutMs = answerMsMax): Promise<Result> {
   const response = await fetch(rpcUrl, {
     method: 'POST',
@@ -164,12 +163,12 @@ export async function ask<Result>(rpcUrl: string, method: string, params: readon
   return result;
 }
 
-/** Where a validator says that it stands; null if it does not answer. */
+/** Returns a validator's consensus status, or null if it does not answer. */
 export async function statusOf(member: Member): Promise<OrderingStatus | null> {
   if (!member.process.isReady || member.process.isPaused) return null;
   try {
     return await ask<OrderingStatus>(member.rpcUrl, 'vouchsafe_status', []);
   } catch {
-    return null; // it is down, or too busy: the caller asks again, or another
+    return null; // The validator is down or busy. The caller retries or asks another.
   }
 }
