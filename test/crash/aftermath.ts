@@ -1,6 +1,6 @@
 /**
- * What must hold after the kills: everything that was acknowledged is there, every story has its end, nothing happened
- * twice, and nothing half-done looks done. Each finding is a sentence; none is good.
+ * Checks the state after a crash run and reports each violation as a sentence. Acknowledged data must exist and every trade must be
+ * complete. No step may happen twice, and no partial result may look complete.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -28,7 +28,7 @@ import { receiverOf } from '../../core/sharing/trade/tools.ts';
 import { replayLedger } from '../kit/ledger-replay.ts';
 import { storyShape } from '../kit/story-network.ts';
 
-/** What was counted on the way, for the report. */
+/** Counts and violations for the report. */
 export interface Aftermath {
   readonly violations: string[];
   transactions: number;
@@ -38,14 +38,14 @@ export interface Aftermath {
   blocks: number;
 }
 
-/** What a service said that it had done: it must have it for good. */
+/** A write that a service acknowledged. It must survive every kill. */
 export interface Acknowledgement {
   readonly service: string;
   readonly event: string;
   readonly data: Readonly<Record<string, unknown>>;
 }
 
-/** What a finished story left behind. */
+/** Identifies the data that a finished story stored. */
 interface Traces {
   readonly identities: readonly string[];
   readonly ciphertextHash: Hex;
@@ -61,7 +61,7 @@ const sentTransaction = z
   })
   .nullable();
 
-/** Examines the stories while the network still runs; `examineHomes` follows when it has stopped. */
+/** Checks the stories while the network is running. Call `examineHomes` after it has stopped. */
 export async function examineStories(
   network: Network,
   stories: readonly string[],
@@ -93,7 +93,7 @@ export async function examineStories(
   return traces;
 }
 
-/** Every transaction that a home holds as final is on chain, in the block that the home names. */
+/** Checks that every transaction marked final in the outbox is on the chain, in the recorded block. */
 async function examineOutbox({ documents }: Participant, provider: JsonRpcProvider, found: Aftermath): Promise<void> {
   for (const name of await documents.list('outbox-')) {
     const sent = await documents.load(name, sentTransaction);
@@ -105,7 +105,7 @@ async function examineOutbox({ documents }: Participant, provider: JsonRpcProvid
   }
 }
 
-/** The trade was paid, once; the second offer, which the exclusive one forbids, never came to the chain. */
+/** Checks that the trade was paid once. The exclusive sale forbids the second offer, so that one must not be on the chain. */
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const [allDatasets, allOffers, allPurchases] = [await datasets(owner), await sales(owner), await boughtOffers(consumer)];
   const [dataset, purchase] = [allDatasets[0], allPurchases[0]];
@@ -127,7 +127,7 @@ async function examineTrade(network: Network, story: string, owner: Participant,
   return { identities, ciphertextHash: dataset.ciphertextHash };
 }
 
-/** Examines what lies on the disk when every process has ended. */
+/** Checks the homes on disk after all processes have exited. */
 export async function examineHomes(
   folder: string,
   stories: readonly string[],
@@ -157,7 +157,7 @@ export async function examineHomes(
   found.blocks = Math.max(...heads.map(({ height }) => height));
 }
 
-/** Every key that was handed out is in the log, and every application that was taken is there. */
+/** Checks that the PKG logged every issued key and kept every accepted application. */
 async function examinePkg(
   home: string,
   traces: readonly Traces[],
@@ -179,7 +179,10 @@ async function examinePkg(
   }
 }
 
-/** What the proxy said that it stored is there, whole and under its hash; no part of an upload is without its record. Gives what it holds. */
+/**
+ * Checks that every acknowledged file is complete and matches its hash, and that every partial upload has a record. Returns the stored
+ * files.
+ */
 async function examineProxy(home: string, acknowledged: readonly Acknowledgement[], found: Aftermath): Promise<string[]> {
   const held = readColumn(join(home, 'proxy.sqlite'), 'SELECT sha256 AS value FROM ciphertext');
   const grants = readColumn(join(home, 'proxy.sqlite'), 'SELECT offer_id AS value FROM sale_grant');
@@ -204,7 +207,7 @@ async function examineProxy(home: string, acknowledged: readonly Acknowledgement
   return held;
 }
 
-/** Opens every sealed document of a home; a damaged one throws. Gives their number. */
+/** Opens every sealed document of a home and returns their number. Throws if one is damaged. */
 async function openAll(home: string, passphrase: string): Promise<number> {
   const store = await HomeStore.open(home, { passphrase });
   try {
@@ -216,13 +219,13 @@ async function openAll(home: string, passphrase: string): Promise<number> {
   }
 }
 
-/** Nothing of an interrupted step lies in a person's home: no part of a file, no dataset that no document names. */
+/** Checks that interrupted steps left no partial file and no orphaned dataset in a member's home. */
 async function examineLeftovers(home: string, found: Aftermath): Promise<void> {
   for (const path of await filesBelow(home)) {
     if (/\.(partial|payload|download)(\/|$)/.test(path)) found.violations.push(`${path} is left of an interrupted step`);
   }
   const named = (await readdir(home)).flatMap((name) => /^dataset-([0-9a-f]{64})\.sealed$/.exec(name)?.[1] ?? []);
-  for (const name of await readdir(join(home, 'datasets')).catch(() => [])) // a consumer may have no datasets of its own
+  for (const name of await readdir(join(home, 'datasets')).catch(() => [])) // A buyer may have no datasets.
     if (!named.includes(name)) found.violations.push(`${join(home, 'datasets', name)} is a dataset that no document names`);
 }
 

@@ -1,6 +1,6 @@
 /**
- * Tells stories over a network whose processes are killed at random moments, until so many kills have happened and the
- * last story has come to its end; then looks at everything that was left.
+ * Repeats the story (the demo trade) while killing processes at random moments. After the requested number of kills, it finishes the
+ * last story and checks the chain and all homes.
  */
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,20 +14,20 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 import { StoryUnderFire } from './story-under-fire.ts';
 
 const passphrase = 'correct horse battery staple';
-/** A proof takes the longest of all steps; a workflow killed more often than this in one of them would never end. */
+/** Limits the kills within one step. Otherwise proving, the longest step, would never finish. */
 const workflowKillsPerNewsMax = 2;
-/** Longest wait for news of the story before a kill that waits for them happens anyway. */
+/** A kill that waits for the story to make progress happens after this time at the latest. */
 const newsWaitMsMax = 8_000;
-/** A story that says nothing for so long hangs. */
+/** A story that prints nothing for this long counts as hung. */
 const silenceMsMax = 300_000;
-/** After the last kill, for so long a step may still have met a service that was down. */
+/** For this long after the last kill, a step may still report that a service is down. */
 const recoveryMs = 30_000;
 const pollMs = 200;
 
 interface CrashOptions {
   readonly kills: number;
   readonly seed: string;
-  /** Rows of the sample that each story shares. */
+  /** The number of sample rows that each story sells. */
   readonly rows: number;
   readonly onNote: (text: string) => void;
 }
@@ -38,14 +38,14 @@ interface CrashReport {
   /** Kills by victim, and by the stage of the story in which they happened. */
   readonly byVictim: ReadonlyMap<string, number>;
   readonly byStage: ReadonlyMap<string, number>;
-  /** Kills of a service that had not yet said that it was ready. */
+  /** Kills of a service that was not ready yet. */
   readonly whileStarting: number;
   /** Steps that found a service down, by their error code. */
   readonly interrupted: ReadonlyMap<string, number>;
   readonly aftermath: Aftermath;
 }
 
-/** Runs it; the folder is kept, and named in a note, when something is wrong. */
+/** Runs the crash test. On failure it keeps the folder and reports the path through `onNote`. */
 export async function crash(options: CrashOptions): Promise<CrashReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-crash-'));
   let good = false;
@@ -78,7 +78,7 @@ class CrashRun {
   constructor(options: CrashOptions, folder: string) {
     this.#options = options;
     this.#folder = folder;
-    // Keys are fetched anew, under fire, not taken from the user's cache.
+    // An empty cache forces the proving keys to be downloaded while processes are being killed.
     this.#environment = { ...process.env, ELECTRON_RUN_AS_NODE: '1', XDG_CACHE_HOME: join(folder, 'cache') };
   }
 
@@ -132,7 +132,7 @@ class CrashRun {
     service.start();
   }
 
-  /** A folder of its own for each story, all over the one network. */
+  /** Starts the next story in its own folder. All stories share one network. */
   async #tellNextStory(data: string): Promise<StoryUnderFire> {
     const number = this.#stories.length + 1;
     const folder = join(this.#folder, `story-${number}`);
@@ -175,7 +175,7 @@ class CrashRun {
     this.#options.onNote(`kill ${this.#kills}: ${victim} in stage ${stage}${starting ? ', as it was starting' : ''}`);
   }
 
-  /** Milliseconds that the story may still be silent. Throws when there are none. */
+  /** Returns the milliseconds until the story counts as hung. Throws if that time is over. */
   #patienceLeft(story: StoryUnderFire): number {
     const left = silenceMsMax - story.silentMs;
     if (left <= 0) throw new Error(`the story hangs in stage ${story.stage}`);
@@ -215,7 +215,7 @@ class CrashRun {
   }
 }
 
-/** A wait that does not keep the program from ending. */
+/** Sleeps without keeping the process alive. */
 function patience(ms: number): Promise<void> {
   return delay(ms, undefined, { ref: false });
 }

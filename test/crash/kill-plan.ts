@@ -1,19 +1,18 @@
-/** Who is killed when: drawn from a seed, so that a run's choices (not the machine's timing) can be repeated. */
+/** Plans which process to kill and when. The seed reproduces the choices of a run, but not the machine's timing. */
 import { seededRandom } from '../kit/seeded-random.ts';
 
-/** Whom a kill may strike; proxies by their index from 0. */
+/** The processes that can be killed. */
 const victims = ['group 1', 'group 2', 'group 3', 'group 4', 'PKG', 'proxy 1', 'proxy 2', 'proxy 3', 'proxy 4', 'workflow'] as const;
 type Victim = (typeof victims)[number];
 
-/** One kill to come. */
 export interface PlannedKill {
   readonly victim: Victim;
-  /** Counted from the last kill, or from the next news of the story: most of its time goes into proofs, most of its danger is elsewhere. */
+  /** The event that starts the delay. Proving takes most of the time, so waiting for progress aims kills at the short, risky steps. */
   readonly after: 'last-kill' | 'next-news';
   readonly delayMs: number;
 }
 
-/** Of thirteen kills, so many strike each victim; a group is three validators at once. */
+/** The relative frequency of each victim. A group is three validators in one process. */
 const weights: Readonly<Record<Victim, number>> = {
   'group 1': 1,
   'group 2': 1,
@@ -30,7 +29,7 @@ const lot = victims.flatMap((victim) => Array.from({ length: weights[victim] }, 
 const pauseMs = { min: 200, max: 2000 };
 const afterNewsMsMax = 400;
 
-/** The endless plan of a seed. */
+/** Yields an endless sequence of kills. */
 export function* killPlan(seed: string): Generator<PlannedKill, never> {
   const random = seededRandom(`crash ${seed}`);
   const below = (bound: number): number => new DataView(random.bytes(4).buffer).getUint32(0) % bound;

@@ -1,4 +1,4 @@
-/** `npm run crash -- --kills 200 --seed S`: kills services and workflow at random moments of the story, and checks what is left. */
+/** `npm run crash -- --kills 200 --seed S` kills services and clients at random moments of a trade, then checks their data. */
 import { parseArgs } from 'node:util';
 import { crash } from './crash-run.ts';
 

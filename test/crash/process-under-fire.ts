@@ -1,19 +1,19 @@
 /**
- * A process that is killed at any moment and started again at once. Invariants: at most one child is alive; an end that
- * nobody asked for is told to the owner of this object, never hidden.
+ * A child process that can be killed and restarted at any moment. At most one child is alive, and every unexpected exit is reported
+ * through `onEnd`.
  */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
 const tailLength = 4000;
 
-/** What to run, and who hears of it. */
+/** The process to run, and its callbacks. */
 interface UnderFire {
   readonly name: string;
   readonly spawn: () => ChildProcess;
-  /** Each line of standard output. */
+  /** Called for each line of standard output. */
   readonly onLine?: (line: string) => void;
-  /** The process ended by itself; `tail` is the end of what it wrote. Gives whether to start it again. */
+  /** Called when the process exits by itself. `tail` is its last output. Returns whether to restart it. */
   readonly onEnd: (code: number | null, signal: string | null, tail: string) => boolean;
 }
 
@@ -56,19 +56,19 @@ export class ProcessUnderFire {
     return this.#child !== undefined;
   }
 
-  /** kill -9, and a new process at once. False when it had just ended by itself. */
+  /** Sends SIGKILL and restarts the process at once. Returns false if it had already exited. */
   async strike(): Promise<boolean> {
     const struck = await this.#end('SIGKILL');
     if (struck) this.start();
     return struck;
   }
 
-  /** Its number, while it runs. */
+  /** Undefined while the process is not running. */
   get pid(): number | undefined {
     return this.#child?.pid;
   }
 
-  /** Stops its clock, so to say: it keeps its connections and does nothing, until {@link resume}. */
+  /** Suspends the process until {@link resume}. Its connections stay open. */
   pause(): void {
     this.#child?.kill('SIGSTOP');
   }
@@ -77,12 +77,12 @@ export class ProcessUnderFire {
     this.#child?.kill('SIGCONT');
   }
 
-  /** Ends the process in good order and leaves it ended. */
+  /** Stops the process gracefully, without a restart. */
   async stop(): Promise<void> {
     await this.#end('SIGTERM');
   }
 
-  /** Ends the process at once and leaves it ended. */
+  /** Kills the process, without a restart. */
   async kill(): Promise<void> {
     await this.#end('SIGKILL');
   }

@@ -1,4 +1,4 @@
-/** One story that is killed and told again until it has come to its end, with what it said on the way. */
+/** Runs one story (the demo trade), restarts it after each kill until it completes, and tracks its output. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { StoryLine } from '../kit/story-process.ts';
@@ -6,7 +6,7 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 
 const script = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
 
-/** A step that found a service down says one of these, and is repeated. */
+/** Error codes of a step that found a service down. Such a step is retried. */
 const interruptions = new Set(['SERVICE_UNREACHABLE', 'SERVICE_STOPPING', 'SERVICE_BUSY', 'CHAIN_UNREACHABLE']);
 
 interface StoryOptions {
@@ -14,18 +14,18 @@ interface StoryOptions {
   readonly data: string;
   readonly passphrase: string;
   readonly environment: NodeJS.ProcessEnv;
-  /** Whether services have been killed of late, so that the story may find one of them down. */
+  /** Whether a service was killed recently and may still be down. */
   readonly underFire: () => boolean;
   readonly onViolation: (what: string) => void;
-  /** Lines of the story and its failures, for who wants to watch. */
+  /** Receives the story's output and failures. */
   readonly onTold: (text: string) => void;
 }
 
 export class StoryUnderFire {
   readonly process: ProcessUnderFire;
-  /** Resolves when the story has been told to its end. */
+  /** Resolves when the story is complete. */
   readonly finished: Promise<void>;
-  /** Failures by their code: steps that found a service down. */
+  /** Counts the steps that found a service down, by error code. */
   readonly interrupted = new Map<string, number>();
   readonly #options: StoryOptions;
   readonly #heard = new Set<string>();
@@ -54,17 +54,17 @@ export class StoryUnderFire {
     });
   }
 
-  /** Stage of the paper that the story has reached. */
+  /** The stage that the story has reached. */
   get stage(): string {
     return this.#stage;
   }
 
-  /** Kills of the workflow since it last said something new. */
+  /** Kills of the workflow since it last made progress. */
   get killsSinceNews(): number {
     return this.#killsSinceNews;
   }
 
-  /** Milliseconds since the story last said something new. */
+  /** Milliseconds since the story last made progress. */
   get silentMs(): number {
     return performance.now() - this.#lastNewsMs;
   }
@@ -73,7 +73,7 @@ export class StoryUnderFire {
     this.#killsSinceNews++;
   }
 
-  /** Waits until the story says something that it has not said before, or ends. */
+  /** Waits until the story prints a line for the first time, or completes. */
   nextNews(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
@@ -90,7 +90,7 @@ export class StoryUnderFire {
   }
 
   #fail(code: string, text: string): void {
-    // A purchase that waits for fragments of proxies that are down is not an error of any step, but the story cannot end there.
+    // A purchase may wait for fragments from proxies that are down. No step has failed, but the story must run again.
     const waiting = code === 'STORY_CHECK_FAILED' && text.startsWith('fragments proved');
     if (!this.#options.underFire() || !(interruptions.has(code) || waiting))
       this.#options.onViolation(`the story failed: ${code}: ${text}`);
@@ -110,7 +110,7 @@ export class StoryUnderFire {
 function spawnStory({ folder, data, passphrase, environment }: StoryOptions): ChildProcess {
   const child = spawn(process.execPath, [script, folder, data], { env: environment, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  pipe.on('error', () => undefined); // a process that dies before it has read leaves a broken pipe; its end says so
+  pipe.on('error', () => undefined); // The pipe breaks if the process dies early. Its exit reports that.
   pipe.end(`${passphrase}\n`);
   return child;
 }
