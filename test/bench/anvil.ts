@@ -1,9 +1,9 @@
-/** The node that benchmarks compare with: a chain of one, in memory. */
+/** Starts anvil, the single-node in-memory chain that the benchmarks compare with. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
-/** Starts one with free gas, in which so many of the well-known test accounts are rich. */
+/** Starts anvil with free gas and funds the first `accounts` standard test accounts. */
 export async function launchAnvil(chainId: number, accounts: number): Promise<{ child: ChildProcess; url: string }> {
   const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
   const child = spawn(

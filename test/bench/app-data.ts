@@ -1,9 +1,7 @@
 /**
- * The window while a gigabyte of CSV is imported through it, and while a table of the million rows in it is scrolled.
- * Goals: no stall of the window over 100 ms while importing; no frame longer than 100 ms while scrolling.
- *
- * A machine with other work stalls every process now and then. So each measurement has its twin, taken at the same time or
- * right after: an idle window beside the one that imports, and the same table at rest.
+ * Measures the window while it imports a 1 GB CSV file and scrolls its million rows. Goal: no stall or frame over 100 ms.
+ * A busy machine stalls every process, so each measurement has a baseline. For the import it is an idle window, and for scrolling it is
+ * the same table at rest.
  */
 import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -21,7 +19,7 @@ const longMs = 100;
 const patienceMs = 1_800_000;
 const passphrase = 'a passphrase for the benchmark alone';
 
-/** A time, twenty figures and a remark that fills the row up, a thousand bytes each. */
+/** Each row has a time, twenty numbers and a remark that pads it to 1,000 bytes. */
 async function writeRows(path: string): Promise<void> {
   const file = createWriteStream(path);
   const figures = Array.from({ length: 20 }, (_, column) => column);
@@ -38,7 +36,7 @@ async function writeRows(path: string): Promise<void> {
   await finished(file);
 }
 
-/** Begins to note how long the page's event loop was away, which should come back every few milliseconds. */
+/** Starts recording how long the page's event loop is blocked. */
 function watchStalls(page: Page): Promise<void> {
   return page.evaluate(() => {
     const stalls: number[] = [];
@@ -56,7 +54,7 @@ function watchStalls(page: Page): Promise<void> {
 
 const stallsOf = (page: Page) => page.evaluate(() => Reflect.get(globalThis, 'stalls') as number[]);
 
-/** Notes the intervals of the frames while `work` is done. */
+/** Records the frame intervals while `work` runs. */
 async function framesDuring(page: Page, work: () => Promise<void>): Promise<number[]> {
   await page.evaluate(() => {
     const frames: number[] = [];
@@ -106,7 +104,7 @@ try {
   });
   await Promise.all([trySample(window), answered]);
 
-  // The twin: a page of the same process model that has nothing to do.
+  // The baseline is an idle page with the same process model.
   const twinOpened = app.waitForEvent('window');
   await app.evaluate(({ BrowserWindow }) => void new BrowserWindow({ width: 300, height: 200 }).loadURL('about:blank'));
   const twin = await twinOpened;

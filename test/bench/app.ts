@@ -1,11 +1,8 @@
 /**
- * The app beside an empty Electron app, taking turns in one run: time from the start of the process to the first frame with
- * something to read, time to the frame with the largest of it (of the app: its whole first screen), and the memory of all its processes (proportional set size) once it is at rest. Both are started as
- * users start them, by the executable alone; nothing is connected to them before they are at rest. Goals: 1.3 times the
- * time, 1.4 times the memory.
- *
- * Each is measured from its sources and, where `npm run package` has laid out the app, from the package: both run the same
- * TypeScript, the package out of an archive.
+ * Compares the app with an empty Electron app. Goals: 1.3 times its start time and 1.4 times its memory.
+ * Measures first and largest contentful paint, and the proportional set size of all processes when idle.
+ * Both apps start from the executable alone, as for a user. No debugger connects until they are idle.
+ * Both run from source, and also from the package if `npm run package` has built one.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,7 +18,7 @@ const project = fileURLToPath(new URL('../..', import.meta.url));
 const packaged = join(project, 'build', 'package', 'linux-unpacked', 'vouchsafe');
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-app-'));
 
-/** The least that opens a window. */
+/** Creates the smallest app that opens a window. */
 function emptyApp(): string {
   const place = join(folder, 'empty');
   mkdirSync(place);
@@ -41,10 +38,10 @@ interface Figures {
   readonly memoryMiB: number;
 }
 
-/** Starts the program of these words with `userData`, lets it come to rest, measures and ends it; null when it did not come to rest. */
+/** Starts the program, waits until it is idle, measures it and stops it. Returns null if it did not become idle. */
 async function measure([executable, ...words]: readonly string[], userData: string): Promise<Figures | null> {
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
-  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []; // Chromium has none for root
+  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []; // Chromium has no sandbox for root.
   const begunMs = Date.now();
   const child = spawn(executable as string, [...words, `--user-data-dir=${userData}`, '--remote-debugging-port=0', ...sandbox], {
     env,
@@ -56,14 +53,14 @@ async function measure([executable, ...words]: readonly string[], userData: stri
     const memoryMiB = processesBelow(child.pid as number).reduce((sum, pid) => sum + proportionalKibibytes(pid), 0) / 1024;
     const port = readFileSync(join(userData, 'DevToolsActivePort'), 'utf8').split('\n')[0];
     const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`);
-    // The frames are long painted; Chromium has kept when.
+    // The frames are already painted. Chromium recorded their times.
     const painted = await browser
       .contexts()[0]
       ?.pages()[0]
       ?.evaluate(async () => {
         const largest = await new Promise<number>((resolve) =>
           new PerformanceObserver((list) => resolve(list.getEntries().at(-1)?.startTime ?? Number.NaN)).observe({
-            // Chromium's own kind of entry, which Node's types do not have.
+            // Node's types lack this entry type of Chromium.
             type: 'largest-contentful-paint' as 'mark',
             buffered: true,
           }),
@@ -72,7 +69,7 @@ async function measure([executable, ...words]: readonly string[], userData: stri
         return { firstMs: performance.timeOrigin + first, largestMs: performance.timeOrigin + largest };
       });
     await browser.close();
-    // On a machine so busy that nothing is painted yet, this start says nothing of memory at rest.
+    // A busy machine may have painted nothing yet. The app is then not idle, so its memory does not count.
     if (painted === undefined || !Number.isFinite(painted.firstMs)) return null;
     return { firstFrameMs: painted.firstMs - begunMs, wholeScreenMs: painted.largestMs - begunMs, memoryMiB };
   } finally {
@@ -81,7 +78,7 @@ async function measure([executable, ...words]: readonly string[], userData: stri
   }
 }
 
-/** The process and all that it started, by /proc. */
+/** Returns the ids of the process and its descendants, from /proc. */
 function processesBelow(pid: number): number[] {
   const parents = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -90,19 +87,19 @@ function processesBelow(pid: number): number[] {
         const fields = readFileSync(`/proc/${name}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
         return [[Number(name), Number(fields[1])] as const];
       } catch {
-        return []; // it has ended meanwhile
+        return []; // The process has exited.
       }
     });
   const below = (parent: number): number[] => [parent, ...parents.filter(([, its]) => its === parent).flatMap(([child]) => below(child))];
   return below(pid);
 }
 
-/** Memory of a process with each shared page divided among those who share it. */
+/** Returns the memory of a process. Each shared page is divided among the processes that share it. */
 function proportionalKibibytes(pid: number): number {
   try {
     return Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? Number.NaN);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH' || (error as NodeJS.ErrnoException).code === 'ENOENT') return 0; // it has ended meanwhile
+    if ((error as NodeJS.ErrnoException).code === 'ESRCH' || (error as NodeJS.ErrnoException).code === 'ENOENT') return 0; // The process has exited.
     throw error;
   }
 }
@@ -120,7 +117,7 @@ try {
   const names = Object.keys(candidates);
   const figures = new Map<string, Figures[]>(names.map((name) => [name, []]));
   const userData = new Map(names.map((name) => [name, mkdtempSync(join(folder, 'user-data-'))]));
-  // One round warms the disk's cache and is thrown away, as is what a program does at its very first start; then each goes first in turn.
+  // Round -1 is discarded: it warms the disk cache and does the first-run set-up. The apps take turns going first.
   for (let round = -1; round < ROUNDS; round++) {
     for (const name of round % 2 === 0 ? names : names.toReversed()) {
       const found = await measure(candidates[name] as readonly string[], userData.get(name) as string);

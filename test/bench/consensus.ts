@@ -1,7 +1,8 @@
 /**
- * What grouping saves: RBFT beside flat PBFT and flat Raft over the same connections, with nothing to execute, and one group beside etcd; what
- * twelve validators do with real transfers, beside anvil; and how long nothing is final after a leader or a group is gone.
- * Usage: consensus.ts protocols|transfers|recovery
+ * Consensus benchmarks. Usage: consensus.ts protocols|transfers|recovery
+ * - protocols: compares RBFT with flat PBFT and flat Raft without execution, and one group with etcd.
+ * - transfers: compares twelve validators with anvil on real transfers.
+ * - recovery: measures the time without a final block after a leader or a group is killed.
  */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -25,7 +26,7 @@ const countedBlocks = 5;
 const kills = 50;
 const warmMs = 2_000;
 const measureMs = 6_000;
-/** Groups by number of nodes: RBFT's ways to group them, then flat PBFT, then flat Raft. */
+/** Group sizes for each number of nodes: the RBFT layouts first, then flat PBFT, then flat Raft. */
 const clusters: Readonly<Record<number, readonly (readonly [name: string, groups: number, members: number])[]>> = {
   12: [
     ['RBFT 4 x 3', 4, 3],
@@ -112,7 +113,7 @@ async function protocols(): Promise<void> {
   await besideEtcd();
 }
 
-/** One group of three: Raft with signed votes in two rounds, beside Raft as others have it. */
+/** Compares one group of three (Raft plus two rounds of signed votes) with etcd's plain Raft. */
 async function besideEtcd(): Promise<void> {
   const valueBytes = transactionsPerBlock * transactionBytes;
   print(`one group of three, ${valueBytes} bytes at a time, one after another, on the disk of a majority before they count`);
@@ -147,7 +148,7 @@ interface Plotted {
   readonly p99: number;
 }
 
-/** Bars: blocks a second; and from the latency of half of the blocks to that of 99 of 100. */
+/** Draws bars for blocks per second, and for latency from the median to the 99th percentile. */
 function plot(rows: readonly Plotted[]): void {
   const width = 32;
   const rateMax = Math.max(...rows.map(({ rate }) => rate));
@@ -213,7 +214,7 @@ async function recovery(): Promise<void> {
   }
 }
 
-/** Transfers a second; null if it stopped answering, which is no reason to give up what is compared with it. */
+/** Returns anvil's transfers per second, or null if anvil hangs. The other measurements continue in that case. */
 async function ofAnvil(): Promise<number | null> {
   const transfers = await new SignedTransfers().sign(2_000);
   const { child, url } = await launchAnvil(chainId, accounts);

@@ -1,6 +1,4 @@
-/**
- * What consensus costs whoever shares data: the demo on twelve validators and on a chain of one (anvil), taking turns, stage by stage.
- */
+/** Measures the cost of consensus for a trade. Times each stage of the demo on twelve validators and on anvil, in turns. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
@@ -11,7 +9,7 @@ const ROUNDS = Number(process.argv[2] ?? 3);
 const rows = 100;
 const program = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-/** Seconds of each stage, by its headline. */
+/** Runs the demo and returns the seconds of each stage, keyed by its headline. */
 async function tell(...options: readonly string[]): Promise<Map<string, number>> {
   const child = spawn(process.execPath, [program, 'demo', '--rows', String(rows), ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')]);

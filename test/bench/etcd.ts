@@ -1,6 +1,6 @@
 /**
- * etcd as Debian packages it, for comparison with one group: three nodes on this machine, TLS between them, every entry synced to the disk
- * before it counts, which is how it runs unless told otherwise. Values go straight to its leader by gRPC, one after another.
+ * Runs Debian's etcd for comparison with one group: three local nodes, connected over TLS. As by default, etcd syncs each entry to disk
+ * before it commits. The client sends one value at a time to the leader over gRPC.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,13 +15,13 @@ const startMsMax = 60_000;
 const saidLengthMax = 2_000;
 const put = '/etcdserverpb.KV/Put';
 
-/** Its version; null where it is not installed. */
+/** Returns null if etcd is not installed. */
 export function etcdVersion(): string | null {
   const { error, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
   return error === undefined ? (/etcd Version: (\S+)/.exec(stdout)?.[1] ?? 'of an unknown version') : null;
 }
 
-/** Milliseconds that each value took to be agreed on, and how many were a second; `folder` is for its data. */
+/** Returns the commit latency of each value in milliseconds, and the values per second. etcd keeps its data in `folder`. */
 export async function measureEtcd(
   folder: string,
   { valueBytes, warmMs, measureMs }: { valueBytes: number; warmMs: number; measureMs: number },
@@ -103,13 +103,13 @@ async function leaderOf(urls: readonly string[]): Promise<string> {
       if (statuses.length === urls.length && leader !== undefined) return leader.Endpoint;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw error;
-      // it does not answer yet
+      // etcd is still starting.
     }
   }
   throw new Error('etcd did not elect a leader');
 }
 
-/** A PutRequest of a key (field 1) and a value (field 2) in the frame of gRPC: not compressed, its length in 4 bytes. */
+/** Encodes a PutRequest (key in field 1, value in field 2) as an uncompressed gRPC frame with a 4-byte length. */
 function putRequest(key: Uint8Array, value: Uint8Array): Uint8Array {
   const message = concatBytes(field(1, key), field(2, value));
   const head = new Uint8Array(5);
@@ -117,7 +117,7 @@ function putRequest(key: Uint8Array, value: Uint8Array): Uint8Array {
   return concatBytes(head, message);
 }
 
-/** Bytes as a field of a protocol buffer. */
+/** Encodes bytes as a protobuf field. */
 function field(number: number, value: Uint8Array): Uint8Array {
   const length: number[] = [];
   let rest = value.length;

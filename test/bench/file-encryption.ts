@@ -1,9 +1,8 @@
 /**
- * A file encrypted and decrypted beside `age` (https://age-encryption.org), in rounds of changing order on
- * one machine, and the peak memory at two sizes. Each of our runs is a process of its own that times the call
- * alone; it ends with the file on the disk (fsync, rename) and the SHA-256 of the ciphertext known. age
- * is timed from start to exit, and once more with `sync FILE`, because it does not flush; it hashes nothing.
- * Usage: file-encryption.ts [bytes] [rounds]
+ * Compares file encryption and decryption with `age` (https://age-encryption.org), and measures peak memory at two sizes.
+ * Each of our runs has its own process and times only the call, including fsync, rename and the ciphertext's SHA-256.
+ * age neither hashes nor flushes. It is timed from start to exit, with and without `sync FILE`.
+ * The order changes each round. Usage: file-encryption.ts [bytes] [rounds]
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
@@ -20,7 +19,7 @@ interface Measurement {
   readonly decryptSeconds: number;
   /** Processor time of the encryption over all threads. */
   readonly encryptProcessorSeconds: number;
-  /** Of the process up to the end of the encryption, and up to its own end. */
+  /** Peak memory of the process after encryption. The next field is the peak at exit. */
   readonly encryptPeakMebibytes: number;
   readonly peakMebibytes: number;
 }
@@ -65,7 +64,7 @@ async function compare(bytes: number, rounds: number): Promise<void> {
     const recipient = prepareAge(folder);
     const ours: Measurement[] = [];
     const theirs: { encrypt: number; encryptToDisk: number; decrypt: number; decryptToDisk: number }[] = [];
-    // The first round warms the machine and is not counted: memory that a virtual machine has never used is slow to write to.
+    // The first round is a warm-up and does not count. In a virtual machine, the first write to a memory page is slow.
     for (let round = 0; round <= rounds; round++) {
       const oursOfRound = round % 2 === 0 ? await measureApart(large) : null;
       const theirsOfRound = recipient === null ? null : await measureAge(folder, recipient, large);
@@ -151,7 +150,7 @@ async function measureApart(sourcePath: string): Promise<Measurement> {
   return JSON.parse(output) as Measurement;
 }
 
-/** Makes a key for age; answers its public half, or null where age is not installed. */
+/** Creates an age key and returns the public key, or null if age is not installed. */
 function prepareAge(folder: string): string | null {
   const made = spawnSync('age-keygen', ['-o', join(folder, 'age-key')], { encoding: 'utf8' });
   if (made.error !== undefined) return null;

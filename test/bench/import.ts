@@ -1,6 +1,7 @@
 /**
- * `dataset inspect` and `dataset import` on a CSV file of five columns, each as a whole process, beside DuckDB.
- * VOUCHSAFE_BENCH_DUCKDB names a folder in which `@duckdb/node-api` is installed. VOUCHSAFE_BENCH_ROWS has numbers of rows, with commas between them.
+ * Compares `dataset inspect` and `dataset import` with DuckDB on a five-column CSV file. Each is timed as a whole process.
+ * VOUCHSAFE_BENCH_DUCKDB names a folder in which `@duckdb/node-api` is installed.
+ * VOUCHSAFE_BENCH_ROWS is a comma-separated list of row counts.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -18,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), 'bench-import-'));
 const [file, home] = [join(folder, 'readings.csv'), join(folder, 'person')];
 
 const reportUsage = `data:text/javascript,process.on('exit', () => console.error('usage', JSON.stringify(process.resourceUsage())))`;
-/** The figures that an inspection gives. */
+/** Computes the same statistics as `dataset inspect`. */
 const readWithDuckdb = `
   const { DuckDBInstance } = await import('@duckdb/node-api');
   const connection = await (await DuckDBInstance.create()).connect();
@@ -58,7 +59,7 @@ function print(name: string, ...figures: readonly string[]): void {
 
 try {
   await createStoryNetwork(folder, passphrase);
-  // The network does not run. Joining makes the home all the same, and an import needs no more.
+  // The network is not running. `join` creates the home anyway, which is all that an import needs.
   await vouchsafe(['join', '--home', home, '--network', join(folder, 'network', 'network.json'), '--name', 'Ada'], { passphrase });
   for (const rows of sizes.split(',').map(Number)) {
     writeRows(rows);

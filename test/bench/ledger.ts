@@ -1,9 +1,8 @@
 /**
- * Transactions per second of the ledger beside anvil, in one run on one machine: transfers from many
- * accounts, and calls of the pairing precompile with the four pairs of a Groth16 check. Both nodes run in a
- * process of their own and take the same signed transactions in batches over HTTP; the time is from the
- * first request to the receipt of the last transaction. The ledger syncs every block to the disk; anvil
- * keeps nothing. Usage: ledger.ts [transfers] [checks]
+ * Compares the ledger's throughput with anvil's, on transfers and on the four-pair pairing call of a Groth16 check.
+ * Each node has its own process and receives the same signed transactions in HTTP batches.
+ * The time runs from the first request to the last receipt. The ledger syncs every block to disk, and anvil stores nothing.
+ * Usage: ledger.ts [transfers] [checks]
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,6 @@
 /**
- * `npm run bench [NAME ...] [OPTIONS]`: runs the benchmarks one after another, each in a process of its own, and writes what they
- * print to docs/benchmarks.md with machine, date and command. A benchmark compares candidates within one run; its
- * absolute figures belong to the machine.
+ * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process. It writes their output to
+ * docs/benchmarks.md with machine, date and command. Absolute figures depend on the machine, so compare only within one run.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 interface Bench {
   readonly title: string;
   readonly arguments: readonly string[];
-  /** Its file, where that is not named after it: whoever asks for the file's name gets all benchmarks of it. */
+  /** The file name, if it differs from the benchmark's name. Passing it as NAME runs all benchmarks in the file. */
   readonly file?: string;
   readonly window?: true;
 }
@@ -37,7 +36,7 @@ const end = (name: string) => `<!-- end ${name} -->`;
 
 const asked = process.argv.slice(2);
 const firstOption = asked.findIndex((word) => word.startsWith('--'));
-/** These go to the benchmarks. */
+/** The options are passed on to the benchmarks. */
 const options = firstOption === -1 ? [] : asked.splice(firstOption);
 const namesOf = (word: string) => Object.keys(benches).filter((name) => name === word || benches[name]?.file === word);
 const unknown = asked.find((word) => namesOf(word).length === 0);
@@ -50,11 +49,11 @@ for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(bench
   record(name, await run(name), load);
 }
 
-/** What a benchmark printed; it is shown while it runs. */
+/** Runs a benchmark, shows its output live, and returns that output. */
 function run(name: string): Promise<string> {
   const file = fileURLToPath(new URL(`./${benches[name]?.file ?? name}.ts`, import.meta.url));
   const words = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
-  // A window needs a display; where there is none, a virtual one.
+  // A window needs a display. Use a virtual display if there is none.
   if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) words.unshift('xvfb-run', '-a');
   const child = spawn(words[0] as string, words.slice(1), {
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
@@ -72,7 +71,7 @@ function run(name: string): Promise<string> {
   });
 }
 
-/** Puts the result into the document in place of the last one. */
+/** Replaces the benchmark's previous result in the document. */
 function record(name: string, text: string, load: string): void {
   const machine = `${cpus().length} x ${cpus()[0]?.model ?? 'unknown processor'}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${process.platform}, Node ${process.versions.node}`;
   const section = [

@@ -1,7 +1,7 @@
 /**
- * Consensus alone: nodes of one committee in this process, each with a runtime, TLS connections to all others on loopback and keys of its
- * own, over a log in memory and a ledger that does nothing with its transactions. The same machine is RBFT (groups of several), flat PBFT
- * (groups of one) and, but for its signatures, flat Raft (one group).
+ * Runs consensus without execution. All nodes share this process, have their own keys and connect over TLS on loopback.
+ * Group sizes select the protocol. Several groups of several nodes are RBFT, groups of one are flat PBFT, and a single group is flat
+ * Raft with signatures.
  */
 import { createHash, generateKeyPairSync, type KeyObject, randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
@@ -23,43 +23,42 @@ import { Seeded } from '../simulator/seeded.ts';
 
 const host = '127.0.0.1';
 export const transactionsPerBlock = 200;
-/** About a transfer. */
+/** About the size of a transfer. */
 export const transactionBytes = 110;
 const startMsMax = 120_000;
-/** So many blocks are measured, if it takes longer than was asked for. */
+/** At least this many blocks are measured, even if that exceeds the requested duration. */
 const measuredBlocksMin = 10;
 const silenceMsMax = 120_000;
-/** Where time is counted in hops: a hop is a millisecond. */
+/** In a counted run, one hop takes one simulated millisecond. */
 const hopsPerTick = tickMs;
 const hopsMax = 100_000;
 const warmBlocks = 5;
 
-/** What one block cost, all nodes together. */
+/** The cost of one block, summed over all nodes. */
 interface BlockCost {
   /** Messages that carry a proposal, a vote or a certificate. */
   readonly messages: number;
-  /** All others: heartbeats, acknowledgements of the Raft log, polls. */
+  /** Heartbeats, Raft acknowledgements and polls. */
   readonly otherMessages: number;
-  /** Of the encoded messages, without what TLS adds. */
+  /** Size of the encoded messages, without TLS overhead. */
   readonly bytes: number;
   readonly signatures: number;
-  /** Checks of signatures, of one node each: what it met before is not checked again. */
+  /** Signature checks. Each node checks a given signature only once. */
   readonly verifications: number;
 }
 
-/** What a cluster did with nothing but time in between: the same on every machine. */
+/** Results of a run in simulated time. They are the same on every machine. */
 export interface CountedFigures extends BlockCost {
-  /** Times that something had to get from one node to another before the next block could begin. */
+  /** Sequential network hops from one block to the next. */
   readonly hops: number;
 }
 
-/** How quick a cluster was. */
+/** Results of a run in real time. */
 export interface MeasuredFigures {
   readonly blocks: number;
   readonly blocksPerSecond: number;
-  /** Milliseconds from building a block to its finality where it was built: half of the blocks, 99 of 100. */
+  /** Time from building a block until it is final on the same node: median and 99th percentile. */
   readonly latencyMs: readonly [number, number];
-  /** Views left while it was measured. */
   readonly viewChanges: number;
 }
 
@@ -77,16 +76,16 @@ interface Identity {
   readonly transport: KeyObject;
 }
 
-/** Keeps nothing. */
+/** A vote log that discards its records. */
 const inMemory: VoteLog = { append: (_records, done) => done() };
 
-/** What all nodes of a cluster have in common. */
+/** State shared by all nodes of a cluster. */
 class Cluster {
   readonly genesisHash: Hex;
   readonly identities: readonly Identity[];
   readonly counts: Counts = { messages: 0, otherMessages: 0, bytes: 0, signatures: 0, verifications: 0 };
   readonly latencies: number[] = [];
-  /** Whether there is something to order. */
+  /** Whether the ledgers have transactions to order. */
   isOn = false;
   readonly #members: readonly (readonly Uint8Array[])[];
   readonly #builtMs = new Map<Hex, number>();
@@ -99,7 +98,7 @@ class Cluster {
     this.#members = identities.map((group) => group.map(({ name }) => fromHex(name)));
   }
 
-  /** A node, given how it sends, where it keeps what it signed, and how it checks what others signed. */
+  /** Creates the runtime of one node from its transport, vote log and signature verifier. */
   runtime(
     { name, consensus }: Identity,
     send: (to: Hex, envelope: Envelope) => void,
@@ -154,7 +153,7 @@ class Cluster {
   }
 }
 
-/** Counts what blocks cost where all messages take equally long and nothing else takes any time. */
+/** Counts the cost of blocks in simulated time. Each message takes one hop, and computing takes no time. */
 export function countCluster(groups: readonly number[], blocks: number): CountedFigures {
   const cluster = new Cluster(groups);
   const { counts } = cluster;
@@ -202,13 +201,13 @@ export function countCluster(groups: readonly number[], blocks: number): Counted
 interface MeasureOptions {
   readonly warmMs: number;
   readonly measureMs: number;
-  /** With a folder, every vote is on the disk before it leaves. */
+  /** If set, each vote is written to this folder before it is sent. */
   readonly folder?: string;
-  /** Whether the members of a group share the checks of signatures, as validators of one process do. */
+  /** Whether the members of a group share signature checks, as validators in one process do. */
   readonly sharesChecks?: boolean;
 }
 
-/** Measures how quick a cluster is over TLS on loopback, under full load, for a while. */
+/** Measures a cluster's speed under full load, over TLS on loopback. */
 export async function measureCluster(
   groups: readonly number[],
   { warmMs, measureMs, folder, sharesChecks = false }: MeasureOptions,
@@ -296,7 +295,7 @@ function newIdentity(): Identity {
   return { name: publicKeyName(consensus), consensus, transport };
 }
 
-/** A verifier of one node that counts what it really had to check. */
+/** Returns a verifier for one node that counts its cache misses. */
 function countingVerifier(counts: Counts): Verify {
   const verify = rememberingVerifier();
   const met = new Set<string>();
@@ -330,7 +329,7 @@ function hashOf(bytes: Uint8Array): Hex {
   return toHex(createHash('sha256').update(bytes).digest());
 }
 
-/** Has always enough for a full block, once it is told to, and does nothing with it. */
+/** A ledger that proposes full blocks while the cluster is on, and executes nothing. */
 class NoOpLedger implements ConsensusLedger {
   height = 0;
   #headHash: Hex;

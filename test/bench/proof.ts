@@ -1,12 +1,8 @@
 /**
- * Proofs of 3,024 readings by our prover, snarkjs and rapidsnark (native, the fastest peer): same key, same witness, taking turns in one run. And
- * the product's whole way from inputs to verified proofs, in a process of its own. Goals: a tenth of the time of snarkjs, 1.1 times the processor
- * time of rapidsnark, and 250 MB.
- *
- * rapidsnark takes part if RAPIDSNARK names its program: RAPIDSNARK=/path/to/prover npm run bench -- proof. Its public repository,
- * github.com/iden3/rapidsnark, says how to build it. The program starts for each proof and maps the key's file; the others have the key in memory.
- *
- * Needs Linux, whose /proc knows processor time and memory of a process. `--proofs N` (5): proofs of each kind, after one that warms up.
+ * Compares our prover with snarkjs and rapidsnark on 3,024 readings, with the same key and witness. Needs Linux's /proc.
+ * Also times the product's path from inputs to verified proof, in its own process.
+ * Goals: a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB.
+ * `--proofs N` (default 5) sets the number of proofs per prover, after one warm-up proof.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,7 +20,7 @@ const CIRCUIT = 'readings';
 /** Unit of processor time in /proc. */
 const TICKS_A_SECOND = 100;
 
-/** Seconds of one proof. */
+/** The times of one proof, in seconds. */
 interface Figures {
   readonly wall: number;
   readonly processor: number;
@@ -32,6 +28,10 @@ interface Figures {
 
 const { values } = parseArgs({ options: { proofs: { type: 'string', default: '5' } } });
 const proofs = Number(values.proofs);
+/**
+ * RAPIDSNARK=/path/to/prover adds rapidsnark, the fastest native prover. See github.com/iden3/rapidsnark for how to build it.
+ * It starts once per proof and maps the key file, while the other provers keep the key in memory.
+ */
 const rapidsnark = process.env.RAPIDSNARK;
 
 const statement = readingsExample(CIRCUIT, await loadPoseidon());
@@ -85,20 +85,20 @@ try {
   rmSync(folder, { recursive: true });
 }
 
-/** Measures work that a process does: this one, if no other is named. */
+/** Measures the work of a process, by default the current one. */
 async function measure(work: () => Promise<unknown>, processId = 'self'): Promise<Figures> {
   const [begin, processorBegin] = [performance.now(), processorSeconds(processId)];
   await work();
   return { wall: (performance.now() - begin) / 1000, processor: processorSeconds(processId) - processorBegin };
 }
 
-/** Processor time of a process, its threads and those of its children that have ended. */
+/** Returns the processor time of a process, including its threads and exited children. */
 function processorSeconds(processId: string): number {
   const fields = readFileSync(`/proc/${processId}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_A_SECOND;
 }
 
-/** One of the figures about the product's process in /proc. */
+/** Reads a memory figure of the product's prover process from /proc. */
 function megabytes(figure: 'VmHWM' | 'RssFile'): number {
   const status = readFileSync(`/proc/${productProcess}/status`, 'utf8');
   return Math.round((Number(new RegExp(`^${figure}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) * 1024) / 1e6);

@@ -1,7 +1,7 @@
 /**
- * Encapsulate, one proxy's fragment, and opening 2 of 3 fragments: on noble, on mcl, and beside Umbral
- * (@nucypher/umbral-pre, another threshold proxy re-encryption, over secp256k1 and without identities or pairings). Rounds
- * take turns, so that a busy machine is busy for all. Prints the median and the spread of each in milliseconds of processor time.
+ * Times encapsulation, one proxy's fragment, and opening with 2 of 3 fragments, on noble, mcl and Umbral.
+ * Umbral (@nucypher/umbral-pre) is a threshold proxy re-encryption over secp256k1, without identities or pairings.
+ * The candidates take turns, so machine load affects all alike. Prints median and spread in milliseconds of processor time.
  * Usage: re-encryption.ts [rounds]
  */
 import {
@@ -88,7 +88,7 @@ function processorMs(step: () => void): number {
 
 const candidates = [ours(createNobleEngine()), ours(await createMclEngine()), umbral()];
 const measured = new Map<string, number[]>();
-// The first rounds let the compiler finish and are not counted.
+// The first rounds warm up the JIT compiler and do not count.
 for (let round = -5; round < rounds; round++) {
   for (const { name, steps } of candidates) {
     for (const [step, run] of Object.entries(steps)) {

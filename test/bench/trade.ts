@@ -1,7 +1,8 @@
 /**
- * A trade on twelve validators, with the services in processes of their own: the sample from file to paid, a second buyer, and a large file.
- * `--sample-rows N` (all) and `--rows N` (1,000,000) size the two files. `--proofs N` (20) or `--proofs all`: proofs of the large file to make.
- * Needs Linux, whose /proc knows the memory of a process.
+ * Times trades on twelve validators: the sample from file to payment, a second buyer, and a large file.
+ * The services run in their own processes. Needs Linux's /proc to measure memory.
+ * `--sample-rows N` (default all) and `--rows N` (default 1,000,000) set the sizes of the two files.
+ * `--proofs N|all` (default 20) sets the number of proofs for the large file.
  */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
@@ -87,7 +88,7 @@ async function measureLargeFile(owner: Participant): Promise<void> {
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
   const [prover, ...others] = children.filter((child) => services.every(({ pid }) => String(pid) !== child));
   assert(prover !== undefined && others.length === 0, "only the owner's prover runs beside the services");
-  // Linux counts the peak from here on.
+  // Resets Linux's peak memory counter.
   for (const id of ['self', prover]) writeFileSync(`/proc/${id}/clear_refs`, '5');
   const peaks = { program: 0, prover: 0 };
   const made = await prove(owner, datasetId, proofsMax, () => {
@@ -127,7 +128,7 @@ async function prove(owner: Participant, datasetId: Hex, limit: number, onProof?
   return made;
 }
 
-/** Seconds of each step of a sale to a new buyer. */
+/** Sells the dataset to a new buyer and returns the seconds of each step. */
 async function sell(owner: Participant, datasetId: Hex, name: string) {
   const buyer = await member(name, entityRoles.consumer);
   const terms = { price: String(COIN), deadline: Math.floor(Date.now() / 1000) + 7 * 24 * 3600, exclusiveUntil: 0, everyReading: true };

@@ -1,10 +1,10 @@
-/** How many signed transactions a second a node takes, from the first request to the receipt of the last. */
+/** Measures a node's transactions per second, from the first request to the last receipt. */
 import { setTimeout } from 'node:timers/promises';
 
 const batchCalls = 100;
 const pollMs = 5;
 const measureMsMax = 60_000;
-/** Anvil sometimes answers no more at all. */
+/** Anvil sometimes hangs. */
 const answerMsMax = 20_000;
 
 export async function measure(url: string, raws: readonly string[]): Promise<number> {
@@ -23,7 +23,8 @@ export async function measure(url: string, raws: readonly string[]): Promise<num
   for (let answered = false; !answered; ) {
     if (performance.now() - startedMs > measureMsMax) throw new Error(`no receipt of the last transaction after ${measureMsMax} ms`);
     await setTimeout(pollMs);
-    // Without evm_mine a run of 6,000 transfers on anvil once never ended (cause not known); the ledger answers that it has no such method.
+    // Without evm_mine, anvil can hang on 6,000 transfers for an unknown reason. The ledger answers "no such method", which is
+    // harmless.
     const [, answer] = await post(url, [
       { jsonrpc: '2.0', id: 0, method: 'evm_mine', params: [] },
       { jsonrpc: '2.0', id: 1, method: 'eth_getTransactionReceipt', params: [last] },

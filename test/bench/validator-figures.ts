@@ -1,6 +1,6 @@
 /**
- * Twelve validators with EVM, vote logs and disks, measured from outside: transfers end to end, and how long nothing is final after a
- * leader or a group is gone.
+ * Measures twelve validators with EVM, vote logs and disks from a client's side. Covers transfers end to end, and recovery after a
+ * leader or a group is killed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,15 +16,15 @@ const groups = [3, 3, 3, 3];
 export const chainId = 7331;
 export const accounts = 40;
 const passphrase = 'correct horse battery staple';
-/** Cheap to check: starting is not measured. */
+/** A cheap passphrase hash, because start-up is not measured. */
 const cost = { memoryKibibytes: 64, passes: 1, lanes: 1 };
 const batchCalls = 50;
 const pollMs = 10;
 const patienceMs = 600_000;
-/** Nothing is final for so long: then the measurement is given up. */
+/** The measurement fails if no block becomes final for this long. */
 const silenceMsMax = 120_000;
 
-/** Half of the values, 99 of 100, and all are at most so large. */
+/** Median, 99th percentile and maximum. */
 export interface Spread {
   readonly p50: number;
   readonly p99: number;
@@ -58,7 +58,7 @@ export class SignedTransfers {
   }
 }
 
-/** Validators that run, and a way to give them transfers. */
+/** Running validators, with clients that send them transfers. */
 export class MeasuredNetwork {
   readonly processes: ValidatorProcesses;
   readonly #folder: string;
@@ -93,8 +93,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Transfers a second, from the first request to the finality of the last. Every validator has a client with accounts of its own, which
-   * sends as much as it is answered: one client for all would measure how long an answer takes.
+   * Returns transfers per second, from the first request until the last transfer is final. Each validator has its own client and
+   * accounts. A single client would only measure the response time.
    */
   async throughput(count: number): Promise<number> {
     const made = await this.#transfers.sign(count);
@@ -113,7 +113,7 @@ export class MeasuredNetwork {
     return (1_000 * count) / ((await following.over) - begunMs);
   }
 
-  /** Milliseconds from sending to finality, at so many transfers a second for a while. */
+  /** Returns the milliseconds from sending to finality, at a fixed rate of transfers. */
   async finality(perSecond: number, seconds: number): Promise<Spread> {
     const made = await this.#transfers.sign(Math.round(perSecond * seconds));
     const sentMs = new Map<Hex, number>();
@@ -139,8 +139,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Milliseconds without a final block after whoever proposes is killed: one leader, or its whole group. Measured under a light load,
-   * until a transfer is final that was sent after the kill; then they are started again.
+   * Kills the proposing leader or its whole group under light load. Measures the milliseconds until a transfer sent after the kill is
+   * final, then restarts the killed validators.
    */
   async recovery(who: 'leader' | 'group', times: number): Promise<Spread> {
     const taken: number[] = [];
@@ -172,7 +172,7 @@ export class MeasuredNetwork {
     }
   }
 
-  /** Until all have the same head. */
+  /** Waits until all validators have the same head. */
   async #untilLevel(): Promise<void> {
     for (;;) {
       const statuses = await Promise.all(this.processes.members.map(statusOf));
@@ -183,8 +183,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * From now on tells the transactions of each new final block of one validator, as long as more are wanted; when the last was seen. Unless
-   * told otherwise it is the last, whose group does not propose while no view is left.
+   * Reports the transactions of each new final block until the caller has enough. Returns the time of the last report. By default it
+   * watches the last validator, whose group proposes only after a view change.
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,
