@@ -1,4 +1,4 @@
-/** Builds votes, certificates and statements for consensus tests, with real Ed25519 signatures. */
+/** Builds votes, certificates and view changes for consensus tests, with real Ed25519 signatures. */
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
 import { type Proposal, type ProposedBlock, proposalBytes } from '../../core/consensus/proposal.ts';
@@ -79,7 +79,7 @@ export function proposal(committee: Committee, member: MemberId, height: number,
   return { ...fields, member, signature: signerOf(member)(proposalBytes(committee, fields)) };
 }
 
-/** Builds a NEW-VIEW message from the given statements. */
+/** Builds a NEW-VIEW message from the given view changes. */
 export function newViewOf(view: number, proven: readonly ProvenViewChange[], proofs: Partial<NewView> = {}): NewView {
   return { view, viewChanges: proven.map(({ viewChange: said }) => said), finalCertificate: null, lockCertificate: null, ...proofs };
 }

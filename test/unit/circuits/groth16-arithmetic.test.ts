@@ -1,4 +1,4 @@
-/** The arithmetic of circuits/groth16 against @noble/curves: sums of multiples of points, as every proof computes them. */
+/** Compares the multi-scalar multiplication in circuits/groth16 with @noble/curves. */
 import { readFileSync } from 'node:fs';
 import { bn254 } from '@noble/curves/bn254.js';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -18,7 +18,7 @@ interface SumModule {
   sumG2(points: number, scalars: number, count: number, bits: number, memory: number, result: number): void;
 }
 
-/** A multiple of a group's generator, known by its factor. */
+/** A term of the sum. Its point is given as a multiple of the generator. */
 interface Term {
   readonly factor: bigint;
   readonly scalar: bigint;
@@ -34,7 +34,7 @@ beforeAll(() => {
   expect(exports.usable()).toBe(1);
 });
 
-/** Multiplying takes a millisecond, and the tests use few points. */
+/** Caches the results, because a multiplication takes a millisecond and the tests use few points. */
 function remembered(multiply: (factor: bigint) => bigint[]): (factor: bigint) => bigint[] {
   const known = new Map<bigint, bigint[]>();
   return (factor) => {
@@ -44,7 +44,7 @@ function remembered(multiply: (factor: bigint) => bigint[]): (factor: bigint) =>
   };
 }
 
-/** Multiples of a group's generator as lists of coordinates in Fp; infinity has none but zeros. */
+/** Multiples of each group's generator, as coordinates in Fp. The point at infinity is all zeros. */
 const groups = {
   G1: {
     coordinates: 2,
@@ -109,7 +109,7 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
     for (const bits of [4, 9, 14]) expectRight(group, terms, bits);
   });
 
-  it('of random terms with such cases among them is right, for every size of the digits', () => {
+  it('of random terms and edge cases is right for every digit size', () => {
     const random = seededRandom('sums of multiples');
     const below = (limit: number): number => Buffer.from(random.bytes(4)).readUInt32LE() % limit;
     const large = (): bigint => BigInt(toHex(random.bytes(32))) % ORDER;
@@ -126,7 +126,7 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
   });
 });
 
-it.each(programNames())('%s.wasm was compiled from the sources that are here', (name: string) => {
+it.each(programNames())('%s.wasm was compiled from the current sources', (name: string) => {
   const [section] = WebAssembly.Module.customSections(moduleOf(name), sourcesSection);
   expect(Buffer.from(section as ArrayBuffer).toString('hex')).toBe(Buffer.from(hashOfSources(name)).toString('hex'));
 });

@@ -1,4 +1,4 @@
-/** Work on files from the vault to the data process and back: what is done there, and what never leaves the vault. */
+/** Tests the file work that the vault delegates to the data process, and which secrets stay in the vault. */
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,7 @@ test('a file becomes a dataset, is committed to, and is removed', async () => {
   await tables.finishImport(datasetId);
   expect(await tables.document(datasetId)).toMatchObject({ rows: 3 });
 
-  // As the workflow gives it: the whole record, with the key of the dataset's identity.
+  // The workflow passes the whole record, including the dataset's identity key.
   const record = { datasetId, seed: `0x${'3'.repeat(64)}`, identityKey: '0xfeed' } as unknown as ReadyDataset;
   const progress: number[] = [];
   const { datasetRoot } = await tables.commit(record, { onProgress: (done, total) => void progress.push(done / total) });
@@ -59,7 +59,7 @@ test('a file becomes a dataset, is committed to, and is removed', async () => {
   expect(readdirSync(join(folder, 'datasets'))).toEqual([]);
 });
 
-test('what has another shape is refused before it touches the disk', async () => {
+test('a malformed request is refused before any disk access', async () => {
   await expect(tables.remove('0x../../etc' as typeof datasetId)).rejects.toThrow();
   const context = { signal: new AbortController().signal, onProgress: () => undefined };
   for (const [channel, request] of [

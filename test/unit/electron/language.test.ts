@@ -1,4 +1,4 @@
-/** Which language the app speaks. */
+/** Tests how the app chooses its language. */
 import { expect, test } from 'vitest';
 import { chosenLanguage } from '../../../electron/language.ts';
 

@@ -1,4 +1,4 @@
-/** Calls over a port: whatever the answerer's error says, whoever asked hears of it. */
+/** Tests calls over a message port. Every error must reach the caller. */
 import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
 import { AppError } from '../../../core/base/app-error.ts';
@@ -15,7 +15,7 @@ function channel(): readonly [Port, Port] {
   return [port(ends[0], ends[1]), port(ends[1], ends[0])];
 }
 
-test('an error that quotes a text of any length arrives, shortened', async () => {
+test('an error with a very long text arrives truncated', async () => {
   const [one, other] = channel();
   const long = 'a'.repeat(1_000_000);
   new Link(other, {

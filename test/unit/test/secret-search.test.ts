@@ -1,4 +1,4 @@
-/** The search behind `npm run check:secrets`: a leak is found in every encoding, at any place of a file, and nowhere else. */
+/** Tests the search behind `npm run check:secrets`. It must find every encoding at any offset, without false positives. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -46,7 +46,7 @@ describe('the search for secrets', () => {
     );
   });
 
-  it('finds what lies across the end of what is read at a time, and at both ends of a file', async () => {
+  it('finds a secret across a chunk boundary and at both ends of a file', async () => {
     const value: Secret = { name: 'key', bytes: new Uint8Array(32).map((_, index) => index * 7 + 1), form: 'bytes' };
     const search = new Search(patternsOf(value));
     const path = join(folder, 'file');
@@ -56,7 +56,7 @@ describe('the search for secrets', () => {
     }
   });
 
-  it('lets no secret stand in a log, nor in the traffic or the folder of a service', () => {
+  it("allows no secret in logs, or in a service's traffic or folder", () => {
     const hit = (name: string) => ({
       file: '',
       offset: 0,

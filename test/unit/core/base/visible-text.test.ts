@@ -1,4 +1,4 @@
-/** Text and figures that others choose, on their way into a window. */
+/** Tests how untrusted text and numbers are prepared for display. */
 import { describe, expect, test } from 'vitest';
 import { visibleText } from '../../../../core/base/visible-text.ts';
 import { contract } from '../../../../electron/ipc-contract.ts';
@@ -17,27 +17,27 @@ describe('text', () => {
     ['half a character', 'x\ud800y', 'x\ufffdy'],
     ['a letter that is drawn as nothing', '\u3164', '\ufffd'],
     ['letters behind the alphabet, as flags have them', '\u{1f3f4}\u{e0067}', '\u{1f3f4}\ufffd'],
-  ])('with %s shows that there is something', (_, text, shown) => {
+  ])('with %s gets a visible marker', (_, text, shown) => {
     expect(visibleText(text)).toBe(shown);
     expect(visibleText(shown)).toBe(shown);
     expect(shown.length).toBeLessThanOrEqual(text.length);
   });
 
   test.each(['Drück (bar)', 'قیمت\u200cها', '👩\u200d🔬', 'ספיקה', '流量', 'a\tb\nc', 'naïve', '°C µm ₂'])(
-    'as it is written stays: %s',
+    'stays unchanged if it is ordinary: %s',
     (text) => {
       expect(visibleText(text)).toBe(text);
     },
   );
 
-  test('is made visible on the way in and on the way out', () => {
+  test('is made visible in both directions', () => {
     const person = { address: `0x${'11'.repeat(20)}`, mine: false, roles: [], trades: 0 };
     expect(personView.parse({ ...person, name: 'Ada\u202e' }).name).toBe('Ada\ufffd');
     expect(contract['person.name'].request.parse({ address: person.address, name: ' Ada\u200b ' }).name).toBe('Ada\ufffd');
   });
 });
 
-test('a time that an owner made up is shown as the last that there is, so that the rest of the trade is still shown', () => {
+test('an out-of-range time is capped, so the rest of the trade is still shown', () => {
   // A request may name any second below 2^64.
   const liveUntil = secondsView(2n ** 64n - 1n);
   expect(offerView.shape.dueAt.parse(liveUntil)).toBe(liveUntil);

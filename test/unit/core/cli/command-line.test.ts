@@ -1,4 +1,4 @@
-/** The words of all commands, and what a user waits for who only asks for help. */
+/** Tests the help of all commands, and that simple commands load few modules. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
@@ -9,18 +9,18 @@ const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.u
 const printLoaded = `import { registerHooks } from 'node:module';
 registerHooks({ load: (url, context, next) => { console.error(url); return next(url, context); } });`;
 
-it('gives every command the help that users know', async () => {
+it('keeps the help text of every command', async () => {
   // If a command changes on purpose, vitest's -u writes the new text.
   await expect(helpOf(commandLine()).join('\n')).toMatchFileSnapshot('./help.txt');
 });
 
-it.each(['--help', 'dataset import --help', 'network mistyped'])('loads nothing but words for: %s', (line) => {
+it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
   const loaded = loadedBy(line);
   expect(loaded).toContainEqual(expect.stringContaining('/core/cli/owner-commands.ts'));
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
-it('lists datasets without loading what reaches chain, services or prover', () => {
+it('lists datasets without loading the chain client, service clients or prover', () => {
   const loaded = loadedBy('dataset list --home nowhere --passphrase-fd 0');
   expect(loaded).toContainEqual(expect.stringContaining('/core/services/person-home.ts'));
   expect(

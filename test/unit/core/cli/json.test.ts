@@ -1,4 +1,4 @@
-/** `--json` where no network is needed. The commands of a trade are in test/integration/cli-json.long.test.ts. */
+/** Tests `--json` on commands that need no network. test/integration/cli-json.long.test.ts covers the trade commands. */
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** The format of the encrypted file: known answers, a plain twin on node:crypto, headers, and where a file was cut. */
+/** Tests the encrypted file format: known answers, a reference implementation, headers and truncation. */
 import { createCipheriv, createHash, hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -43,7 +43,7 @@ function sealAll(plaintext: Uint8Array): Uint8Array[] {
   });
 }
 
-/** The format written out once more on node:crypto: the plain twin. */
+/** A reference implementation of the format on node:crypto. */
 function encryptPlainly(plaintext: Uint8Array): Uint8Array {
   const head = fromHex('0x766f756368656e63000100001000');
   const key = new Uint8Array(hkdfSync('sha256', freshKey(), head, 'vouchsafe:1:file', 32));
@@ -61,7 +61,7 @@ function encryptPlainly(plaintext: Uint8Array): Uint8Array {
 }
 
 describe('the encrypted file', () => {
-  test('known answers, from the code and from its plain twin', () => {
+  test('the code and the reference both give the known answers', () => {
     for (const answer of answers.files) {
       const plaintext = plaintextOf(answer.plaintextBytes);
       const ciphertext = concatBytes(encodeFileHeader(header), ...sealAll(plaintext));
@@ -73,7 +73,7 @@ describe('the encrypted file', () => {
     }
   });
 
-  test('a counter beyond 32 bits is written whole', () => {
+  test('a counter above 32 bits is not truncated', () => {
     const nonces: string[] = [];
     const recording = { key: () => ({ sealInto: (_: Uint8Array, nonce: Uint8Array) => nonces.push(toHex(nonce)), openInto: () => true }) };
     const sealer = new FileSealer(recording, freshKey(), context, header);
@@ -90,7 +90,7 @@ describe('the encrypted file', () => {
     expect([0, 1, 2048, 4095, 5000, 65_537, 2 * chunkBytesMax, 4096.5, -4096, Number.NaN].some(isChunkSize)).toBe(false);
   });
 
-  test('a header of another format, a newer version or a bad chunk size is refused by name', () => {
+  test('a wrong format, a newer version and a bad chunk size each get a specific error', () => {
     const good = encodeFileHeader(header);
     expect(decodeFileHeader(good)).toEqual(header);
     const codeOf = (bytes: Uint8Array): string => {
@@ -115,13 +115,13 @@ describe('the encrypted file', () => {
     expect(codeOf(patched(10, 0xff))).toBe('FILE_HEADER_INVALID');
   });
 
-  test('a chunk size in the header other than the sealed one changes the key', () => {
+  test('changing the chunk size in the header changes the key', () => {
     const [sealed] = sealAll(plaintextOf(100));
     const opener = new FileOpener(nodeAead, freshKey(), context, { chunkBytes: 2 * chunkBytes });
     expect(opener.open(new Uint8Array(100), sealed ?? new Uint8Array(16), true)).toBe('changed');
   });
 
-  test('where a file was cut or continued is told apart from a changed chunk', () => {
+  test('a truncated or extended file is distinguished from a changed chunk', () => {
     const chunks = sealAll(plaintextOf(3 * chunkBytes));
     const openerAt = (index: number) => {
       const opener = new FileOpener(nodeAead, freshKey(), context, header);
@@ -144,7 +144,7 @@ describe('the encrypted file', () => {
     ]);
   });
 
-  test('a key that has sealed, a chunk after the last and a short chunk in the middle stop the program', () => {
+  test('a reused key, a chunk after the last and a short middle chunk fail an assertion', () => {
     const key = freshKey();
     const sealer = new FileSealer(nodeAead, key, context, header);
     expect(() => new FileSealer(nodeAead, key, context, header)).toThrow('fresh key');

@@ -1,4 +1,4 @@
-/** Identities and contexts: one spelling each, and no context that names a dataset or offer other than its identities do. */
+/** Each identity and context has one encoding. A context must name the same dataset and offer as its identities. */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, toHex } from '../../../../core/base/bytes.ts';
 import { DecodeError } from '../../../../core/base/codec.ts';
@@ -26,7 +26,7 @@ const dataset: Identity = { kind: 'dataset', chainId, contract: records, pseudon
 const reception: Identity = { kind: 'receive', chainId, contract: market, pseudonym: consumer, offerId: 2n ** 256n - 1n };
 
 describe('identities', () => {
-  test.each([dataset, reception, { ...reception, offerId: 0n, chainId: 0n }])('$kind: reading gives what was written', (identity) => {
+  test.each([dataset, reception, { ...reception, offerId: 0n, chainId: 0n }])('$kind survives a round trip', (identity) => {
     expect(parseIdentity(formatIdentity(identity))).toEqual(identity);
   });
 
@@ -53,7 +53,7 @@ describe('identities', () => {
     expect(() => parseIdentity(malformed)).toThrow(DecodeError);
   });
 
-  test('fields that fit no identity are a mistake of the program', () => {
+  test('invalid fields are a programming error', () => {
     expect(() => formatIdentity({ ...dataset, contract: '0x12' })).toThrow('widths of its grammar');
     expect(() => formatIdentity({ ...reception, offerId: -1n })).toThrow('widths of its grammar');
   });
@@ -63,7 +63,7 @@ describe('contexts', () => {
   const source = sourceContextOf(1);
   const grant = grantContextOf(source, new Uint8Array(32).fill(9), 1n);
 
-  test('reading gives what was written', () => {
+  test('survive a round trip', () => {
     expect(decodeSourceContext(encodeSourceContext(source))).toEqual(source);
     expect(decodeGrantContext(encodeGrantContext(grant))).toEqual(grant);
   });
@@ -75,7 +75,7 @@ describe('contexts', () => {
     ['dataset', { datasetId: sourceContextOf(2).datasetId }],
     ['identity', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
-  test.each(otherSources)('a source context with another %s than its identity is never written', (_, change) => {
+  test.each(otherSources)('a source context whose %s differs from its identity cannot be encoded', (_, change) => {
     expect(() => encodeSourceContext({ ...source, ...change })).toThrow('names its dataset');
   });
 
@@ -86,7 +86,7 @@ describe('contexts', () => {
     ['receiver', { receiverIdentity: source.ownerIdentity }],
     ['source', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
-  test.each(otherGrants)('a grant context with another %s than its identities is never written', (_, change) => {
+  test.each(otherGrants)('a grant context whose %s differs from its identities cannot be encoded', (_, change) => {
     expect(() => encodeGrantContext({ ...grant, ...change })).toThrow('name its dataset and its offer');
   });
 
@@ -96,7 +96,7 @@ describe('contexts', () => {
   ] as const)('a %s context that was cut, extended, retagged or made inconsistent is refused', (_, bytes, decode) => {
     for (let length = 0; length < bytes.length; length++) expect(() => decode(bytes.slice(0, length))).toThrow(DecodeError);
     expect(() => decode(concatBytes(bytes, Uint8Array.of(0)))).toThrow(DecodeError);
-    // The tag, the chain id and the contract's address lie in the first 54 bytes, each of which the identities repeat or the tag fixes.
+    // The first 54 bytes hold the tag, chain id and contract address. The tag is fixed, and the identities repeat the other two.
     for (let position = 0; position < 54; position++) {
       const changed = bytes.map((byte, at) => (at === position ? byte ^ 1 : byte));
       expect(() => decode(changed), toHex(changed)).toThrow(DecodeError);

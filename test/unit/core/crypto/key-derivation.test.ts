@@ -1,4 +1,4 @@
-/** Every key of the standard test phrase, against ethers and HKDF of node:crypto; phrases that are wrong. */
+/** Compares every key of the standard test phrase with ethers and node:crypto's HKDF. Also tests invalid phrases. */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { HDNodeWallet } from 'ethers';
@@ -33,12 +33,12 @@ function codeOf(text: string): { code: string; data: unknown; message: string } 
 describe('keys of the standard test phrase', async () => {
   const seed = await seedOfPhrase(answers.phrase);
 
-  test('the seed is that of the BIP-39 vectors (no BIP-39 passphrase)', () => {
+  test('the seed matches the BIP-39 vectors (no BIP-39 passphrase)', () => {
     expect(toHex(seed)).toBe(answers.seed);
     expect(answers.seed).toMatch(/^0x408b285c123836004f4b8842c89324c1/);
   });
 
-  test('accounts lie on the BIP-44 paths and equal those of ethers', () => {
+  test('accounts use the BIP-44 paths and match ethers', () => {
     for (const answer of answers.pseudonyms) {
       const { account } = pseudonymKeys(seed, answer.index);
       expect(account).toEqual({ privateKey: fromHex(answer.privateKey), address: answer.address });
@@ -74,18 +74,18 @@ describe('keys of the standard test phrase', async () => {
 });
 
 describe('phrases', () => {
-  test('a created phrase is accepted, whatever its spacing and letter case', () => {
+  test('a created phrase is accepted with any spacing and letter case', () => {
     const phrase = createPhrase({ bytes: (length) => new Uint8Array(length).fill(0x5a) });
     expect(phrase.split(' ')).toHaveLength(24);
     expect(parsePhrase(`\n  ${phrase.toUpperCase().replaceAll(' ', ' \t ')} `)).toBe(phrase);
   });
 
-  test('a wrong number of words is counted', () => {
+  test('a wrong word count is reported', () => {
     expect(codeOf('')).toMatchObject({ code: 'PHRASE_WORD_COUNT', data: { wordCount: 0 } });
     expect(codeOf(answers.phrase.split(' ').slice(1).join(' '))).toMatchObject({ code: 'PHRASE_WORD_COUNT', data: { wordCount: 23 } });
   });
 
-  test('an unknown word is named by its place, and not repeated', () => {
+  test('an unknown word is reported by position, without quoting it', () => {
     const words = answers.phrase.split(' ');
     words[16] = 'abandonn';
     const { code, data, message } = codeOf(words.join(' '));
@@ -93,7 +93,7 @@ describe('phrases', () => {
     expect(message).not.toContain('abandonn');
   });
 
-  test('a wrong checksum is told from an unknown word', () => {
+  test('a wrong checksum is distinguished from an unknown word', () => {
     expect(codeOf('abandon '.repeat(24))).toMatchObject({ code: 'PHRASE_WRONG_CHECKSUM' });
   });
 });

@@ -1,4 +1,4 @@
-/** Message boxes: the known answer, RFC 9180 written out once more as a plain twin, and every way not to open one. */
+/** Tests message boxes: the known answer, a reference implementation of RFC 9180, and boxes that must not open. */
 import { createCipheriv, createHmac, createPrivateKey, createPublicKey, diffieHellman } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -30,7 +30,7 @@ const hmac = (key: Uint8Array, ...parts: Uint8Array[]) =>
 const pkcs8 = fromHex('0x302e020100300506032b656e04220420');
 const spki = fromHex('0x302a300506032b656e032100');
 
-/** RFC 9180 in base mode, written out once more on node:crypto: the plain twin of the library. */
+/** A reference implementation of RFC 9180 base mode on node:crypto. */
 function hpkeSeal(
   ephemeralSeed: Uint8Array,
   recipientPublicKey: Uint8Array,
@@ -68,7 +68,7 @@ function hpkeSeal(
 }
 
 describe('message boxes', () => {
-  test('the known answer, from the library and from its plain twin', async () => {
+  test('the library and the reference both give the known answer', async () => {
     expect(toHex(boxInfo(label))).toBe(answer.info);
     const random = { bytes: () => bytesOf('ephemeralSeed') };
     const box = await sealBox(random, recipient.publicKey, label, bytesOf('plaintext'), bytesOf('associatedData'));
@@ -79,7 +79,7 @@ describe('message boxes', () => {
     expect(await openBox(recipient, label, box, bytesOf('associatedData'))).toEqual(bytesOf('plaintext'));
   });
 
-  test('sizes from nothing to the most that a box holds', async () => {
+  test('messages from empty to the maximum size survive a round trip', async () => {
     for (const length of [0, 1, 1000, boxPlaintextBytesMax]) {
       const plaintext = new Uint8Array(length).fill(7);
       const box = await sealBox(systemRandom, recipient.publicKey, label, plaintext);
@@ -96,7 +96,7 @@ describe('message boxes', () => {
     expect(await openBox(messageKeyFrom(new Uint8Array(32).fill(5)), label, box, utf8('aad'))).toBeNull();
   });
 
-  test('every changed byte, every shortening and any addition is refused', async () => {
+  test('a changed, truncated or extended box is refused', async () => {
     const box = await sealBox(systemRandom, recipient.publicKey, label, utf8('secret'));
     for (let index = 1; index < box.length; index++) {
       const changed = box.slice();
@@ -108,14 +108,14 @@ describe('message boxes', () => {
     expect(await openBox(recipient, label, concatBytes(new Uint8Array([0]), box.subarray(1)))).toBeNull();
   });
 
-  test('a newer format is refused politely', async () => {
+  test('a newer format is reported as such', async () => {
     await expect(openBox(recipient, label, new Uint8Array([2, 0, 0]))).rejects.toMatchObject({
       code: 'BOX_NEWER_VERSION',
       data: { version: 2 },
     });
   });
 
-  test('keys of small order and of wrong length are no recipients', async () => {
+  test('recipient keys of small order or wrong length are refused', async () => {
     for (const key of [new Uint8Array(32), new Uint8Array(31).fill(9)])
       await expect(sealBox(systemRandom, key, label, utf8('secret'))).rejects.toMatchObject({ code: 'BOX_RECIPIENT_INVALID' });
     const box = await sealBox(systemRandom, recipient.publicKey, label, utf8('secret'));

@@ -1,4 +1,4 @@
-/** Sealed documents: known answers, a plain twin, damage told from a wrong passphrase, and hostile headers. */
+/** Tests sealed documents: known answers, a reference implementation, damage, wrong passphrases and hostile headers. */
 import { createCipheriv, createHash, hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { argon2id } from '@noble/hashes/argon2.js';
@@ -36,7 +36,7 @@ async function failureOf(sealed: Uint8Array, lock: DocumentLock = byPassphrase, 
   return { code: 'opened', message: '' };
 }
 
-/** A document with a changed header whose header digest fits: what an attacker can write without the passphrase. */
+/** Changes the header and recomputes its digest, which an attacker can do without the passphrase. */
 function withHeader(sealed: Uint8Array, change: (header: DataView) => void): Uint8Array {
   const header = sealed.slice(0, headerBytes);
   change(new DataView(header.buffer));
@@ -44,7 +44,7 @@ function withHeader(sealed: Uint8Array, change: (header: DataView) => void): Uin
 }
 
 describe('sealed documents', () => {
-  test('known answers', async () => {
+  test('match the known answers', async () => {
     const ports = { ...systemSealing, random: { bytes: () => fromHex(answer.salt) } };
     expect(toHex(await sealDocument(ports, name, byPassphrase, value))).toBe(answer.sealedWithPassphrase);
     expect(toHex(await sealDocument(ports, name, byKey, value))).toBe(answer.sealedWithKey);
@@ -52,7 +52,7 @@ describe('sealed documents', () => {
     expect(await openDocument(systemSealing, name, byKey, sealedByKey)).toEqual(value);
   });
 
-  test('the plain twin: the format once more on @noble/hashes and node:crypto', () => {
+  test('match a reference implementation on @noble/hashes and node:crypto', () => {
     const salt = fromHex(answer.salt);
     const header = concatBytes(
       utf8('vouchdoc'),
@@ -69,14 +69,14 @@ describe('sealed documents', () => {
     expect(toHex(concatBytes(header, digest, check, body))).toBe(answer.sealedWithPassphrase);
   });
 
-  test('a wrong passphrase and a wrong key are told from damage', async () => {
+  test('a wrong passphrase or key is distinguished from damage', async () => {
     expect((await failureOf(sealedByPassphrase, { passphrase: 'correct horse battery' })).code).toBe('SEALED_WRONG_PASSPHRASE');
     expect((await failureOf(sealedByKey, { key: new Uint8Array(32) })).code).toBe('SEALED_WRONG_KEY');
     expect((await failureOf(sealedByKey)).code).toBe('SEALED_OTHER_LOCK');
     expect((await failureOf(sealedByPassphrase, byKey)).code).toBe('SEALED_OTHER_LOCK');
   });
 
-  test('passphrases that look the same are the same (NFKC)', async () => {
+  test('passphrases are normalized with NFKC', async () => {
     const sealed = await sealDocument(systemSealing, name, { passphrase: 'caf\u00e9 caf\u00e9', cost }, value);
     expect(await openDocument(systemSealing, name, { passphrase: 'cafe\u0301 cafe\u0301' }, sealed)).toEqual(value);
   });
@@ -93,17 +93,17 @@ describe('sealed documents', () => {
     }
   });
 
-  test('every truncation and any addition is damage', async () => {
+  test('a truncated or extended document counts as damaged', async () => {
     for (let length = 0; length < sealedByPassphrase.length; length++)
       expect((await failureOf(sealedByPassphrase.subarray(0, length))).code).toBe('SEALED_DAMAGED');
     expect((await failureOf(concatBytes(sealedByPassphrase, new Uint8Array(1)))).code).toBe('SEALED_DAMAGED');
   });
 
-  test('a document under the name of another is damage', async () => {
+  test('a renamed document counts as damaged', async () => {
     expect((await failureOf(sealedByKey, byKey, 'other')).code).toBe('SEALED_DAMAGED');
   });
 
-  test('a newer version is refused politely', async () => {
+  test('a newer version is reported as such', async () => {
     expect((await failureOf(withHeader(sealedByPassphrase, (header) => header.setUint16(8, 2)))).code).toBe('SEALED_NEWER_VERSION');
   });
 

@@ -1,4 +1,4 @@
-/** What one client or contract may cost a validator: its time in the EVM, its memory, its turn before others. */
+/** Tests the limits on the EVM time, memory and priority that one client or contract gets from a validator. */
 import { describe, expect, it } from 'vitest';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto.ts';
@@ -85,7 +85,7 @@ describe('BLOCKHASH', () => {
 });
 
 describe('calls', () => {
-  it('wait while blocks go before them', async () => {
+  it('have lower priority than blocks', async () => {
     const turns = new WorkQueue();
     const order: string[] = [];
     const work = (name: string) => async () => {
@@ -109,7 +109,7 @@ describe('calls', () => {
     expect(await run(ledger, '00')).toMatchObject({ kind: 'returned' });
   });
 
-  it('let the process hear others between two of them', async () => {
+  it('yield to the event loop between one call and the next', async () => {
     const ledger = await openLedger(memoryStore());
     let heard = 0;
     const timer = setInterval(() => heard++, 0);
@@ -118,7 +118,7 @@ describe('calls', () => {
     expect(heard).toBeGreaterThan(0);
   });
 
-  it('from a contract are refused in words', async () => {
+  it('from a contract address are refused with a reason', async () => {
     const ledger = await openLedger(memoryStore());
     // Creates a contract whose code is one STOP.
     await addBlock(ledger, 0, { data: '0x6001600c60003960016000f300', gasLimit: 100_000n });
@@ -127,7 +127,7 @@ describe('calls', () => {
     expect(await ledger.call(request)).toMatchObject({ kind: 'failed', reason: expect.stringContaining('EIP-3607') });
   });
 
-  it('leave no more in memory than the caches may hold, also where no block comes', async () => {
+  it('keep the caches within their limits, even without new blocks', async () => {
     const crypto = await loadLedgerCrypto();
     let reads = 0;
     const store: LedgerStore = {
@@ -162,7 +162,7 @@ describe('answers', () => {
     expect(await ledger.blocks.logs(all, 0, 9)).toMatchObject({ ok: false, reason: expect.stringContaining('bytes') });
   });
 
-  it('to a batch are bounded all together, and made in parts between which others are heard', async () => {
+  it('to a batch share one size limit, and yield to other requests between parts', async () => {
     let running = 0;
     let most = 0;
     let pauses = 0;

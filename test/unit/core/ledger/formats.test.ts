@@ -1,4 +1,4 @@
-/** Encodings of blocks, receipts, certificates and genesis documents: known answers, round trips, and refusal of anything else. */
+/** Tests the encodings of blocks, receipts, certificates and genesis documents: known answers, round trips and malformed input. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -37,7 +37,7 @@ const genesis = createGenesisDocument({
 const one = (number: number) => ({ key: hash(number), transportKey: hash(number + 100), host: '127.0.0.1', port: 1 });
 const network = [0, 3, 6, 9].map((first) => [one(first), one(first + 1), one(first + 2)]);
 
-/** Every shortening, a lengthening, and random changes of one byte. */
+/** Returns every truncation, one extension, and random single-byte changes. */
 function damaged(bytes: Uint8Array): Uint8Array[] {
   const cut = Array.from({ length: Math.min(bytes.length, 64) }, (_, index) => bytes.slice(0, bytes.length - 1 - index));
   return [...cut, Uint8Array.from([...bytes, 0])];
@@ -49,7 +49,7 @@ describe('blocks', () => {
     expect(decodeBlock(encodeBlock(block))).toEqual(block);
   });
 
-  it('are refused when cut, lengthened or random', () => {
+  it('are refused if truncated, extended or random', () => {
     for (const bytes of damaged(encodeBlock(block))) expect(() => decodeBlock(bytes)).toThrow(DecodeError);
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
@@ -85,7 +85,7 @@ describe('receipts', () => {
     },
   ];
 
-  it('come back from the store as they were', () => {
+  it('survive a round trip through their stored form', () => {
     expect(decodeReceipts(new Decoder(encodeReceipts(receipts)))).toEqual(receipts);
     for (const bytes of damaged(encodeReceipts(receipts))) expect(() => decodeReceipts(new Decoder(bytes))).toThrow(DecodeError);
   });
@@ -115,7 +115,7 @@ describe('the genesis document', () => {
     expect(genesisBlock(genesis).header.height).toBe(0);
   });
 
-  it('is refused with what is wrong', () => {
+  it('is refused with the reason if invalid', () => {
     for (const wrong of [
       null,
       5,
@@ -144,7 +144,7 @@ describe('the genesis document', () => {
 describe('the head record', () => {
   const record = { genesisHash: hash(1), height: 77, blockHash: hash(2) };
 
-  it('comes back, and shows any flipped bit', () => {
+  it('survives a round trip and detects any flipped bit', () => {
     const bytes = encodeHeadRecord(record);
     expect(decodeHeadRecord(bytes)).toEqual(record);
     for (let bit = 0; bit < 8 * bytes.length; bit++) {

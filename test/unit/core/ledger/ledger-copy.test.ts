@@ -1,4 +1,4 @@
-/** A ledger that is copied and not executed: equal to the original in every entry, or refused. */
+/** A ledger copied without execution must equal the original in every entry, or be refused. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { toHex } from '../../../../core/base/bytes.ts';
 import type { PastBlock, StateEntry } from '../../../../core/consensus/rbft/message.ts';
@@ -12,7 +12,7 @@ import { Seeded } from '../../../simulator/seeded.ts';
 
 let original: LedgerStore;
 let blocks: readonly PastBlock[];
-/** The state as it is handed out, a kind at a time. */
+/** The state in the parts that a server sends, one kind of entry per part. */
 const parts: (readonly StateEntry[])[] = [];
 
 const all = { from: Uint8Array.of(0), to: Uint8Array.of(255), limit: 100_000 };
@@ -28,7 +28,7 @@ beforeAll(async () => {
   }
 }, 60_000);
 
-/** A copy of what is given, or where it was refused. */
+/** Copies the given blocks and state. Returns the copy, or the step that refused them. */
 async function copyOf(given: readonly PastBlock[], state: readonly (readonly StateEntry[])[]): Promise<LedgerStore | string> {
   const store = memoryStore();
   const copy = await begunIn(store);
@@ -40,7 +40,7 @@ async function copyOf(given: readonly PastBlock[], state: readonly (readonly Sta
 }
 
 describe('a copy', () => {
-  test('is the original in every entry, and a ledger opens it', async () => {
+  test('equals the original in every entry and opens as a ledger', async () => {
     expect(blocks).toHaveLength(9);
     expect(parts.map((part) => String.fromCharCode(part[0]?.key[0] as number))).toEqual(['a', 'c', 's']);
     const copy = await copyOf(blocks, parts);
@@ -49,7 +49,7 @@ describe('a copy', () => {
     expect((await openLedger(copy)).epoch.number).toBe(1);
   });
 
-  test('is no ledger before it is finished', async () => {
+  test('does not open before it is finished', async () => {
     const store = memoryStore();
     const copy = await begunIn(store);
     expect(await copy.addBlocks(blocks)).toBe(true);
@@ -57,7 +57,7 @@ describe('a copy', () => {
     await expect(openLedger(store)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
   });
 
-  test('goes on after what was refused, and takes the state anew', async () => {
+  test('continues after a refused part, and restarts the state download', async () => {
     const store = memoryStore();
     const copy = await begunIn(store);
     expect(await copy.addBlocks([...blocks.slice(0, 4), ...blocks.slice(5)])).toBe(false);
@@ -73,7 +73,7 @@ describe('a copy', () => {
     expect(await contentOf(store)).toEqual(await contentOf(original));
   });
 
-  test('of anything but the truth is refused', async () => {
+  test('of altered data is refused', async () => {
     const random = new Seeded(20_261_217);
     const expected = (await contentOf(original)).join();
     let refused = 0;
@@ -85,13 +85,13 @@ describe('a copy', () => {
       }
       const copy = await copyOf(changedBlocks, changedParts);
       if (typeof copy === 'string') refused++;
-      // A certificate may lack signatures that it does not need, or a receipt say otherwise what follows from its block.
+      // Some changes are harmless: a certificate may omit extra signatures, and some receipt fields are derived from the block.
       else expect((await contentOf(copy)).join()).toBe(expected);
     }
     expect(refused).toBeGreaterThan(120);
   });
 
-  test('of a state larger than the gas of the blocks could pay for is given up', async () => {
+  test('is abandoned if the state is larger than the gas of its blocks allows', async () => {
     const copy = await begunIn(memoryStore());
     await copy.addBlocks(blocks);
     let bytes = 0;
@@ -112,7 +112,7 @@ describe('a copy', () => {
   });
 });
 
-/** A list with one item left out, doubled, moved, or with a byte of it changed or cut off. */
+/** Removes, duplicates, moves, alters or truncates one item of a list. */
 function changed<Item extends object>(random: Seeded, items: readonly Item[]): Item[] {
   const copy = items.slice();
   const at = random.below(items.length);

@@ -35,7 +35,7 @@ function transaction(sender: number, nonce: number, value = 0n, gasLimit = 21_00
   };
 }
 
-/** A pool over accounts that have just enough coins to be funded, where `balances` does not say otherwise. */
+/** Creates a pool. By default, each account has just enough coins to count as funded. */
 function pool(nonces: Record<string, number> = {}, balances: Record<string, bigint> = {}): Mempool {
   return new Mempool((of) => ({ nonce: nonces[of] ?? 0, balance: balances[of] ?? fundedWeiMin }));
 }
@@ -75,7 +75,7 @@ describe('the mempool', () => {
     expect(mempool.nextNonce(address(3))).toBe(0);
   });
 
-  it('has something to execute only where no nonce is missing', () => {
+  it('treats a transaction as executable only if no earlier nonce is missing', () => {
     const nonces: Record<string, number> = {};
     const mempool = pool(nonces);
     mempool.add(transaction(1, 1));
@@ -92,7 +92,7 @@ describe('the mempool', () => {
     expect([mempool.size, mempool.hasExecutable()]).toEqual([0, false]);
   });
 
-  it('refuses what can never or should not be executed', () => {
+  it('refuses transactions that cannot or must not be executed', () => {
     const mempool = pool({ [address(1)]: 5 });
     const reason = (of: SignedTransaction): string => reasonOf(mempool, of);
     expect(reason(transaction(1, 4))).toMatch(/^nonce too low/);
@@ -105,7 +105,7 @@ describe('the mempool', () => {
     expect(reason(transaction(1, 6, 4n))).toBe('added');
   });
 
-  it('lets a transaction behind a gap be replaced', () => {
+  it('allows replacing a transaction behind a nonce gap', () => {
     const mempool = pool();
     const early = transaction(1, 3, fundedWeiMin);
     mempool.add(early);
@@ -113,7 +113,7 @@ describe('the mempool', () => {
     expect([mempool.size, mempool.get(early.hash)]).toEqual([1, undefined]);
   });
 
-  it('is bounded for an account', () => {
+  it('limits the transactions per account', () => {
     const mempool = pool();
     for (let nonce = 0; nonce < accountTransactionsMax; nonce++) expect(mempool.add(transaction(1, nonce)).kind).toBe('added');
     expect(mempool.add(transaction(1, accountTransactionsMax))).toMatchObject({ kind: 'refused', quota: true });
@@ -146,7 +146,7 @@ describe('the mempool', () => {
     expect(reasonOf(mempool, transaction(1, 2, 0n, transactionGasMax))).toBe('added');
   });
 
-  it('takes up what it acknowledged, also of accounts that have spent their coins since', () => {
+  it('restores acknowledged transactions, even if their account has since spent its coins', () => {
     const mempool = pool({}, { [address(1)]: 0n });
     for (const nonce of [0, 1, 3]) expect(mempool.restore(transaction(1, nonce, 0n, transactionGasMax)).kind).toBe('added');
     expect(order(mempool)).toEqual([
@@ -155,7 +155,7 @@ describe('the mempool', () => {
     ]);
   });
 
-  it('serves funded accounts first, and an account as funded from the moment it is', () => {
+  it('serves funded accounts first, including newly funded ones', () => {
     const balances: Record<string, bigint> = { [address(1)]: 0n, [address(2)]: 0n };
     const mempool = pool({}, balances);
     for (const sender of [1, 2, 3]) mempool.add(transaction(sender, 0));
@@ -166,26 +166,26 @@ describe('the mempool', () => {
     expect(senders()).toEqual([2, 3, 3, 1].map(address));
   });
 
-  it('tells which turns a block passed over for a transaction that came in the time of a later block', () => {
+  it('reports transactions that a block skipped in favour of later ones', () => {
     const mempool = pool({}, { [address(4)]: 0n });
     const [early, behindGap, poor] = [transaction(1, 0), transaction(2, 1), transaction(4, 0)];
     for (const waiting of [early, behindGap, poor]) mempool.add(waiting);
     const together = transaction(3, 0);
     mempool.add(together);
-    // What came in the time of the same block may be before it with others.
+    // Transactions from the same block interval may reach other validators in a different order.
     expect(mempool.passedOver([together])).toEqual([]);
     mempool.remove(together.hash);
     const later = transaction(5, 0);
     mempool.add(later);
     expect(mempool.passedOver([])).toEqual([]);
-    // What this pool never saw says nothing of turns.
+    // A transaction that this pool never saw is no evidence about order.
     expect(mempool.passedOver([transaction(6, 0)])).toEqual([]);
     expect(mempool.passedOver([later])).toEqual([early.hash]);
-    // Its account has its turn in the block.
+    // The block includes the waiting account.
     expect(mempool.passedOver([later, transaction(1, 0)])).toEqual([]);
   });
 
-  it('lets no account use more than its share of a block before the others had theirs', () => {
+  it('limits each account to its share of a block until the others are served', () => {
     const mempool = pool({}, { [address(3)]: 0n });
     for (const nonce of [0, 1, 2]) mempool.add(transaction(1, nonce, 0n, accountBlockGasMax / 2n));
     mempool.restore(transaction(3, 0, 0n, accountBlockGasMax));
@@ -209,7 +209,7 @@ describe('the mempool', () => {
     ]);
   });
 
-  it('begins the next block with those that had no turn in the last', () => {
+  it('starts the next block with the accounts that the last block left out', () => {
     const nonces: Record<string, number> = {};
     const mempool = pool(nonces);
     const first = transaction(1, 0);
@@ -220,7 +220,7 @@ describe('the mempool', () => {
     expect(order(mempool).map(([sender]) => sender)).toEqual([2, 3, 1].map(address));
   });
 
-  it('gives up what accounts without coins have waiting, the latest first, when those with coins need the room', () => {
+  it('evicts unfunded transactions, newest first, when funded accounts need the room', () => {
     const poor = Object.fromEntries([1, 3, 4, 5, 6].map((sender) => [address(sender), 0n]));
     const mempool = pool({}, poor);
     const [first, second, behindGap, fundedBehindGap] = [transaction(1, 0), transaction(1, 1), transaction(1, 3), transaction(2, 1)];
@@ -242,7 +242,7 @@ describe('the mempool', () => {
     expect(mempool.add(transaction(newcomer++, 0))).toMatchObject({ kind: 'refused', quota: true });
   });
 
-  it('gives up what is behind a gap when it is full, and never what can be executed', () => {
+  it('evicts transactions behind a nonce gap when full, and keeps executable ones', () => {
     const mempool = pool();
     const behindGap = transaction(1, 1);
     mempool.add(behindGap);

@@ -1,4 +1,4 @@
-/** What the ledger promises the protocol that orders its blocks, and how it fails when the disk does. */
+/** Tests the ledger's interface to consensus, its quotas, and its behaviour on disk errors. */
 import { keccak256 } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
@@ -50,7 +50,7 @@ async function transfer(from: number, nonce: number, value = 1n): Promise<Uint8A
   return fromHex(await testWallet(from).signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit: 21_000n, to, nonce, value }));
 }
 
-/** A ledger's store in whose journal a transaction waits that was acknowledged under other rules. */
+/** Returns a store whose journal holds a transaction that was acknowledged under different rules. */
 async function storeWith(raw: Uint8Array): Promise<LedgerStore> {
   const store = memoryStore();
   await openLedger({ store });
@@ -81,7 +81,7 @@ describe('the ordering port', () => {
     expect(await follower.verify(first.block, { checkClock: true })).toMatchObject({ ok: false });
   });
 
-  it('refuses a block that differs in anything from what its execution gives', async () => {
+  it('refuses a block that differs from the result of its execution', async () => {
     let nowMs = startMs;
     const ledger = await openLedger({ nowMs: () => nowMs });
     await ledger.submit(await transfer(0, 0));
@@ -121,7 +121,7 @@ describe('the ordering port', () => {
     expect(await ledger.verify(block, { checkClock: false })).toMatchObject({ ok: true });
   });
 
-  it('goes on at the time of the last block after the clocks were set back, and at no later one', async () => {
+  it('reuses the last block time after the clock is set back, and refuses later times', async () => {
     let nowMs = startMs + 3_600_000;
     const ledger = await openLedger({ nowMs: () => nowMs });
     const ahead = await openLedger({ nowMs: () => startMs + 3_700_000 });
@@ -156,7 +156,7 @@ describe('the ordering port', () => {
     expect((await slow.propose(place)).transactions.length).toBeLessThan(6);
   });
 
-  it('executes nothing twice, and takes up what waited after a restart', async () => {
+  it('restores pending transactions after a restart, and executes none twice', async () => {
     const store = memoryStore();
     const ledger = await openLedger({ store });
     const raws = [await transfer(0, 0), await transfer(0, 1), await transfer(1, 1)];
@@ -173,7 +173,7 @@ describe('the ordering port', () => {
     expect((await again.blocks.logs({ addresses: [], topics: [] }, 0, 2)).ok).toBe(true);
   });
 
-  it('tells of a transaction that five blocks passed over, and not of one that waits its turn', async () => {
+  it('reports a transaction that five blocks skipped, but not one that waits its turn', async () => {
     const [censor, watcher] = [await openLedger(), await openLedger()];
     let told = 0;
     watcher.onLeftOut(() => told++);
@@ -189,11 +189,11 @@ describe('the ordering port', () => {
         await ledger.commit(verdict.executed, certificate);
       }
     }
-    // The first of these blocks took what came in the time of the same block.
+    // The first block does not count, because its transaction arrived in the same block interval.
     expect(told).toBe(1);
   });
 
-  it('drops what a final block of others made impossible, and says so', async () => {
+  it('drops and reports transactions that a final block made invalid', async () => {
     const dropped: string[] = [];
     const [ours, theirs] = [await openLedger({ dropped }), await openLedger()];
     await ours.submit(await transfer(0, 0, 5n));
@@ -207,7 +207,7 @@ describe('the ordering port', () => {
 });
 
 describe('quotas', () => {
-  /** A creation whose code is one INVALID: it uses up all of its gas, without the time that a loop takes. */
+  /** Creates a contract with a single INVALID opcode. It burns all its gas faster than a loop would. */
   const burn = async (from: number, nonce: number, gasLimit: bigint): Promise<Uint8Array> =>
     fromHex(await testWallet(from).signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit, to: null, nonce, data: '0xfe' }));
   const senders = ({ transactions }: { transactions: readonly { sender: Hex }[] }): number[] =>
@@ -216,7 +216,7 @@ describe('quotas', () => {
     );
   const addressOf = (index: number): Hex => testWallet(index).address.toLowerCase() as Hex;
   const poor = Array.from({ length: 60 }, (_, index) => 20 + index);
-  /** A clock by which every transaction takes all the time that a block has. */
+  /** With this clock, one transaction uses up the time budget of a block. */
   const slowClock = (): (() => number) => {
     let nowMs = startMs;
     return () => {
@@ -225,7 +225,7 @@ describe('quotas', () => {
     };
   };
 
-  it('let no crowd of accounts without coins delay one that has some', async () => {
+  it('keep many unfunded accounts from delaying a funded one', async () => {
     const ledger = await openLedger({ nowMs: slowClock() });
     for (const index of poor)
       expect(await ledger.submit(await burn(index, 0, transactionGasMax))).toMatchObject({
@@ -244,7 +244,7 @@ describe('quotas', () => {
     expect(senders(await ledger.propose(place))).toEqual([21]);
   });
 
-  it('give accounts without coins a share of a block together, however many they are', async () => {
+  it('give all unfunded accounts one common share of a block', async () => {
     const ledger = await openLedger();
     for (const index of poor) await ledger.submit(await burn(index, 0, unfundedTransactionGasMax));
     await ledger.submit(await transfer(0, 0));
@@ -255,7 +255,7 @@ describe('quotas', () => {
     }
   });
 
-  it('let no account with coins keep out another', async () => {
+  it('keep one funded account from crowding out another', async () => {
     const [ledger, slow] = [await openLedger(), await openLedger({ nowMs: slowClock() })];
     for (const open of [ledger, slow]) {
       for (let nonce = 0; nonce < 11; nonce++)
@@ -263,24 +263,24 @@ describe('quotas', () => {
       expect(await open.submit(await burn(0, 11, transactionGasMax))).toMatchObject({ ok: false, quota: true });
       await open.submit(await transfer(1, 0));
     }
-    // The second of the heavy account no longer fits the block; the light one does, and one without coins.
+    // The heavy account's second transaction does not fit. The light account and the unfunded account still get in.
     await ledger.submit(await burn(20, 0, unfundedTransactionGasMax));
     expect(senders(await ledger.propose(place))).toEqual([0, 1, 20]);
-    // Where there is time for only one, the light account begins the next block.
+    // If a block has time for only one transaction, the light account starts the next block.
     const first = await slow.propose(place);
     expect(senders(first)).toEqual([0]);
     await slow.commit(first, certificate);
     expect(senders(await slow.propose(place))).toEqual([1]);
   });
 
-  it('give the room that is left to whoever has more', async () => {
+  it('give the remaining room to accounts with more transactions', async () => {
     const ledger = await openLedger();
     for (let nonce = 0; nonce < 4; nonce++) await ledger.submit(await burn(0, nonce, 9_000_000n));
     await ledger.submit(await transfer(1, 0));
     expect(senders(await ledger.propose(place))).toEqual([0, 1, 0, 0]);
   });
 
-  it('lose nothing that was acknowledged, also when the account spent its coins and the node restarted', async () => {
+  it('keep acknowledged transactions after their account spends its coins and the node restarts', async () => {
     const store = memoryStore();
     const ledger = await openLedger({ store, nowMs: slowClock() });
     const all = balance(ledger, 0);
@@ -290,7 +290,7 @@ describe('quotas', () => {
     expect([balance(ledger, 0), ledger.head().header.gasUsed]).toEqual([0n, 21_000n]);
     const dropped: string[] = [];
     const reopened = await openLedger({ store, dropped, nowMs: slowClock() });
-    // They come after what others without coins may send at any time.
+    // The restored transactions come after the regular allowance of other unfunded accounts.
     await reopened.submit(await burn(20, 0, unfundedTransactionGasMax));
     for (const expected of [20, 0, 0]) {
       const block = await reopened.propose(place);
@@ -300,7 +300,7 @@ describe('quotas', () => {
     expect([dropped, reopened.hasExecutable()]).toEqual([[], false]);
   });
 
-  it('are no rule of valid blocks', async () => {
+  it('do not affect the validity of a block', async () => {
     const ledger = await openLedger();
     const heavy = await burn(20, 0, transactionGasMax);
     expect(await ledger.submit(heavy)).toMatchObject({ ok: false, quota: true });
@@ -352,7 +352,7 @@ describe('a transaction that the EVM cannot run', () => {
 });
 
 describe('the local proposer', () => {
-  it('makes blocks of what arrives and none of nothing', async () => {
+  it('puts arriving transactions into blocks and makes no empty block', async () => {
     const ledger = await openLedger();
     const proposer = new LocalProposer((error) => {
       throw error;
@@ -366,7 +366,7 @@ describe('the local proposer', () => {
     expect(ledger.head().header.height).toBe(1);
   });
 
-  it('stops for good when a block cannot be written, and nothing of the block is visible', async () => {
+  it('stops permanently if a block cannot be written, and exposes none of that block', async () => {
     const memory = memoryStore();
     let broken = false;
     const store: LedgerStore = { ...memory, write: (writes) => (broken ? Promise.reject(new Error('disk failed')) : memory.write(writes)) };

@@ -1,4 +1,4 @@
-/** What a validator remembers of its blocks' pace, and the figures over time that follow. */
+/** Tests a validator's history of block timings, and the statistics derived from it. */
 import { describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import type { FinalBlock } from '../../../../core/ledger/final-blocks.ts';
@@ -8,7 +8,7 @@ import { type BlockPace, type FollowedLedger, joinedPace, PaceHistory, paceSerie
 const hashOf = (number: number): Hex => `0x${number.toString(16).padStart(64, '0')}`;
 const rawOf = (number: number) => new TextEncoder().encode(String(number));
 
-/** A history whose ledger and clock are the test's. */
+/** Creates a history with a ledger and clock that the test controls. */
 function history() {
   let nowMs = 1_000;
   let height = 0;
@@ -34,7 +34,7 @@ function history() {
 }
 
 describe('a history', () => {
-  test('knows of each block what was in it, and how long what was handed in here took', () => {
+  test('records the contents of each block and the latency of locally submitted transactions', () => {
     const { pace, handIn, block } = history();
     handIn(2_000, 1);
     handIn(2_300, 2);
@@ -50,7 +50,7 @@ describe('a history', () => {
     expect(pace.since(2_501).blocks.map(({ height }) => height)).toEqual([2]);
   });
 
-  test('counts a transaction once, and no wait below zero when the clock was set back', () => {
+  test('counts a transaction once, and records no negative latency if the clock is set back', () => {
     const { pace, handIn, block } = history();
     handIn(5_000, 1);
     block(4_000, 1);
@@ -58,7 +58,7 @@ describe('a history', () => {
     expect(pace.since(0).blocks.map(({ waits }) => waits?.greatestMs ?? null)).toEqual([0, null]);
   });
 
-  test('forgets the oldest blocks, and says since when it remembers', () => {
+  test('drops the oldest blocks and reports where it starts', () => {
     const { pace, block } = history();
     for (let count = 1; count <= 2 * paceBlocksMax + 1; count++) block(10_000 + count);
     const { sinceMs, blocks } = pace.since(0);
@@ -67,7 +67,7 @@ describe('a history', () => {
     expect(sinceMs).toBe(blocks[0]?.atMs);
   });
 
-  test('forgets when the oldest transactions were handed in once more wait than may', () => {
+  test('drops the oldest submission times when too many transactions are pending', () => {
     const { pace, handIn, block } = history();
     handIn(2_000, ...Array.from({ length: mempoolTransactionsMax + 1 }, (_, number) => number));
     block(3_000, 0, 1);
@@ -84,7 +84,7 @@ describe('figures', () => {
     waits: waitMs === undefined ? null : { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs },
   });
 
-  test('of several validators count each block once, with the waits of all', () => {
+  test('of several validators count each block once and merge all latencies', () => {
     const joined = joinedPace([
       { sinceMs: 500, blocks: [block(2, 2_010, 4, 90), block(3, 3_000, 1)] },
       { sinceMs: 100, blocks: [block(1, 1_000, 2), block(2, 2_000, 4, 30)] },
@@ -99,7 +99,7 @@ describe('figures', () => {
     expect(joinedPace([])).toBeNull();
   });
 
-  test('stand in parts of time; what is not remembered is no zero', () => {
+  test('are grouped by interval, and do not show missing history as zero', () => {
     const blocks = [block(1, 4_000, 3, 10), block(2, 4_900, 1, 40), block(3, 7_999, 2), block(4, 8_000, 9)];
     const series = paceSeries({ sinceMs: 3_500, blocks }, { fromMs: 0, toMs: 8_000, parts: 4 });
     expect(series.at).toEqual([1_000, 3_000, 5_000, 7_000]);

@@ -1,4 +1,4 @@
-/** Transactions that mean something to validators: which ones a ledger takes and puts into blocks, which blocks it refuses, and what follows. */
+/** Tests system transactions (membership changes and proofs of misbehaviour): admission, block validation and effects. */
 import { Interface } from 'ethers';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadContractArtifact } from '../../../../core/adapters/chain/contract-artifacts.ts';
@@ -87,14 +87,14 @@ async function next(ledger: Ledger) {
   return executed;
 }
 
-/** Why a block of these transactions is refused. */
+/** Returns the reason why a block with these transactions is refused. */
 async function refusal(ledger: Ledger, ...transactions: Uint8Array[]): Promise<string> {
   const { block } = await ledger.propose(place);
   const verdict = await ledger.verify({ ...block, transactions }, { checkClock: true });
   return verdict.ok ? 'taken' : verdict.reason;
 }
 
-describe('an order that changes the members', () => {
+describe('a membership order', () => {
   const orderOf = (ledger: Ledger, order: Partial<MembershipOrder> = {}): Uint8Array =>
     encodeMembershipOrder({ genesisHash: ledger.genesisHash, epoch: 0, validators: replaced(4, listed(20)), ...order });
   const send = (ledger: Ledger, order: Partial<MembershipOrder> = {}, call: Call = {}, wallet = 0) =>
@@ -122,7 +122,7 @@ describe('an order that changes the members', () => {
     expect((await openLedger({ store })).epoch).toEqual(begun);
   });
 
-  test('says the same to the consensus as to the ledger, and nothing else is believed', async () => {
+  test('must match the next members that its proposal announces', async () => {
     const ledger = await openLedger();
     await ledger.submit(await send(ledger));
     const { block, hash } = await ledger.propose(place);
@@ -134,7 +134,7 @@ describe('an order that changes the members', () => {
     expect(plain.nextMembers).toBeNull();
   });
 
-  test('in all types of transactions is read alike by whoever looks at its bytes only', async () => {
+  test('is read from the raw bytes of every transaction type', async () => {
     const ledger = await openLedger();
     const data = toHex(orderOf(ledger));
     const fees = [
@@ -151,7 +151,7 @@ describe('an order that changes the members', () => {
     }
   });
 
-  test('says why it is refused as a sentence, too', async () => {
+  test('is refused with a translatable reason', async () => {
     const ledger = await openLedger();
     expect(await ledger.submit(await send(ledger, { epoch: 3 }))).toMatchObject({
       ok: false,
@@ -160,7 +160,7 @@ describe('an order that changes the members', () => {
     });
   });
 
-  test('for an epoch that is over is given up', async () => {
+  test('for a past epoch is dropped', async () => {
     const dropped: string[] = [];
     const ledger = await openLedger({ dropped });
     await ledger.submit(await send(ledger));
@@ -171,7 +171,7 @@ describe('an order that changes the members', () => {
     expect([ledger.hasExecutable(), ledger.isWaiting(late), ledger.take(late)]).toEqual([false, false, false]);
   });
 
-  test('is refused, by whoever is asked and in every block, unless all of it is right', async () => {
+  test('with any invalid part is refused at submission and in a block', async () => {
     const ledger = await openLedger();
     const cases: [string, Uint8Array][] = [
       ['is not the one that the genesis document lets change them', await send(ledger, {}, {}, 1)],
@@ -217,7 +217,7 @@ describe('an order that changes the members', () => {
     );
   });
 
-  test('may give a member other connections, add one, and remove it again', async () => {
+  test('can change the connection details of a member, add a member and remove it', async () => {
     const ledger = await openLedger();
     const steps: ValidatorList[] = [
       replaced(2, { ...listed(2), host: '::1', transportKey: listed(30).transportKey }),
@@ -233,7 +233,7 @@ describe('an order that changes the members', () => {
     }
   });
 
-  test('that a contract calls is none', async () => {
+  test('has no effect when a contract sends it', async () => {
     const ledger = await openLedger();
     const { abi, bytecode } = compileContract(
       'contract Caller { constructor(address to, bytes memory data) { (bool done,) = to.call(data); require(done); } }',
@@ -320,7 +320,7 @@ describe('misbehaviour', () => {
     const { receipts, block } = await next(ledger);
     expect(receipts.map(({ succeeded, logs }) => [succeeded, logs.length])).toEqual(kinds.map(() => [true, 1]));
     expect(await recordsOf(ledger)).toEqual(kinds.map(([, accused, kind]) => [listed(accused).key, kind, 0n, 2n, 1n]));
-    // The same ones by others are impossible now, here and elsewhere.
+    // Duplicate reports from other accounts are now invalid on every validator.
     expect(dropped).toEqual(kinds.map(() => 'it records no misbehaviour: it is recorded already'));
     expect(ledger.hasExecutable()).toBe(false);
     expect(await refusal(ledger, await record(committee, twoProposals(committee), {}, 40))).toContain('it is recorded already');
@@ -331,14 +331,14 @@ describe('misbehaviour', () => {
     ).toBe('the same misbehaviour twice');
   });
 
-  test('is about the members of its epoch, also when that is over', async () => {
+  test('is checked against the members of its epoch, even a past one', async () => {
     const ledger = await openLedger();
     const before = committeeFor(ledger);
     const list = replaced(4, listed(20));
     const order = encodeMembershipOrder({ genesisHash: ledger.genesisHash, epoch: 0, validators: list });
     await ledger.submit(await signed(0, { to: membershipAddress, data: order }));
     const now = new Committee(ledger.genesisHash, 1, membersOf(list));
-    // The signer of member 4 is another one by now: what it signed for epoch 1 counts for nothing.
+    // Member 4 has been replaced, so its old key's signatures do not count in epoch 1.
     const later: Evidence = twoVotes(now, 'commit', 3);
     expect(await ledger.submit(await record(now, later, {}, 20, 1))).toMatchObject({
       ok: false,
@@ -355,7 +355,7 @@ describe('misbehaviour', () => {
     ]);
   });
 
-  test('that nobody committed is in no block: an honest member is not framed', async () => {
+  test('with a false proof enters no block, so an honest member cannot be framed', async () => {
     const ledger = await openLedger();
     const committee = committeeFor(ledger);
     const honest = memberVote(committee, 4, ballot('commit', 1));
@@ -380,7 +380,7 @@ describe('misbehaviour', () => {
       expect(await ledger.submit(raw)).toMatchObject({ ok: false, reason: 'it records no misbehaviour: its data prove none' });
       expect(await refusal(ledger, raw)).toContain('its data prove none');
     }
-    // A proof that holds, with another name, kind or place beside it, or anything behind it.
+    // A valid proof with a wrong name, kind or position, or with trailing bytes.
     const call = encodeRecordCall(committee, { epoch: 0, evidence: twoVotes(committee) });
     const iface = abi();
     const parts = iface.decodeFunctionData('record', call).toArray() as unknown[];
@@ -399,7 +399,7 @@ describe('misbehaviour', () => {
     expect(await recordsOf(ledger)).toEqual([]);
   });
 
-  test('is not recorded by a contract, though the proof holds', async () => {
+  test('cannot be recorded by a contract, even with a valid proof', async () => {
     const ledger = await openLedger();
     const committee = committeeFor(ledger);
     const data = encodeRecordCall(committee, { epoch: 0, evidence: twoVotes(committee) });
@@ -424,12 +424,12 @@ describe('misbehaviour', () => {
     await ledger.submit(await signed(0, { to: address, data: forward, nonce: 1, gasLimit: 5_000_000n }));
     const again = await next(ledger);
     const said = [receipts[0]?.logs.at(-1), again.receipts[0]?.logs.at(-1)].map((log) => toHex(log?.data ?? new Uint8Array(0)));
-    // Delegated from an account's own transaction the code runs in that contract's state, and writes nothing here.
+    // A delegate call runs in the calling contract's state, so it records nothing.
     expect(said.map((text) => text.slice(0, 66))).toEqual([`0x${'00'.repeat(32)}`, `0x${'00'.repeat(32)}`]);
     expect(await recordsOf(ledger)).toEqual([]);
   });
 
-  test('that a validator finds is reported by itself, one after the other', async () => {
+  test('is reported by the validator that finds it, one proof at a time', async () => {
     const ledger = await openLedger();
     const committee = committeeFor(ledger);
     const failures: unknown[] = [];

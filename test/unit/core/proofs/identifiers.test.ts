@@ -1,4 +1,4 @@
-/** Identifiers against ethers' own ABI encoder, and verifying keys. */
+/** Compares identifiers with the ABI encoder of ethers, and tests verifying keys. */
 import { AbiCoder, id, keccak256 } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
@@ -38,7 +38,7 @@ describe('a verifying key', () => {
     ],
   };
 
-  it('is refused when delta is gamma, whatever else it says', () => {
+  it('is refused if delta equals gamma', () => {
     expect(parseVerifyingKey(key)).toEqual(key);
     expect(() => parseVerifyingKey({ ...key, vk_delta_2: key.vk_gamma_2 })).toThrow(/delta = gamma/);
   });
@@ -57,7 +57,7 @@ describe('a verifying key', () => {
     expect(() => parseVerifyingKey(null)).toThrow(/malformed/);
   });
 
-  it('and a proof turn elements of Fp2 around for the contracts', () => {
+  it('and a proof have their Fp2 coordinates swapped for the contracts', () => {
     expect(contractVerifyingKey(key).beta).toEqual([
       [11n, 10n],
       [13n, 12n],

@@ -1,4 +1,4 @@
-/** The agenda: what follows from the end of a run, when an entry is due, and that the loop keeps, pauses, and takes up again what was asked for. */
+/** Tests the agenda: the state after a run, when an entry is due, and how the loop pauses and resumes entries. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { Agenda, type AgendaEntry, type AgendaPorts, isDue, verdictOf } from '../../../../core/services/agenda.ts';
@@ -12,38 +12,38 @@ const dataset = { kind: 'dataset', id: '0x01' } as const;
 const silent = { signal: new AbortController().signal, onProgress: () => undefined };
 
 describe('the verdict on a run', () => {
-  it('lets what is done go, and what waits for somebody wait', () => {
+  it('removes a finished entry and keeps one that waits for another party', () => {
     expect(verdictOf({ kind: 'done' }, 0)).toEqual({ state: 'gone', retryMs: null });
     expect(verdictOf({ kind: 'waits' }, 3)).toEqual({ state: 'waiting-for-other', retryMs: null });
   });
 
-  it('tries again with growing delays while the network is away, for as long as it takes', () => {
+  it('retries indefinitely with backoff while the network is offline', () => {
     const delays = [0, 1, 2, 3, 50].map((tries) => verdictOf(unreachable, tries));
     expect(delays.map(({ state }) => state)).toEqual(Array(5).fill('waiting-for-network'));
     expect(delays.map(({ retryMs }) => retryMs)).toEqual([2000, 4000, 8000, 16_000, 60_000]);
   });
 
-  it.each(['SERVICE_UNREACHABLE', 'SERVICE_FAILED', 'SERVICE_STOPPING', 'CHAIN_UNREACHABLE'])('goes on by itself after %s', (code) => {
+  it.each(['SERVICE_UNREACHABLE', 'SERVICE_FAILED', 'SERVICE_STOPPING', 'CHAIN_UNREACHABLE'])('retries automatically after %s', (code) => {
     expect(verdictOf(failure(code), 0)).toEqual({ state: 'waiting-for-network', retryMs: 2000 });
-    // The screen of a dataset says the same.
+    // The dataset screen must agree.
     expect(goesOnByItself({ publishing: true, obstacle: { code, ...text, data: {} } })).toBe(true);
   });
 
-  it('repeats a few times what a process took with it, and leaves alone what repeating does not mend', () => {
+  it('retries a few times after a crash, and never after a permanent error', () => {
     expect(verdictOf(failure('PROOF_PROVER_CRASHED'), 0)).toEqual({ state: 'failed', retryMs: 2000 });
     expect(verdictOf(failure('PROOF_PROVER_CRASHED'), 3)).toEqual({ state: 'failed', retryMs: null });
     expect(verdictOf(failure('CHAIN_INSUFFICIENT_FUNDS'), 0)).toEqual({ state: 'failed', retryMs: null });
     expect(verdictOf({ kind: 'error', error: new TypeError('a fault') }, 0)).toEqual({ state: 'failed', retryMs: null });
   });
 
-  it('takes a cancelled run for a pause', () => {
+  it('treats a cancelled run as paused', () => {
     expect(verdictOf({ kind: 'error', error: new DOMException('cancelled', 'AbortError') }, 0)).toEqual({ state: 'paused', retryMs: null });
   });
 });
 
 describe('an entry is due', () => {
   const now = { ms: 100_000, newBlock: false, backOnline: false };
-  it('when it waits for somebody and the chain has moved, or deadlines may have passed', () => {
+  it('when it waits for another party and there is a new block, or a deadline may have passed', () => {
     const waiting = { state: 'waiting-for-other', retryAtMs: null, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, now)).toBe(false);
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(true);
@@ -57,13 +57,13 @@ describe('an entry is due', () => {
     expect(isDue(waiting, { ...now, ms: 110_000 })).toBe(true);
   });
 
-  it('when the clock was set back, which does not tell how long it has been', () => {
+  it('when the clock was set back, because the elapsed time is unknown', () => {
     const before = { retryAtMs: 3_700_000, lookedAtMs: 3_690_000 };
     expect(isDue({ state: 'waiting-for-network', ...before }, now)).toBe(true);
     expect(isDue({ state: 'waiting-for-other', ...before, retryAtMs: null }, now)).toBe(true);
   });
 
-  it('never when it is paused, or failed for good', () => {
+  it('only if it is neither paused nor permanently failed', () => {
     const passed = { ms: 10 ** 9, newBlock: true, backOnline: true };
     expect(isDue({ state: 'paused', retryAtMs: null, lookedAtMs: 0 }, passed)).toBe(false);
     expect(isDue({ state: 'failed', retryAtMs: null, lookedAtMs: 0 }, passed)).toBe(false);
@@ -116,14 +116,14 @@ describe('the loop', () => {
     vi.useRealTimers();
   });
 
-  it('is rid of what is done', async () => {
+  it('removes finished entries', async () => {
     const agenda = await open();
     await agenda.attend(dataset, silent);
     expect(agenda.views()).toEqual([]);
     expect(runs).toHaveLength(1);
   });
 
-  it('gives the error to whoever attends, and keeps it beside the entry', async () => {
+  it('passes an error to the caller and stores it with the entry', async () => {
     const agenda = await open();
     run = async () => {
       throw new AppError('CHAIN_INSUFFICIENT_FUNDS', text);
@@ -132,18 +132,18 @@ describe('the loop', () => {
     expect(agenda.view(dataset)).toMatchObject({ state: 'failed', error: { code: 'CHAIN_INSUFFICIENT_FUNDS' } });
   });
 
-  it('keeps a fault of the program beside the entry too, which stands still', async () => {
+  it('stores a programming error with the entry and does not retry', async () => {
     const agenda = await open();
     const fault = Object.assign(new Error('EROFS'), { code: 'EROFS' });
     run = async () => {
       throw fault;
     };
-    onFault = () => undefined; // it goes to the log
+    onFault = () => undefined; // The error is logged.
     await expect(agenda.attend(dataset, silent)).rejects.toBe(fault);
     expect(agenda.view(dataset)).toMatchObject({ state: 'failed', error: fault });
   });
 
-  it('does not take an absent network for a failure, and goes on as soon as the chain answers again', async () => {
+  it('waits while the network is offline, and resumes as soon as the chain answers', async () => {
     const agenda = await open();
     block = undefined;
     run = async () => {
@@ -162,7 +162,7 @@ describe('the loop', () => {
     expect(agenda.views()).toEqual([]);
   });
 
-  it('asks what waits for somebody only when the chain has a new block, or now and then', async () => {
+  it('reruns a waiting entry only on a new block or after an interval', async () => {
     const agenda = await open();
     run = async () => 'waits';
     agenda.begin();
@@ -177,7 +177,7 @@ describe('the loop', () => {
     expect(runs.length - quiet).toBeLessThan(5);
   });
 
-  it('pauses what is cancelled, also over a restart, until it is asked for again', async () => {
+  it('keeps a cancelled entry paused across restarts, until it is requested again', async () => {
     const stored = documents();
     const agenda = await open(stored);
     run = lasting;
@@ -199,7 +199,7 @@ describe('the loop', () => {
     expect(again.views()).toEqual([]);
   });
 
-  it('goes on after a restart with what was interrupted by closing', async () => {
+  it('resumes interrupted entries after a restart', async () => {
     const stored = documents();
     const agenda = await open(stored);
     run = lasting;
@@ -213,7 +213,7 @@ describe('the loop', () => {
     expect(again.views()).toEqual([]);
   });
 
-  it('does in the next run what was decided during one, and forgets no earlier decision', async () => {
+  it('applies a decision made during a run in the next run, and keeps earlier decisions', async () => {
     const agenda = await open();
     const purchase = { kind: 'purchase', id: '5' } as const;
     const ends: (() => void)[] = [];
@@ -237,7 +237,7 @@ describe('the loop', () => {
     ]);
   });
 
-  it('takes off the list what is removed while it runs', async () => {
+  it('drops an entry that is removed while it runs', async () => {
     const stored = documents();
     const agenda = await open(stored);
     run = lasting;

@@ -1,4 +1,4 @@
-/** Backups: what comes back is what went in, and whatever an enemy or a failing disk does to the file is refused before anything is restored. */
+/** Tests backups. A restore must return the saved data, and must refuse a damaged or forged file without restoring anything. */
 
 import { createHash, randomBytes } from 'node:crypto';
 import {
@@ -67,7 +67,7 @@ describe('a backup', () => {
     writeFileSync(at('home', 'datasets', dataset, 'column-11'), randomBytes(512));
     writeFileSync(at('home', 'received', '12345', 'original'), 'received');
     writeFileSync(at('home', 'ciphertexts', dataset), randomBytes(1000));
-    // What is no whole part of a home stays out of its backup.
+    // A backup excludes partial files and lock files.
     for (const name of [`${dataset}.download`, 'download.lock', '.x.partial']) writeFileSync(at('home', 'ciphertexts', name), 'x');
     mkdirSync(at('home', 'datasets', `${'cd'.repeat(32)}.import`));
     writeFileSync(at('home', 'unknown.txt'), 'x');
@@ -85,10 +85,10 @@ describe('a backup', () => {
       .map((entry) => join(entry.parentPath, entry.name))
       .sort()
       .map((file) => `${file.slice(path.length)} ${createHash('sha256').update(readFileSync(file)).digest('hex')}`);
-  /** Nothing is left of a restoration that was refused. */
+  /** A refused restore must leave no files. */
   const expectNothing = () => expect(readdirSync(folder).filter((name) => name.includes('restor'))).toEqual([]);
 
-  test('comes back whole under another lock, while the home stayed open', async () => {
+  test('of an open home is restored completely under another lock', async () => {
     const { bytes, summary } = await save();
     expect(statSync(at('backup')).size).toBe(bytes);
     expect(summary).toMatchObject({ documents: 3, datasets: 1, received: 1, ciphertexts: 1, files: 10 });
@@ -109,7 +109,7 @@ describe('a backup', () => {
     expect(statSync(at('restored', 'datasets', dataset, 'original')).mode & 0o777).toBe(shownMode(0o400));
     expect(existsSync(at('restored', 'unknown.txt'))).toBe(false);
   });
-  test('what a restoration left that was ended by force is removed, and nothing else', async () => {
+  test('removes only the leftovers of a killed restore', async () => {
     const left = at('.0123456789.restoring.partial');
     mkdirSync(join(left, 'datasets', dataset), { recursive: true });
     writeFileSync(join(left, 'datasets', dataset, 'original'), 'in clear', { mode: 0o400 });
@@ -121,29 +121,26 @@ describe('a backup', () => {
 
   const isOfHome = (line: string): boolean => !/download|partial|import/.test(line);
 
-  test('leaves ciphertexts out when it is told to', async () => {
+  test('omits ciphertexts on request', async () => {
     expect((await save({ ciphertexts: false })).summary.ciphertexts).toBe(0);
     await restore();
     expect(existsSync(at('restored', 'ciphertexts'))).toBe(false);
     expect(existsSync(at('restored', 'datasets', dataset, 'original'))).toBe(true);
   });
 
-  test.each(['the process that has it open', 'another'])(
-    'holds the documents of one moment, whatever is written, saved by %s',
-    async (by) => {
-      const source = by === 'another' ? await HomeStore.openForBackup(at('home'), lock) : home;
-      const saving = saveBackup(source, at('backup'), passphrase, { cost });
-      const writes = Array.from({ length: 20 }, (_, index) => home.write(`later-${index}`, index));
-      await Promise.all([saving, ...writes]);
-      await restore();
-      const restored = await HomeStore.open(at('restored'), otherLock);
-      const later = (await restored.list()).filter((name) => name.startsWith('later-'));
-      await restored.close();
-      expect(later.map((_, index) => `later-${index}`)).toEqual(
-        [...later].sort((left, right) => Number(left.slice(6)) - Number(right.slice(6))),
-      );
-    },
-  );
+  test.each(['the process that has it open', 'another'])('is consistent during concurrent writes when saved by %s', async (by) => {
+    const source = by === 'another' ? await HomeStore.openForBackup(at('home'), lock) : home;
+    const saving = saveBackup(source, at('backup'), passphrase, { cost });
+    const writes = Array.from({ length: 20 }, (_, index) => home.write(`later-${index}`, index));
+    await Promise.all([saving, ...writes]);
+    await restore();
+    const restored = await HomeStore.open(at('restored'), otherLock);
+    const later = (await restored.list()).filter((name) => name.startsWith('later-'));
+    await restored.close();
+    expect(later.map((_, index) => `later-${index}`)).toEqual(
+      [...later].sort((left, right) => Number(left.slice(6)) - Number(right.slice(6))),
+    );
+  });
 
   test('holds a dataset whose import was interrupted after its document was saved', async () => {
     renameSync(at('home', 'datasets', dataset), at('home', 'datasets', `${dataset}.import`));
@@ -152,13 +149,13 @@ describe('a backup', () => {
     expect(contents(at('restored', 'datasets', dataset))).toEqual(contents(at('home', 'datasets', `${dataset}.import`)));
   });
 
-  test('shows nothing of the home, not even the names of its files', async () => {
+  test('reveals nothing about the home, not even file names', async () => {
     await save();
     const bytes = readFileSync(at('backup')).toString('latin1');
     for (const word of ['words', 'network', 'received', 'manifest', dataset.slice(0, 16)]) expect(bytes).not.toContain(word);
   });
 
-  test('is not made of a damaged document, of a service, or over a disk that is gone; what had its name stays', async () => {
+  test('fails for a damaged document, a service or a missing disk, and keeps the existing file', async () => {
     writeFileSync(at('backup'), 'earlier');
     expect(await codeOf(saveBackup(home, at('nowhere', 'backup'), passphrase, { cost }))).toBe('DISK_NOT_WRITABLE');
     expect(await codeOf(saveBackup(home, at('backup'), 'short', { cost }))).toBe('PASSPHRASE_TOO_SHORT');
@@ -181,7 +178,7 @@ describe('a backup', () => {
     expect(readdirSync(folder).sort()).toEqual(['backup', 'home']);
   });
 
-  test('that is cancelled in the middle leaves nothing, whether it was being saved or restored', async () => {
+  test('leaves no files if saving or restoring is cancelled', async () => {
     const stopAt = (share: number) => {
       const controller = new AbortController();
       const onProgress = ({ step, done, total }: { step: string; done: number; total: number }) => {
@@ -210,7 +207,7 @@ describe('a backup', () => {
     expect(existsSync(at('restored', 'network.json'))).toBe(true);
   });
 
-  test('that was flipped, cut, appended to, reordered, doubled or mixed with another is refused, and nothing is left', async () => {
+  test('is refused without leftovers if its chunks are changed, missing, added, reordered or from another backup', async () => {
     await save();
     const whole = readFileSync(at('backup'));
     await saveBackup(home, at('other'), passphrase, { cost });
@@ -259,18 +256,18 @@ describe('a backup', () => {
       expect(await codeOf(restore()), name).toBe(code);
       expectNothing();
     }
-    // An early end is told from a change: the one asks for the rest of the file, the other for another copy.
+    // Truncation and damage have different remedies: get the rest of the file, or use another copy.
     writeFileSync(at('backup'), whole.subarray(0, start + 2 * SEALED));
     expect(await messageOf(rehearseBackup(at('backup'), passphrase))).toContain('ends early');
     writeFileSync(at('backup'), whole);
     await restore();
   });
 
-  describe('that somebody made on purpose, with its passphrase', () => {
+  describe('forged by somebody who knows the passphrase', () => {
     type Named = { name: string; bytes: Uint8Array; header?: Partial<Header> };
     const digest = (bytes: Uint8Array): string => `0x${createHash('sha256').update(bytes).digest('hex')}`;
 
-    /** Writes a backup with any manifest and any entries, as docs/formats.md says and no further than it must. */
+    /** Writes a backup in the format of docs/formats.md, without validating the manifest or the entries. */
     async function forge(manifest: unknown, entries: readonly Named[], tail: Uint8Array = new Uint8Array()): Promise<void> {
       const tar = pack();
       const all = buffer(tar);
@@ -314,7 +311,7 @@ describe('a backup', () => {
       ]);
     });
 
-    test('opens when it is as it should be', async () => {
+    test('opens if it is well-formed', async () => {
       await forge(manifestOf(good), good);
       await restore();
       expect(readFileSync(at('restored', 'ciphertexts', dataset), 'utf8')).toBe('cipher');
@@ -322,7 +319,7 @@ describe('a backup', () => {
       expect(await openDocument(systemSealing, 'identity', { key: homeKey }, sealed)).toEqual({ phrase: 'forged' });
     });
 
-    test('of a network with a home outside of it, or without the key of a home, is refused', async () => {
+    test('is refused if a home is outside its network or has no key', async () => {
       const key = toHex(homeKey);
       const sealed = (name: string) => sealDocument(systemSealing, name, { key: homeKey }, {});
       const entries = named([
@@ -363,7 +360,7 @@ describe('a backup', () => {
       'c:\\outside',
       '',
     ];
-    test.each(hostile)('with the name %j is refused before anything is written', async (name) => {
+    test.each(hostile)('is refused before any write if it contains the name %j', async (name) => {
       const entries = named([...good, { name, bytes: utf8('x') }]);
       await forge(manifestOf(entries), entries);
       expect(await codeOf(restore())).toBe('BACKUP_CONTENT_INVALID');
@@ -371,7 +368,7 @@ describe('a backup', () => {
       expect(existsSync(at('outside'))).toBe(false);
     });
 
-    test.each(['symlink', 'link', 'directory', 'character-device', 'fifo'])('with a %s is refused', async (type) => {
+    test.each(['symlink', 'link', 'directory', 'character-device', 'fifo'])('is refused if it has a %s', async (type) => {
       const entries = good.map((entry) => (entry.name.startsWith('cipher') ? { ...entry, bytes: new Uint8Array() } : entry));
       const header = { type, size: 0, linkname: type.endsWith('link') ? '/etc/passwd' : null };
       await forge(
@@ -382,7 +379,7 @@ describe('a backup', () => {
       expectNothing();
     });
 
-    test('with a manifest that is newer, malformed, out of order, doubled, too large, or lacks what a home needs is refused', async () => {
+    test('is refused if its manifest is newer, malformed, unsorted, too large, incomplete or has duplicates', async () => {
       const [first, second, third] = manifestOf(good).files as [object, object, object];
       const disk = statfsSync(folder);
       const isTooSmall = disk.bavail * disk.bsize < 2 ** 39;
@@ -414,7 +411,7 @@ describe('a backup', () => {
       expect(await messageOf(rehearseBackup(at('backup'), passphrase))).not.toContain(toHex(homeKey));
     });
 
-    test('with entries that are not those of its manifest is refused', async () => {
+    test('is refused if its entries differ from the manifest', async () => {
       const manifest = manifestOf(good);
       const [first, second, third] = good as [Named, Named, Named];
       const archives: [string, Named[]][] = [
@@ -440,7 +437,7 @@ describe('a backup', () => {
       expectNothing();
     });
 
-    test('whose document or network file is none is refused', async () => {
+    test('is refused if a document or the network file is invalid', async () => {
       const { key } = await home.snapshot();
       expect(key).not.toEqual(homeKey);
       for (const [name, bytes, code] of [

@@ -1,4 +1,4 @@
-/** The catalogue and terms of use at real proxies, and what a reader makes of proxies that lag, fail or lie. */
+/** Tests the catalogue and terms of use on real proxies, including readers whose proxies lag, fail or lie. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ProxyClient } from '../../../../core/adapters/http/proxy-client.ts';
@@ -45,7 +45,7 @@ describe('a proxy', () => {
     expect(await heldBy(own)).toEqual([entry(3)]);
   });
 
-  test('takes a listing only from the owner of a recorded dataset, as it was signed for this network', async () => {
+  test('accepts only a listing that the owner of a recorded dataset signed for this network', async () => {
     const { own, others } = await start();
     const content = { datasetId: id(1), serial: 1, words };
     const tries = [
@@ -60,24 +60,27 @@ describe('a proxy', () => {
     expect(await heldBy(own)).toEqual([]);
   });
 
-  test('refuses listings that say more than the format, and readers who are no members', async () => {
+  test('refuses listings with extra fields, and readers who are not members', async () => {
     const { own, service } = await start();
     for (const change of [{ mean: 3 }, { title: ' ' }, { period: ['2026-02-30', '2026-03-01'] }, { columns: Array(500).fill(column) }])
       expect(await codeOf(own.putEntry(entry(1, JSON.stringify({ ...listing, ...change }))))).toBe('REQUEST_MALFORMED');
     expect(await codeOf(heldBy(await world.proxyClient(service.url, freshPseudonym())))).toBe('REQUEST_KEY_UNKNOWN');
   });
 
-  test.each([{ ownerEntriesMax: 1 }, { totalEntriesMax: 1 }])('keeps to %o, and still lets an expired owner take back', async (limits) => {
-    const { own } = await start('proxy', limits);
-    await own.putEntry(entry(1));
-    await own.putTerms('one');
-    await own.putTerms('one');
-    expect(await codeOf(own.putEntry(entry(1, words, 2)))).toBe('PROXY_QUOTA_EXCEEDED');
-    expect(await codeOf(own.putTerms('two'))).toBe('PROXY_QUOTA_EXCEEDED');
-    world.enrolOnChain(owner, entityRoles.owner, { expiry: 1n });
-    await own.putEntry(entry(2, ''));
-    expect(await heldBy(own)).toEqual([entry(2, '')]);
-  });
+  test.each([{ ownerEntriesMax: 1 }, { totalEntriesMax: 1 }])(
+    'enforces %o, and still lets an expired owner take an entry back',
+    async (limits) => {
+      const { own } = await start('proxy', limits);
+      await own.putEntry(entry(1));
+      await own.putTerms('one');
+      await own.putTerms('one');
+      expect(await codeOf(own.putEntry(entry(1, words, 2)))).toBe('PROXY_QUOTA_EXCEEDED');
+      expect(await codeOf(own.putTerms('two'))).toBe('PROXY_QUOTA_EXCEEDED');
+      world.enrolOnChain(owner, entityRoles.owner, { expiry: 1n });
+      await own.putEntry(entry(2, ''));
+      expect(await heldBy(own)).toEqual([entry(2, '')]);
+    },
+  );
 
   test('keeps the longest terms under their hash, and refuses hidden characters', async () => {
     const { own, others } = await start();
@@ -107,7 +110,7 @@ describe('a reader', () => {
     expect(await read([others])).toEqual(all);
   });
 
-  test('tells a proxy that missed it that an entry was taken back, and remembers it', async () => {
+  test('remembers a withdrawal and forwards it to a proxy that missed it', async () => {
     const [current, lagging] = [await start('one'), await start('two')];
     await lagging.own.putEntry(entry(1));
     await current.own.putEntry(entry(2, ''));
@@ -117,7 +120,7 @@ describe('a reader', () => {
     expect(await read([liar([entry(1)])], 1, home)).toEqual([entry(2, '')]);
   });
 
-  test('ignores a proxy that forges or never ends, and lets no member take back the entry of another', async () => {
+  test('ignores forged entries, endless pages, and withdrawals by another member', async () => {
     const { own, others } = await start();
     await own.putEntry(entry(1));
     const foreign = signEntry(other.account, network, { datasetId: id(1), serial: 9, words: '' });
@@ -143,7 +146,7 @@ test('malformed rows in an offer do not hide its terms', () => {
   for (const text of ['', 'null', '{}', '{"terms":5}']) expect(statedIn(text)).toEqual({ terms: null, extent: null });
 });
 
-test('standard licences keep their hashes, by which recorded offers name them', () => {
+test('standard licences keep their hashes, because recorded offers refer to them', () => {
   expect(Object.values(licences).map((text) => `${licenceOf(termsHash(text))} ${termsHash(text).slice(0, 18)}`)).toMatchInlineSnapshot(`
     [
       "CC-BY-4.0 0x46d1135affc70a67",

@@ -1,4 +1,4 @@
-/** A service with a certificate: HTTPS with TLS 1.3 on the runtime that ships. */
+/** Tests HTTPS with TLS 1.3 on the shipped runtime. */
 import { get } from 'node:https';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { certificate, writeCertificate } from '../../../kit/certificate.ts';

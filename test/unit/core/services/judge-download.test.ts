@@ -1,4 +1,4 @@
-/** A judge whose proxies lie, sleep, or send slowly on purpose: one that is honest is enough. */
+/** The judge needs only one honest proxy, even if the others lie, hang or send slowly. */
 import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -25,7 +25,7 @@ afterEach(async () => {
   await world.end();
 });
 
-/** Answers for the header as `header`, and for the file as `file` does. */
+/** Returns a handler that serves `header` and passes file requests to `file`. */
 const answering =
   ({ encoded }: RecordedDataset, file: RequestListener): RequestListener =>
   (request, response) => {
@@ -93,7 +93,7 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
     log: () => undefined,
     ...(manner === 'sends slowly' ? { patienceMs: () => 5000 } : {}),
   } as unknown as JudgeOptions);
-  // The file is noise, so it does not open: this takes header and file.
+  // The file is random and does not decrypt. The judge needs both header and file to reach that verdict.
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
   expect(await judge.judge(offerId)).toMatchObject({ ok: false, step: 2 });
   await judge.stop();

@@ -1,4 +1,4 @@
-/** Datasets that were made to stall or crash the judge: its thread comes to a verdict about each. */
+/** The judge's thread must reach a verdict on datasets designed to stall or crash it. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ function frame(content: Uint8Array): Uint8Array {
 /** The frame of one cell with the number 0. */
 const zero = frame(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0));
 
-/** What the judge's thread says of a payload. */
+/** Returns the thread's verdict on a payload. */
 async function judged(bytes: Uint8Array): Promise<{ ok: boolean; step?: number; reason?: string }> {
   const ciphertext = join(folder, `file-${files++}`);
   const key = new Uint8Array(32).fill(7);
@@ -57,7 +57,7 @@ async function judged(bytes: Uint8Array): Promise<{ ok: boolean; step?: number; 
   }
 }
 
-describe('the judge comes to a verdict about', () => {
+describe('the judge reaches a verdict on', () => {
   test.each<[string, number, () => Uint8Array]>([
     ['a column that unpacks to a gigabyte', 3, () => payload(manifestOf([number], 1), frame(new Uint8Array(2 ** 30)))],
     [
@@ -74,14 +74,14 @@ describe('the judge comes to a verdict about', () => {
     ['a frame that is cut off', 3, () => payload(manifestOf([number], 1), new Encoder().bytes(zero.subarray(4, -1)).finish())],
     ['a unit too large for the field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
     ['a unit too small for the field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
-    // Capital letters: to compare texts, the judge has to fold each of them.
+    // Capital letters force the judge to fold the case of every character.
     [
       'a text as long as a frame takes',
       4,
       () => payload(manifestOf([text], 1), frame(new Encoder().bytes(new Uint8Array(2 ** 26 - 4).fill(0x41)).finish())),
     ],
     [
-      // 2 MB that would take it a day to read.
+      // These 2 MB would take the judge a day to read.
       'more empty cells than anybody can read in time',
       3,
       () => {

@@ -1,4 +1,4 @@
-/** Which sale the judge decides next: nobody can bury a sale under others, or under one that takes days. */
+/** Tests the judge's queue. One person's many or slow sales must not delay the sales of others. */
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import type { TradeOffer } from '../../../../core/sharing/trade/market.ts';
 const DAY = 24n * 3600n;
 const NOW = 1_800_000_000n;
 
-/** Decides when the test says so. */
+/** A judge whose decisions finish only when the test releases them. */
 class SlowJudge extends Judge {
   readonly begun: bigint[] = [];
   readonly #ends = new Map<bigint, { resolve: (judgement: Judgement) => void; reject: (error: Error) => void }>();
@@ -47,15 +47,15 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-/** A sale that was bought so many days ago. */
+/** Adds a sale that was bought `days` days ago. */
 function sale(offerId: bigint, owner: Hex, days = 2n): void {
   sold.push({ offerId, owner, dueAt: NOW + (7n - days) * DAY } as TradeOffer);
 }
-/** Lets the judge look again. */
+/** Advances the clock to the judge's next scan. */
 const later = () => vi.advanceTimersByTimeAsync(10 * 60 * 1000);
 const soon = () => vi.advanceTimersByTimeAsync(1);
 
-test('the judge decides sales that are older than a day and not over', async () => {
+test('the judge decides unfinished sales that are older than a day', async () => {
   sale(1n, '0xb', 0n);
   sale(2n, '0xc', 1n);
   sale(3n, '0xd', 8n);
@@ -65,7 +65,7 @@ test('the judge decides sales that are older than a day and not over', async () 
   expect(judge.begun).toEqual([4n]);
 });
 
-test('a sale that takes days holds up only others of the same person', async () => {
+test('a slow sale delays only other sales of the same person', async () => {
   sale(1n, '0xa1');
   sale(2n, '0xa2');
   await judge.start();
@@ -80,7 +80,7 @@ test('a sale that takes days holds up only others of the same person', async () 
   expect(judge.begun).toEqual([1n, 3n, 2n]);
 });
 
-test('who was served longest ago comes first', async () => {
+test('the least recently served person comes first', async () => {
   for (const [index, owner] of (['0xb', '0xc', '0xd', '0xe'] as const).entries())
     for (const part of [0n, 10n]) sale(BigInt(index) + part, owner);
   await judge.start();
@@ -96,7 +96,7 @@ test('who was served longest ago comes first', async () => {
   expect(judge.begun.slice(5)).toEqual([10n, 12n]);
 });
 
-test('a sale that cannot be judged waits for the next look, and others of its owner go on', async () => {
+test("a sale that cannot be judged waits for the next scan without blocking its owner's other sales", async () => {
   sale(1n, '0xb');
   sale(2n, '0xb');
   await judge.start();
@@ -110,7 +110,7 @@ test('a sale that cannot be judged waits for the next look, and others of its ow
   expect(judge.begun).toEqual([1n, 2n, 1n]);
 });
 
-test('data that a crash left behind is gone after the start', async () => {
+test('the judge removes the leftovers of a crash when it starts', async () => {
   const file = join(folder, 'table');
   mkdirSync(folder, { recursive: true });
   writeFileSync(file, 'readings');

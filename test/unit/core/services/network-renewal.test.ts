@@ -1,4 +1,4 @@
-/** Which network file may take the place of another: a stolen operator's key moves nobody's money. */
+/** Tests which network file may replace another. A stolen operator key must not be able to redirect money. */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -43,7 +43,7 @@ const server = createServer((_, response) => {
 });
 afterEach(() => server.close());
 
-test('a service that gives a file which nobody signed is passed over', async () => {
+test('a service that returns an unsigned file is skipped', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const asked = { ...known, network: { ...known.network, pkg: { ...pkg, url }, proxies: [] } };

@@ -1,4 +1,4 @@
-/** What validators say of themselves, joined to what an operator sees. */
+/** Tests how the validators' status reports are combined into the operator's overview. */
 import { describe, expect, test } from 'vitest';
 import type { ToldFault, ValidatorStatus } from '../../../../core/adapters/chain/validator-client.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
@@ -25,7 +25,7 @@ function statusOf(key: Hex, change: Partial<ValidatorStatus> = {}): ValidatorSta
   };
 }
 
-/** Everybody answers, but as `changes` says; null for who does not. */
+/** Runs a survey. `changes` overrides a validator's status, and null means that it does not answer. */
 function survey(changes: Readonly<Record<Hex, Partial<ValidatorStatus> | null>> = {}) {
   const asked = groups.flat().map((key): AskedValidator => {
     const change = changes[key];
@@ -36,7 +36,7 @@ function survey(changes: Readonly<Record<Hex, Partial<ValidatorStatus> | null>> 
 }
 
 describe('a survey', () => {
-  test('of a whole network names its leaders and supervisors, and what it can bear', () => {
+  test('of a healthy network shows leaders, supervisors and fault tolerance', () => {
     const { epoch, view, height, primary, of, resilience, groups: found } = survey();
     expect({ epoch, view, height, primary }).toEqual({ epoch: 0, view: 1, height: 100, primary: 1 });
     expect(found.map((group) => group.map(({ role }) => role))).toEqual(groups.map(() => ['follower', 'leader', 'supervisor']));
@@ -45,13 +45,13 @@ describe('a survey', () => {
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 1, membersToSpare: 3 });
   });
 
-  test('without a group says who does not answer and why, and that it goes on', () => {
+  test('with one group down shows the unreachable members, the reason, and that blocks continue', () => {
     const { of, resilience } = survey({ [keyOf(1, 0)]: null, [keyOf(1, 1)]: null, [keyOf(1, 2)]: null });
     expect(of(1, 0)).toMatchObject({ state: 'unreachable', role: null, height: null, url: `http://${keyOf(1, 0)}`, fault: gone });
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 1 });
   });
 
-  test('does not count on who is behind, alone or mute', () => {
+  test('does not count members that lag, are isolated or cannot sign', () => {
     const cut = statusOf(keyOf(2, 0)).peers.map((peer) => ({ ...peer, state: 'waiting' as const }));
     const { of, resilience } = survey({
       [keyOf(0, 0)]: { height: 100 - lagMax - 1 },
@@ -65,7 +65,7 @@ describe('a survey', () => {
     expect(resilience.groups.map(({ membersToSpare }) => membersToSpare)).toEqual([0, 1, 0, 0]);
   });
 
-  test('does not take those for alone whose others have stopped', () => {
+  test('does not call a member isolated if its peers have stopped', () => {
     const stopped = groups.slice(1).flat();
     const changes = Object.fromEntries(stopped.map((key) => [key, null]));
     for (const key of groups[0]!)
@@ -77,7 +77,7 @@ describe('a survey', () => {
     expect(resilience).toMatchObject({ makesBlocks: false, groupsThatVote: 1 });
   });
 
-  test('believes the newest term, the newest epoch and the view of most', () => {
+  test('uses the newest term, the newest epoch and the most common view', () => {
     const others = [...groups.slice(0, 3), [keyOf(3, 0), keyOf(3, 1), keyOf(4, 0)]];
     const { of, view, epoch } = survey({
       [keyOf(0, 0)]: { term: 9, leader: keyOf(0, 0), supervisor: keyOf(0, 1), view: 7 },
@@ -85,11 +85,11 @@ describe('a survey', () => {
     });
     expect([of(0, 0)?.role, of(0, 1)?.role, of(0, 2)?.role]).toEqual(['leader', 'supervisor', 'follower']);
     expect({ view, epoch }).toEqual({ view: 2, epoch: 1 });
-    // A member of the new epoch whom nobody has an address of.
+    // This member of the new epoch has no known address.
     expect(of(3, 2)).toMatchObject({ key: keyOf(4, 0), state: 'unreachable', url: null, fault: null });
   });
 
-  test('counts on a member that joined later while most of the others are connected with it', () => {
+  test('counts a member that joined later if most members are connected to it', () => {
     const comer = keyOf(4, 0);
     const present = [...groups.slice(0, 3), [keyOf(3, 0), keyOf(3, 1), comer]];
     const seenBy = (count: number) => {
@@ -104,7 +104,7 @@ describe('a survey', () => {
     expect(seenBy(6)).toMatchObject({ key: comer, state: 'unreachable', role: null });
   });
 
-  test('tells of a clock that is off, and of what is wrong with a connection to somebody who is there', () => {
+  test('reports clock skew, and connection problems between running members', () => {
     const wrong = {
       code: 'PEER_OTHER_NETWORK',
       sentences: { what: 'Another genesis.', consequence: 'None.', remedy: 'Compare.' },
@@ -123,7 +123,7 @@ describe('a survey', () => {
     expect(of(2, 0)?.clockAheadSeconds).toBeNull();
   });
 
-  test('of a network where nobody answers shows the members of its genesis document', () => {
+  test('shows the genesis members if no validator answers', () => {
     const { epoch, height, groups: found, resilience } = survey(Object.fromEntries(groups.flat().map((key) => [key, null])));
     expect({ epoch, height }).toEqual({ epoch: 0, height: 0 });
     expect(found.map((group) => group.map(({ key }) => key))).toEqual(groups);

@@ -1,4 +1,4 @@
-/** The PKG over real HTTP with real cryptography: who gets enrolled, who gets a key, and who does not. */
+/** Tests enrolment and key issuing at the PKG, with real HTTP and real cryptography. */
 import { verifyTypedData } from 'ethers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
@@ -22,7 +22,7 @@ describe('the PKG', () => {
     await world.end();
   });
 
-  /** A PKG whose parameters the chain names, and a client. */
+  /** Starts a PKG, records its parameters on the chain and creates a client. */
   async function begin() {
     world.chain.failure = offline();
     const first = await world.startPkg();
@@ -42,7 +42,7 @@ describe('the PKG', () => {
     return { ...begun, applicant, applicationId };
   }
 
-  it('takes an application, lets the operator approve it, enrols pseudonyms and issues a key that opens', async () => {
+  it('enrols the pseudonyms of an approved applicant and issues a working key', async () => {
     const { client, info } = await begin();
     const applicant = freshKeySigner();
     const application = await client.apply(applicant, { name: 'Ada Lovelace', contact: 'ada@example.org', roles: 3 });
@@ -86,7 +86,7 @@ describe('the PKG', () => {
     return formatIdentity({ kind: 'dataset', chainId: network.chainId, contract: network.dataRecords, pseudonym, datasetId });
   }
 
-  it('issues no key for what the signer does not own on chain', async () => {
+  it('issues no key for an identity that the signer does not own on chain', async () => {
     const { client, info } = await approved();
     const keys = freshPseudonym();
     world.enrolOnChain(keys, entityRoles.owner);
@@ -110,7 +110,7 @@ describe('the PKG', () => {
     expect(await ask(receiving)).toBe('no error');
   });
 
-  it('gives an expired pseudonym the keys of what it owns, and a revoked one nothing', async () => {
+  it('issues keys to an expired pseudonym, but not to a revoked one', async () => {
     const { client, info } = await approved();
     const keys = freshPseudonym();
     const datasetId = toHex(systemRandom.bytes(32));
@@ -149,7 +149,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('PKG_PSEUDONYM_REVOKED');
   });
 
-  it('keeps applications and names from everybody but their applicant and the operator', async () => {
+  it('shows applications and names only to their applicant and the operator', async () => {
     const { client, applicationId } = await approved();
     const stranger = freshKeySigner();
     expect(await codeOf(client.application(stranger, applicationId))).toBe('PKG_APPLICATION_UNKNOWN');
@@ -161,7 +161,7 @@ describe('the PKG', () => {
     expect(JSON.stringify(world.events)).not.toContain('Lovelace');
   });
 
-  it('enrols nobody before the operator has decided, for no role beyond the approval, and nobody twice', async () => {
+  it('refuses enrolment before approval, for unapproved roles, and of a pseudonym that is taken', async () => {
     const { client, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     expect(await codeOf(client.enrol(applicant, applicationId, [{ keys, roles: entityRoles.arbiter }]))).toBe('PKG_ROLES_NOT_APPROVED');
@@ -174,7 +174,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(second, secondId, [{ keys, roles: 1 }]))).toBe('PKG_PSEUDONYM_TAKEN');
   });
 
-  it('gives all enrolments of a quarter one expiry, and a changed enrolment that of the next quarter', async () => {
+  it('gives all enrolments of a quarter the same expiry, and moves a changed one to the next quarter', async () => {
     const { client, applicant, applicationId } = await approved();
     const expiryAt = async (time: string, keys = freshPseudonym(), roles = 1) => {
       world.clock.offsetMs = Date.parse(time) - Date.now();
@@ -193,11 +193,11 @@ describe('the PKG', () => {
     const [victim, own] = [freshPseudonym(), freshPseudonym()];
     const stolen = { ...own, account: { ...own.account, address: victim.account.address } };
     expect(await codeOf(client.enrol(applicant, applicationId, [{ keys: stolen, roles: 1 }]))).toBe('PKG_POSSESSION_UNPROVEN');
-    // The proofs of a stranger are not even looked at: that is work.
+    // The PKG refuses a stranger before the expensive check of the proofs.
     expect(await codeOf(client.enrol(freshKeySigner(), applicationId, [{ keys: stolen, roles: 1 }]))).toBe('PKG_APPLICATION_UNKNOWN');
   });
 
-  it('still knows after a refusal which roles were asked for, so that they can be approved later', async () => {
+  it('keeps the requested roles after a refusal, for a later approval', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg();
     const client = world.pkgClient(url, (await world.pkgClient(url, '0x').info()).enrolmentAddress);
@@ -228,7 +228,7 @@ describe('the PKG', () => {
     const pseudonyms = [1, 2, 3].map((index) => ({ keys: freshPseudonym(index), roles: 1 }));
     expect(await codeOf(client.enrol(applicant, applicationId, pseudonyms))).toBe('PKG_PSEUDONYMS_FULL');
     expect(await client.enrol(applicant, applicationId, pseudonyms.slice(0, 2))).toHaveLength(2);
-    // One is decided, which makes room for another.
+    // Deciding one application makes room for another.
     expect(await client.apply(freshKeySigner(), person)).toMatchObject({ state: 'pending' });
     expect(await codeOf(client.apply(freshKeySigner(), person))).toBe('PKG_APPLICATIONS_FULL');
   });
@@ -242,7 +242,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.apply(freshKeySigner(), person))).toBe('REQUEST_RATE_LIMITED');
   });
 
-  it('has a client that takes no enrolment of another account and no key under other parameters', async () => {
+  it('has a client that refuses an enrolment for another account and a key for other parameters', async () => {
     const { service, client, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     const suspicious = world.pkgClient(service.url, freshPseudonym().account.address);
@@ -256,7 +256,7 @@ describe('the PKG', () => {
     expect(info.parametersHash).not.toBe(toHex(publicParametersHash(engine, publicParameters)));
   });
 
-  it('keeps everything over a restart, and refuses to run beside a chain that names other parameters', async () => {
+  it('keeps its data across a restart, and refuses a chain with other parameters', async () => {
     const { client, service, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     const enrolled = await client.enrol(applicant, applicationId, [{ keys, roles: 1 }]);
@@ -270,7 +270,7 @@ describe('the PKG', () => {
     expect(await codeOf(world.startPkg())).toBe('PKG_PARAMETERS_MISMATCH');
   });
 
-  it('says so when the chain is down, and issues nothing meanwhile', async () => {
+  it('reports that the chain is down and issues nothing meanwhile', async () => {
     const { client, info } = await approved();
     const keys = freshPseudonym();
     world.enrolOnChain(keys, 1);

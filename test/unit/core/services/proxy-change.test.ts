@@ -1,4 +1,4 @@
-/** Which proxies the next market gets, and which changes are refused before anything is deployed. */
+/** Tests which proxies the next market gets, and which changes are refused before deployment. */
 import { expect, test } from 'vitest';
 import { mayReplace } from '../../../../core/services/network-renewal.ts';
 import { nextProxies, type ProxyChange } from '../../../../core/services/proxy-change.ts';
@@ -41,7 +41,7 @@ test('replaces a proxy that lost its keys at the same address', () => {
   expect(next({ join: [file(5, { url: url(2) })], retire: [url(2)] })?.proxies[2]).toEqual({ ...proxy(5), url: url(2), index: 3 });
 });
 
-test('makes no market for a change that is done', () => {
+test('creates no market if the change is already applied', () => {
   expect(next({ join: [file(4)], retire: [url(1), url(4)], threshold: 2 })).toBeNull();
 });
 

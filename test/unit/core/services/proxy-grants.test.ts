@@ -1,4 +1,4 @@
-/** Grants at a proxy over real HTTP with real cryptography: what it keeps, whom it serves, and when it deletes. */
+/** Tests how a proxy stores, serves and deletes grants, with real HTTP and real cryptography. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ import {
   type World,
 } from '../../../kit/services-scene.ts';
 
-describe('grants at a proxy', () => {
+describe('a proxy', () => {
   let world: World;
   beforeEach(async () => {
     world = await createWorld();
@@ -31,7 +31,7 @@ describe('grants at a proxy', () => {
     await world.end();
   });
 
-  /** A proxy, and a trade for it and `otherProxies` more. */
+  /** Starts a proxy and creates a trade that uses it and `otherProxies` other proxies. */
   async function begin(options: { otherProxies?: number; threshold?: number } = {}) {
     const service = await world.startProxy();
     const info = await (await world.proxyClient(service.url)).info();
@@ -58,7 +58,7 @@ describe('grants at a proxy', () => {
     world.chain.grants.set(trade.offerId, { ...grant, ...change });
   }
 
-  it('serves the consumer a fragment with which the header opens', async () => {
+  it('serves the buyer a fragment that opens the header', async () => {
     const { consumer, trade } = await delivered();
     const stored = await consumer.getHeader(trade.headerHash);
     const grant = await consumer.getGrant(trade.offerId);
@@ -80,7 +80,7 @@ describe('grants at a proxy', () => {
     expect(verdict.opened && toHex(verdict.key)).toBe(toHex(trade.key));
   });
 
-  it('serves nobody but the consumer', async () => {
+  it('serves only the buyer', async () => {
     const { service, owner, trade } = await delivered();
     expect(await codeOf(owner.fragment(trade.offerId))).toBe('PROXY_NOT_THE_CONSUMER');
     const stranger = freshPseudonym();
@@ -89,13 +89,13 @@ describe('grants at a proxy', () => {
     expect(await codeOf((await world.proxyClient(service.url, stranger)).fragment(1n))).toBe('PROXY_GRANT_UNKNOWN');
   });
 
-  it('still serves a consumer whose enrolment expired after the offer was accepted', async () => {
+  it('still serves a buyer whose enrolment expired after the offer was accepted', async () => {
     const { consumer, trade } = await delivered();
     world.enrolOnChain(trade.consumer, entityRoles.consumer, { expiry: 1n });
     expect((await consumer.fragment(trade.offerId)).headerHash).toBe(trade.headerHash);
   });
 
-  it('refuses while the chain says that the grant is not live, and serves again when it is', async () => {
+  it('serves a grant only while it is live on the chain', async () => {
     const { consumer, trade } = await delivered();
     changeGrant(trade, { live: false });
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
@@ -105,7 +105,7 @@ describe('grants at a proxy', () => {
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });
 
-  it('deletes the share of an expired grant when it is asked for it, for good', async () => {
+  it('permanently deletes an expired share when it is requested', async () => {
     const { consumer, owner, trade, message } = await delivered();
     changeGrant(trade, { liveUntil: 5n });
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
@@ -116,7 +116,7 @@ describe('grants at a proxy', () => {
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });
 
-  it('deletes shares whose time is over when the next grant arrives', async () => {
+  it('deletes expired shares when the next grant arrives', async () => {
     const { service, info, owner, trade } = await delivered();
     const later = await createTrade(world, [{ signingKey: fromHex(info.signingKey) }]);
     world.clock.offsetMs = 2 * 3600 * 1000;
@@ -142,7 +142,7 @@ describe('grants at a proxy', () => {
     expect(traces()).toEqual([]);
   });
 
-  it('deletes at its start the shares of grants that ended while it was off', async () => {
+  it('deletes shares at start-up if their grants ended while it was down', async () => {
     const { service, trade } = await delivered();
     await service.stop();
     changeGrant(trade, { revoked: true, live: false });
@@ -159,12 +159,12 @@ describe('grants at a proxy', () => {
     expect(isReceiptSignedBy(info.signingKey, receipt)).toBe(true);
     expect(isReceiptSignedBy(info.signingKey, { ...receipt, deletedAt: receipt.deletedAt + 1 })).toBe(false);
     expect(await owner.deleteGrant(trade.offerId, trade.grantHash)).toEqual(receipt);
-    // A true receipt of another grant says nothing about this one.
+    // A valid receipt for another grant does not count for this one.
     expect(await codeOf(owner.deleteGrant(trade.offerId, trade.headerHash))).toBe('PROXY_SIGNATURE_INVALID');
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });
 
-  it('tells its operator which grants it keeps: live, ended by time, or deleted', async () => {
+  it('lists its live, expired and deleted grants for the operator', async () => {
     const { service, owner, trade } = await delivered();
     const { liveUntil } = world.chain.grants.get(trade.offerId) as { liveUntil: bigint };
     const kept = { offerId: trade.offerId.toString(), liveUntil: Number(liveUntil) };
@@ -191,7 +191,7 @@ describe('grants at a proxy', () => {
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_HEADER_UNKNOWN');
   });
 
-  it('takes a header only under its own hash, from its owner, for its network', async () => {
+  it('accepts a header only with the right hash, owner and network', async () => {
     const { owner, consumer, trade } = await begin();
     const { header, context } = headerMessage(world, trade);
     expect(await codeOf(owner.putHeader(toHex(systemRandom.bytes(32)), header, context))).toBe('PROXY_HEADER_HASH_MISMATCH');
@@ -202,7 +202,7 @@ describe('grants at a proxy', () => {
     expect(await codeOf(owner.putHeader(second.headerHash, foreign.header, foreign.context))).toBe('PROXY_HEADER_NOT_YOURS');
   });
 
-  it('keeps no share that is not behind its commitment, and none sealed for another key or offer', async () => {
+  it('refuses a share that does not match its commitment, or is sealed for another key or offer', async () => {
     const { owner, trade, message, info } = await begin({ otherProxies: 2, threshold: 2 });
     const put = (shareBox: Uint8Array) => codeOf(owner.putGrant(trade.offerId, message.grant, message.context, shareBox));
     const messageKey = fromHex(info.messageKey);
@@ -223,13 +223,13 @@ describe('grants at a proxy', () => {
     expect(await put(message.shareBox)).toBe('no error');
   });
 
-  it('keeps no share of a grant that the chain does not record, or that does not fit the offer', async () => {
+  it('refuses a grant that is not on the chain or does not match the offer', async () => {
     const { owner, consumer, trade, message } = await begin();
     const put = (client = owner, offerId = trade.offerId) =>
       codeOf(client.putGrant(offerId, message.grant, message.context, message.shareBox));
     expect(await put(owner, trade.offerId + 1n)).toBe('PROXY_GRANT_REFUSED');
     expect(await put(consumer)).toBe('PROXY_GRANT_REFUSED');
-    // A grant by somebody else is not even read: that is work.
+    // The proxy refuses a non-owner before the expensive decoding of the grant.
     const unread = consumer.putGrant(trade.offerId, message.grant.slice(1), message.context, message.shareBox);
     expect(await codeOf(unread)).toBe('PROXY_GRANT_REFUSED');
     const recorded = world.chain.grants.get(trade.offerId);
@@ -247,7 +247,7 @@ describe('grants at a proxy', () => {
     expect(await put()).toBe('no error');
   });
 
-  it('keeps no share of a grant whose commitments lie on no polynomial of its degree', async () => {
+  it('refuses a grant whose commitments are not on a polynomial of the right degree', async () => {
     const { owner, trade, message } = await begin({ otherProxies: 2, threshold: 2 });
     const [first, second] = trade.grant.commitments;
     if (first === undefined || second === undefined) throw new Error('the trade has commitments');
@@ -257,7 +257,7 @@ describe('grants at a proxy', () => {
     expect(await codeOf(put)).toBe('PROXY_GRANT_COMMITMENTS');
   });
 
-  it('keeps no share of a grant that does not name it', async () => {
+  it('refuses a grant that does not list this proxy', async () => {
     const { service, info } = await begin();
     const trade = await createTrade(world, [{ signingKey: freshPseudonym().requestKey.publicKey }]);
     const owner = await world.proxyClient(service.url, trade.owner);
@@ -266,7 +266,7 @@ describe('grants at a proxy', () => {
     expect(await codeOf(put)).toBe('PROXY_GRANT_NOT_FOR_ME');
   });
 
-  it('keeps shares and receipts over a restart', async () => {
+  it('keeps shares and receipts across a restart', async () => {
     const { service, trade } = await delivered();
     await service.stop();
     const again = await world.startProxy();
@@ -274,7 +274,7 @@ describe('grants at a proxy', () => {
     expect((await consumer.fragment(trade.offerId)).headerHash).toBe(trade.headerHash);
   });
 
-  it('has a client that does not take a fragment signed by another key', async () => {
+  it('has a client that refuses a fragment signed by another key', async () => {
     const { service, trade } = await delivered();
     const { ProxyClient } = await import('../../../../core/adapters/http/proxy-client.ts');
     const client = new ProxyClient({

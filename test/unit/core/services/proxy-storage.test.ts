@@ -1,4 +1,4 @@
-/** A proxy's storage on disk, and buckets that cannot be used. Real buckets are in test/integration/buckets.long.test.ts. */
+/** Tests a proxy's disk storage and unusable buckets. test/integration/buckets.long.test.ts covers real buckets. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';

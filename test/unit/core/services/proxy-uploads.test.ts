@@ -1,4 +1,4 @@
-/** Ciphertexts at a proxy over real HTTP: resuming on both sides, quotas, wrong bytes, crashes. */
+/** Tests ciphertext uploads and downloads over real HTTP: resuming, quotas, corrupt data and crashes. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -33,7 +33,7 @@ describe('ciphertexts at a proxy', () => {
     return { path, sha256, bytes, content };
   }
 
-  /** One signed request as a client without a library sends it. */
+  /** Sends one signed request without the client library. */
   async function send(
     url: string,
     signer: RequestSigner,
@@ -75,7 +75,7 @@ describe('ciphertexts at a proxy', () => {
       body,
     );
 
-  it('come back as they were sent, and are sent once', async () => {
+  it('are uploaded once and downloaded unchanged', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(9_500_000);
@@ -90,7 +90,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'uploads'))).toEqual([]);
   });
 
-  it('go on after the proxy stopped and started at any offset', async () => {
+  it('resume uploading at any offset after the proxy restarts', async () => {
     const file = sourceFile(200_000);
     let service = await world.startProxy();
     expect((await create(service.url, file)).status).toBe(201);
@@ -106,7 +106,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(file.sha256)).toBe(true);
   });
 
-  it('resume a download where it stopped, and give up one that is not the file', async () => {
+  it('resume downloading where they stopped, and are discarded if corrupt', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -122,7 +122,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(world.folder).filter((name) => name.startsWith('again'))).toEqual([]);
   });
 
-  it('are fetched anew from a proxy that is not at fault for the part that was there before', async () => {
+  it('are downloaded again if the resumed part was corrupt, without blaming the proxy', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -133,7 +133,7 @@ describe('ciphertexts at a proxy', () => {
     expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
   });
 
-  it('say in words that the disk is full, that a folder is not there, and that the file to upload is gone', async () => {
+  it('fail with a clear error for a full disk, a missing folder or a missing source file', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -148,7 +148,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await codeOf(client.uploadCiphertext({ ...sourceFile(10), path: join(world.folder, 'gone') }))).toBe('FILE_NOT_READABLE');
   });
 
-  it('come whole to two who download them to one place at the same time', async () => {
+  it('arrive complete when two downloads write to the same path', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000_000);
     const clients = [await world.proxyClient(url, owner), await world.proxyClient(url, owner)] as const;
@@ -158,7 +158,7 @@ describe('ciphertexts at a proxy', () => {
     expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
   });
 
-  it('are refused when their bytes are not those that were announced', async () => {
+  it('are refused if they do not match the announced hash', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000);
     await create(url, file);
@@ -170,7 +170,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(file.sha256)).toBe(true);
   });
 
-  it('take no part at a wrong offset, beyond the end, or from another pseudonym', async () => {
+  it('refuse a part at a wrong offset, past the end, or from another pseudonym', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000);
     await create(url, file);
@@ -216,7 +216,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await create(url, sourceFile(12))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
-  it('take room from others only once they are here, and once for all who hold them', async () => {
+  it('count against shared space only after they arrive, and once for all their owners', async () => {
     const { url } = await world.startProxy({ limits: { totalBytesMax: 1500 } });
     const [first, second] = [freshPseudonym(), freshPseudonym()];
     for (const keys of [first, second]) world.enrolOnChain(keys, entityRoles.owner);
@@ -229,7 +229,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await create(url, sourceFile(200))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
-  it('hold room for an hour if nothing of them arrives, and for longer if something does', async () => {
+  it('reserve space for an hour, or longer if data arrives', async () => {
     const { url } = await world.startProxy({ limits: { ownerBytesMax: 1000 } });
     const [begun, announced, wanted] = [sourceFile(300), sourceFile(700), sourceFile(600)];
     for (const file of [begun, announced]) expect((await create(url, file)).status).toBe(201);
@@ -237,7 +237,7 @@ describe('ciphertexts at a proxy', () => {
     world.clock.offsetMs = 59 * 60 * 1000;
     expect((await create(url, wanted)).code).toBe('PROXY_QUOTA_EXCEEDED');
     world.clock.offsetMs = 3600 * 1000 + 1;
-    world.enrolOnChain(owner, entityRoles.owner); // an enrolment of these tests lasts an hour
+    world.enrolOnChain(owner, entityRoles.owner); // Enrolments in these tests last an hour.
     expect((await create(url, wanted)).status).toBe(201);
     expect((await patch(url, announced, 0, announced.content)).code).toBe('PROXY_UPLOAD_UNKNOWN');
     expect((await patch(url, begun, 1, begun.content.subarray(1))).status).toBe(204);
@@ -247,7 +247,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(wanted.sha256)).toBe(true);
   });
 
-  it('stay until every owner who brought them has taken them away', async () => {
+  it('stay until every owner who uploaded them has deleted them', async () => {
     const { url, storage } = await world.startProxy();
     const other = freshPseudonym();
     world.enrolOnChain(other, entityRoles.owner);
@@ -255,7 +255,7 @@ describe('ciphertexts at a proxy', () => {
     const file = sourceFile(2_000);
     await first.uploadCiphertext(file);
     await second.uploadCiphertext(file);
-    // It lies there once.
+    // The proxy stores one copy.
     expect(await storage()).toMatchObject({ ciphertexts: 1, ciphertextBytes: 2_000, uploads: 0, uploadBytes: 0 });
     expect((await remove(url, owner, file)).status).toBe(204);
     expect((await remove(url, owner, file)).code).toBe('PROXY_UPLOAD_UNKNOWN');
@@ -264,14 +264,14 @@ describe('ciphertexts at a proxy', () => {
     expect(await second.hasCiphertext(file.sha256)).toBe(false);
   });
 
-  it('are refused before a chunk is read when nobody who may signed', async () => {
+  it('from an unauthorized signer are refused before the body is read', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(100);
     await create(url, file);
     const target = new URL(`${url}/v1/uploads/${uploadIdOf(owner.account.address, file.sha256)}`);
     const status = await new Promise<number | undefined>((resolve, reject) => {
       const headers = { 'content-type': 'application/offset+octet-stream', 'content-length': '100', 'upload-offset': '0' };
-      // The body is announced and never sent: the answer comes all the same.
+      // The body is announced but never sent. The proxy must answer anyway.
       const sent = request(target, { method: 'PATCH', headers, agent: false }, (answer) => {
         resolve(answer.statusCode);
         sent.destroy();
@@ -302,7 +302,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'uploads'))).toHaveLength(1);
   });
 
-  it('get their place after a crash between the last byte and the check, and strays are removed', async () => {
+  it('are completed after a crash between the last byte and the hash check, and stray files are removed', async () => {
     const service = await world.startProxy();
     const file = sourceFile(4_000);
     const bad = sourceFile(3_000);
@@ -329,7 +329,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await patch(url, file, 0, file.content)).code).toBe('PROXY_UPLOAD_UNKNOWN');
   });
 
-  it('are not read without a pseudonym, while artifacts are', async () => {
+  it('need a pseudonym to download, unlike artifacts', async () => {
     const artifacts = join(world.folder, 'artifacts');
     mkdirSync(artifacts);
     const file = sourceFile(5_000_000);
@@ -345,7 +345,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await fetch(`${url}/v1/keys/${file.sha256.slice(2)}`, { headers: { range: 'bytes=9000000-' } })).status).toBe(416);
   });
 
-  it('stop with the signal of their caller', async () => {
+  it('stop transferring when the caller aborts', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const abort = new AbortController();
@@ -355,7 +355,7 @@ describe('ciphertexts at a proxy', () => {
     await client.uploadCiphertext(file);
   });
 
-  it('are kept from a program that is older than the data', async () => {
+  it('in a newer storage format keep an older proxy from starting', async () => {
     const service = await world.startProxy();
     await service.stop();
     const database = new DatabaseSync(join(world.folder, 'proxy', 'proxy.sqlite'));
@@ -364,7 +364,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await codeOf(world.startProxy())).toBe('HOME_FORMAT_NEWER');
   });
 
-  it('wait when no proxy answers', async () => {
+  it('fail with SERVICE_UNREACHABLE if the proxy is down', async () => {
     const service = await world.startProxy();
     const client = await world.proxyClient(service.url, owner);
     await service.stop();

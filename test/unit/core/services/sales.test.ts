@@ -1,4 +1,4 @@
-/** What proxies and PKG promise for sales, over real HTTP with real cryptography: receipts, fragments, openings, and what is kept until when. */
+/** Tests the proxies' and the PKG's part of a sale: receipts, fragments, openings and retention. HTTP and cryptography are real. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -80,7 +80,7 @@ describe('a proxy', () => {
     return codeOf(connection.request({ method: 'DELETE', path, signer: pseudonymSigner(dataset.owner) }));
   };
 
-  test('signs for the grant of an offer once header and whole file are here', async () => {
+  test('signs a receipt once it has the header and the complete file', async () => {
     expect(await codeOf(sign())).toBe('PROXY_HEADER_UNKNOWN');
     await client.putHeader(dataset.record.headerHash, dataset.encoded.header, dataset.encoded.context);
     expect(await codeOf(sign())).toBe('PROXY_FILE_MISSING');
@@ -96,7 +96,7 @@ describe('a proxy', () => {
     return (await world.proxyClient(service.url, asked.buyer)).saleFragment(offerIdOf());
   }
 
-  test('that lost the file signs again when it has it again', async () => {
+  test('that lost the file signs again after a new upload', async () => {
     await leaveFiles();
     await sign();
     rmSync(join(world.folder, 'proxy', 'ciphertexts', dataset.file.sha256.slice(2)));
@@ -105,7 +105,7 @@ describe('a proxy', () => {
     expect(await codeOf(sign())).toBe('no error');
   });
 
-  test('does not sign for a file that is shorter than the chain says: nobody could download it', async () => {
+  test('does not sign for a file that is shorter than its recorded length', async () => {
     const { context, record, header } = dataset;
     const longer = { ...context, plaintextLength: context.plaintextLength + 1n };
     const changed = { ...record, ciphertextSize: record.ciphertextSize + 1n, headerHash: toHex(headerHash(world.engine, longer, header)) };
@@ -144,7 +144,7 @@ describe('a proxy', () => {
     expect(await codeOf(client.keepGrant(offerIdOf(), made))).toBe('PROXY_GRANT_REFUSED');
   });
 
-  test('takes no header of somebody else, and does not sign without it', async () => {
+  test('accepts a header only from its owner, and does not sign without the header', async () => {
     const { record, encoded } = recordDataset(world, world.publicParameters);
     dataset = { ...dataset, record: { ...dataset.record, headerHash: record.headerHash } };
     world.chain.records.set(dataset.record.datasetId, dataset.record);
@@ -152,7 +152,7 @@ describe('a proxy', () => {
     expect(await codeOf(sign())).toBe('PROXY_HEADER_UNKNOWN');
   });
 
-  test('serves the buyer alone, from the sale until 30 days after the payment', async () => {
+  test('serves only the buyer, from the sale until 30 days after the payment', async () => {
     await leaveFiles();
     await sign();
     const dueAt = trade.now;
@@ -177,7 +177,7 @@ describe('a proxy', () => {
     expect(await codeOf(buyer.saleFragment(offerIdOf()))).toBe('no error');
   });
 
-  test('keeps file and share for as long as its receipt binds it, also over a restart', async () => {
+  test('keeps file and share as long as its receipt requires, even across a restart', async () => {
     await leaveFiles();
     await sign();
     const now = trade.now;
@@ -204,7 +204,7 @@ describe('a proxy', () => {
     expect(await remove()).toBe('no error');
   });
 
-  test('that runs on deletes the share within a day', async () => {
+  test('deletes an expired share within a day, without a restart', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     try {
       await service.stop();
@@ -220,7 +220,7 @@ describe('a proxy', () => {
     }
   });
 
-  test('computes only so much for each signer', async () => {
+  test('limits its computation per signer', async () => {
     await service.stop();
     service = await start({ heavyRate: { burst: 2, perSecond: 0.001 } });
     client = await world.proxyClient(service.url, dataset.owner);
@@ -231,7 +231,7 @@ describe('a proxy', () => {
     expect(await codeOf(fragmentOfSold())).toBe('REQUEST_RATE_LIMITED');
   });
 
-  test('keeps the share of an offer that is bought in the last second, while it looks', async () => {
+  test('keeps the share of an offer that is bought at the deadline, during the expiry check', async () => {
     await leaveFiles();
     await sign();
     setOffer(trade, dataset, asked, 'open', 0n);
@@ -265,7 +265,7 @@ describe('a proxy', () => {
     expect(await codeOf(sign()).finally(() => check.mockRestore())).toBe('PROXY_FILE_MISSING');
   });
 
-  test('does not delete a file that it signs for while it looks at older receipts', async () => {
+  test('does not delete a file that gets a new receipt while older receipts are being checked', async () => {
     await leaveFiles();
     await sign();
     trade.now += 8n * DAY;
@@ -274,7 +274,7 @@ describe('a proxy', () => {
     expect(await remove()).toBe('PROXY_FILE_PROMISED');
   });
 
-  test('keeps the grant that was offered', async () => {
+  test('refuses to replace the grant of an open offer', async () => {
     await leaveFiles();
     await sign();
     expect(await codeOf(sign())).toBe('no error');
@@ -291,7 +291,7 @@ describe('the PKG', () => {
 
   beforeEach(async () => {
     const sales = { trade: trade.readerOf(market), sender: {} as TransactionSender, coinsOf: async () => 0n };
-    // The chain names its parameters once they are known.
+    // The chain stays unreachable until the test has recorded the PKG's parameters.
     world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is away.', consequence: 'None.', remedy: 'Wait.' });
     const service = await world.startPkg({ sales });
     const info = await world.pkgClient(service.url, '0x').info();
@@ -302,11 +302,11 @@ describe('the PKG', () => {
     asked = askOnChain(world, trade);
   });
 
-  /** What becomes of the buyer's question to open the header of a sold dataset. */
+  /** Asks the PKG to open the header of a sold dataset, and returns the outcome. */
   const opened = ({ header, context }: RecordedDataset, offerId: bigint, who = asked.buyer) =>
     codeOf(world.pkgClient(url, '0x').opening(who, offerId, header, context, { engine: world.engine, parameters }));
 
-  test('opens the header and gives the key of a sold offer for its buyer alone', async () => {
+  test('opens the header and issues the key of a sold offer only for its buyer', async () => {
     const states: [SaleState, bigint, string, string][] = [
       ['open', 0n, 'PKG_OFFER_NOT_YOURS', 'PKG_IDENTITY_NOT_OWNED'],
       ['unsold', 0n, 'PKG_OFFER_NOT_YOURS', 'PKG_IDENTITY_NOT_OWNED'],
@@ -328,18 +328,18 @@ describe('the PKG', () => {
     }
   });
 
-  test('refuses an id that no chain can have', async () => {
+  test('refuses an id that is out of range', async () => {
     expect(await opened(dataset, 2n ** 256n)).toBe('REQUEST_MALFORMED');
   });
 
-  test("opens a copied header of somebody else's dataset for nobody", async () => {
-    // Under a context of its own, whose hash is on the chain.
+  test("never opens a header copied from another owner's dataset", async () => {
+    // The copied header has a new context, and its hash is on the chain.
     const copy = recordDataset(world, parameters, { header: dataset.header });
     const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);
     expect(await opened(copy, offerId)).toBe('PKG_HEADER_NOT_OPENED');
-    // As it is, for a dataset that names another one.
+    // The original header is sent for a dataset that records a different one.
     expect(await opened(dataset, offerId)).toBe('PKG_HEADER_NOT_OPENED');
-    // As it is, and its hash is on the chain for the copy.
+    // The original header is sent, and the copy's record has its hash.
     world.chain.records.set(copy.record.datasetId, { ...copy.record, headerHash: dataset.record.headerHash });
     expect(await opened(dataset, offerId)).toBe('PKG_HEADER_NOT_OPENED');
   });

@@ -1,4 +1,4 @@
-/** Monthly statements, and the marks for what was paid outside. */
+/** Tests monthly statements, and marks for payments made outside the network. */
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { Settlement } from '../../../../core/services/settlement.ts';
@@ -35,7 +35,7 @@ it('adds up all pseudonyms of a member, with lost deposits', async () => {
   ]);
 });
 
-it('ends a month at midnight UTC, and marks each month by itself', async () => {
+it('ends a month at midnight UTC, and marks each month separately', async () => {
   const books = booksOf([price('c', 'a', 1n, '2026-03-31T23:59:59Z'), price('c', 'a', 2n, '2026-04-01T00:00:00Z')]);
   await Promise.all([
     books.mark('2026-03', ada.applicationId, { paid: '1', note: '' }),
@@ -47,7 +47,7 @@ it('ends a month at midnight UTC, and marks each month by itself', async () => {
   ]);
 });
 
-it('leaves trades after a mark open, and removes a mark', async () => {
+it('shows trades made after a mark as unpaid, and can remove the mark', async () => {
   const payments = [price('c', 'a', 5n)];
   const books = booksOf(payments);
   await books.mark('2026-03', carl.applicationId, { paid: '-5', note: 'Invoice 17' });

@@ -1,4 +1,4 @@
-/** Signed requests and the HTTP service under all services: every refusal, by its own code. */
+/** Tests signed requests and the HTTP server that all services share, including the error code of each refusal. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -38,7 +38,7 @@ describe('signed requests', () => {
 
   const body = JSON.stringify({ version: 1, offerId: '5' });
 
-  /** A signed request for a fragment, as it would be sent. */
+  /** Builds a signed request for a fragment. */
   async function signed(change: Partial<Sent> = {}, by = signer): Promise<Sent> {
     const request = { method: 'POST', path: '/v1/fragments', headers: { 'content-type': 'application/json' }, body, ...change };
     const headers = await signRequest(
@@ -57,10 +57,10 @@ describe('signed requests', () => {
     return { status: answer.status, code: error.code, headers: answer.headers };
   }
 
-  /** What a request that is let in gets here. */
+  /** The answer to an authenticated request, since the grant does not exist. */
   const letIn = { status: 404, code: 'PROXY_GRANT_UNKNOWN' };
 
-  it('are let in once; a copy is refused, also after a restart', async () => {
+  it('are accepted once, and a replay is refused even after a restart', async () => {
     const request = await signed();
     expect(await send(request)).toMatchObject(letIn);
     expect(await send(request)).toMatchObject({ status: 409, code: 'REQUEST_REPLAYED' });
@@ -70,13 +70,13 @@ describe('signed requests', () => {
     expect(await send(request)).toMatchObject({ code: 'REQUEST_REPLAYED' });
   });
 
-  it('are let in once when two copies arrive together', async () => {
+  it('are accepted once if two copies arrive together', async () => {
     const request = await signed();
     const codes = (await Promise.all([send(request), send(request), send(request)])).map(({ code }) => code);
     expect(codes.sort()).toEqual(['PROXY_GRANT_UNKNOWN', 'REQUEST_REPLAYED', 'REQUEST_REPLAYED']);
   });
 
-  it('count for five minutes, either way', async () => {
+  it('are valid for five minutes before and after their timestamp', async () => {
     const request = await signed();
     world.clock.offsetMs = 5 * 60_000 + 2_000;
     expect(await send(request)).toMatchObject({ status: 401, code: 'REQUEST_STALE' });
@@ -86,7 +86,7 @@ describe('signed requests', () => {
     expect(await send(request)).toMatchObject(letIn);
   });
 
-  it('are refused with another body, path, method or service than was signed', async () => {
+  it('are refused if body, path, method or service differs from the signed one', async () => {
     expect(await send({ ...(await signed()), body: body.replace('5', '6') })).toMatchObject({ code: 'REQUEST_DIGEST_MISMATCH' });
     expect(await send({ ...(await signed()), body: '' })).toMatchObject({ code: 'REQUEST_DIGEST_MISMATCH' });
     const header = await signed({ method: 'GET', path: `/v1/headers/0x${'00'.repeat(32)}`, headers: {}, body: '' });
@@ -102,7 +102,7 @@ describe('signed requests', () => {
     expect(await send(await signed(), second.url)).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
   });
 
-  it('are refused with another upload offset or range than was signed', async () => {
+  it('are refused if the upload offset or range differs from the signed one', async () => {
     const fields = { 'upload-offset': '5', 'content-type': 'application/offset+octet-stream', 'tus-resumable': '1.0.0' };
     const request = await signed({ method: 'PATCH', path: '/v1/uploads/x', headers: fields });
     expect(await send({ ...request, headers: { ...request.headers, 'upload-offset': '6' } })).toMatchObject({
@@ -116,7 +116,7 @@ describe('signed requests', () => {
     });
   });
 
-  it('are refused without a signature, by an unknown signer, and by a key that is not the enrolled one', async () => {
+  it('are refused without a signature, from an unknown signer, or with a key that is not enrolled', async () => {
     expect(await send({ ...(await signed()), headers: { 'content-type': 'application/json' } })).toMatchObject({
       status: 401,
       code: 'REQUEST_UNSIGNED',
@@ -126,7 +126,7 @@ describe('signed requests', () => {
     expect(await send(await signed({}, { keyId: signer.keyId, key }))).toMatchObject({ status: 401, code: 'REQUEST_SIGNATURE_INVALID' });
   });
 
-  it('do not use up a nonce that somebody else chose to send with a bad signature', async () => {
+  it('do not use up their nonce if the signature is invalid', async () => {
     const request = await signed();
     const forged = { ...request, headers: { ...request.headers } };
     const field = Object.keys(forged.headers).find((name) => name.toLowerCase() === 'signature') ?? '';
@@ -167,7 +167,7 @@ describe('signed requests', () => {
     });
   });
 
-  it('are limited for one signer', async () => {
+  it('are rate-limited per signer', async () => {
     const { url: limited } = await world.startProxy({
       home: `${world.folder}/limited`,
       limits: { signerRate: { burst: 2, perSecond: 0.001 } },
@@ -194,7 +194,7 @@ describe('the HTTP service', () => {
     await world.end();
   });
 
-  it('answers no web page, no other host name, no query, and closes CORS', async () => {
+  it('refuses web pages, other host names and query strings, and allows no CORS', async () => {
     const { url } = await world.startProxy();
     const code = async (headers: Record<string, string>, path = '/v1/info') => {
       const answer = await fetch(`${url}${path}`, { headers });
@@ -209,7 +209,7 @@ describe('the HTTP service', () => {
     expect(await rawStatus(url, 'OPTIONS /v1/uploads HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n')).toBe(421);
   });
 
-  /** Status of the answer to bytes that no client library would send. */
+  /** Sends raw bytes and returns the status of the response. */
   async function rawStatus(url: string, text: string): Promise<number> {
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     socket.write(text);
@@ -226,7 +226,7 @@ describe('the HTTP service', () => {
     expect(await rawStatus(url, 'GET /v1/info HTTP/1.1\r\nHost: 127')).toBe(408);
   });
 
-  it('takes no body beyond its bound and no other content', async () => {
+  it('refuses an oversized body and a wrong content type', async () => {
     const { url } = await world.startProxy();
     const post = async (body: string, type = 'application/json') => {
       const answer = await fetch(`${url}/v1/fragments`, { method: 'POST', body, headers: { 'content-type': type } });
@@ -236,13 +236,13 @@ describe('the HTTP service', () => {
     expect(await post('x', 'text/plain')).toEqual({ status: 400, code: 'REQUEST_MALFORMED' });
   });
 
-  it('answers that it is busy when it works on as much as it takes', async () => {
+  it('answers that it is busy at its concurrency limit', async () => {
     const { url } = await world.startProxy({ httpLimits: { requestsInFlightMax: 0 } });
     const answer = await fetch(`${url}/v1/info`);
     expect([answer.status, answer.headers.get('retry-after')]).toEqual([503, '1']);
   });
 
-  it('works for others while a client is slow to send its body', async () => {
+  it('serves other clients while one sends its body slowly', async () => {
     const { url } = await world.startProxy({ httpLimits: { requestsInFlightMax: 1, addressInFlightMax: 1 } });
     const { host, port } = new URL(url);
     const slow = connect(Number(port), '127.0.0.1');
@@ -254,7 +254,7 @@ describe('the HTTP service', () => {
     slow.destroy();
   });
 
-  it('takes no more connections of one network address than its share', async () => {
+  it('limits the connections per network address', async () => {
     const { url } = await world.startProxy({ httpLimits: { addressConnectionsMax: 2 } });
     const { host, port } = new URL(url);
     const opened = async () => {
@@ -268,7 +268,7 @@ describe('the HTTP service', () => {
     first.socket.end();
     await once(first.socket, 'close');
     let next = await opened();
-    while (next.outcome === 'closed') next = await opened(); // until the service has seen the first one go
+    while (next.outcome === 'closed') next = await opened(); // Retries until the service notices the closed connection.
     for (const { socket } of [second, next]) socket.destroy();
   });
 
@@ -285,13 +285,13 @@ describe('the HTTP service', () => {
     expect(networkOf(address)).toBe(network);
   });
 
-  it('refuses a port that is taken, and leaves its data alone', async () => {
+  it('fails on a port in use without changing its data', async () => {
     const { url } = await world.startProxy();
     const listen = { host: '127.0.0.1', port: Number(new URL(url).port) };
     expect(await codeOf(world.startProxy({ listen, home: `${world.folder}/other` }))).toBe('SERVICE_PORT_TAKEN');
   });
 
-  it('does not listen to the network without a certificate, and its clients do not speak HTTP to it', async () => {
+  it('allows plain HTTP only on loopback, in both server and client', async () => {
     expect(await codeOf(world.startProxy({ listen: { host: '0.0.0.0', port: 0 } }))).toBe('SERVICE_TLS_REQUIRED');
     const open = (url: string) => () => new ServiceConnection({ url, serviceName: say`PKG`, clock: systemClock, random: systemRandom });
     expect(open('http://pkg.example')).toThrow(/not https/);
@@ -299,7 +299,7 @@ describe('the HTTP service', () => {
     expect(open('https://pkg.example')).not.toThrow();
   });
 
-  it('says what went wrong inside without showing it to the client', async () => {
+  it('logs an internal error without showing it to the client', async () => {
     const { url } = await world.startProxy();
     const keys = freshPseudonym();
     world.enrolOnChain(keys, entityRoles.owner);
@@ -311,7 +311,7 @@ describe('the HTTP service', () => {
 });
 
 describe('the rate limiter', () => {
-  it('lets a burst through, then its rate, for each client alone', () => {
+  it('allows each client a burst and then a steady rate', () => {
     let nowMs = 0;
     const limiter = new RateLimiter({ burst: 2, perSecond: 0.5 }, { nowMs: () => nowMs });
     expect([limiter.take('a'), limiter.take('a'), limiter.take('a'), limiter.take('b')]).toEqual([0, 0, 2, 0]);

@@ -1,4 +1,4 @@
-/** The home of a validator that is to join: made whole or begun again, and never among other files. */
+/** Tests creating the home of a joining validator, including interruptions and folders that are not empty. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-test('goes on with its keys when it was interrupted at any step, and is made once', async () => {
+test('resumes with the same keys after an interruption at any step, and creates the home once', async () => {
   await (await HomeStore.create(home, lock)).close();
   const made = await create();
   for (const last of ['service.json', 'validator.json', 'genesis.json']) {

@@ -1,4 +1,4 @@
-/** A watched folder with real files and a clock of the test's own: what is taken, when, and how often. */
+/** Tests when a watched folder imports files, with real files and a simulated clock. */
 import { appendFile, mkdtemp, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,7 +47,7 @@ function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   });
 }
 
-/** A minute passes, and the folder is looked at twice. */
+/** Advances the clock and scans the folder twice. */
 async function later(watched: WatchedFolder, seconds = 61): Promise<readonly string[]> {
   await watched.look();
   nowMs += seconds * 1000;
@@ -57,7 +57,7 @@ async function later(watched: WatchedFolder, seconds = 61): Promise<readonly str
 
 const write = (name: string, text = 'time,level\n1,2\n') => writeFile(join(folder, name), text);
 
-test('files that come are taken once, and those that were there before are left alone', async () => {
+test('imports new files once and ignores existing files', async () => {
   await write('old.csv');
   const watched = await open();
   expect(watched.folder).toBeNull();
@@ -73,7 +73,7 @@ test('files that come are taken once, and those that were there before are left 
   await again.close();
 });
 
-test('a file that still grows is left until it has rested', async () => {
+test('waits until a file has stopped growing', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('log.csv');
@@ -86,7 +86,7 @@ test('a file that still grows is left until it has rested', async () => {
   await watched.close();
 });
 
-test('a file waits for a preset, and one that its owner has imported is not taken', async () => {
+test('waits for a preset, and skips a file that the owner has already imported', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('other 1.csv');
@@ -99,7 +99,7 @@ test('a file waits for a preset, and one that its owner has imported is not take
   await watched.close();
 });
 
-test('a file that cannot be read is listed with the reason, and tried again when it has changed', async () => {
+test('lists an unreadable file with the reason, and retries when it changes', async () => {
   const watched = await open();
   await watched.watch(folder);
   const reason = new AppError('DATASET_NOT_TEXT', { what: 'It is a picture.', consequence: 'Nothing.', remedy: 'None.' });
@@ -115,7 +115,7 @@ test('a file that cannot be read is listed with the reason, and tried again when
   await watched.close();
 });
 
-test('files that came while nobody watched are taken at the next start, and an import that was interrupted is not repeated if it was done', async () => {
+test('catches up on new files after a restart, without repeating a completed import', async () => {
   const watched = await open();
   await watched.watch(folder);
   const interrupted = Promise.withResolvers<void>();
@@ -141,7 +141,7 @@ test('files that came while nobody watched are taken at the next start, and an i
   await again.close();
 });
 
-test('a folder that is away is told of, and its files are taken when it is back', async () => {
+test('reports a missing folder, and imports its files when it returns', async () => {
   const watched = await open();
   await watched.watch(folder);
   await rename(folder, `${folder} away`);

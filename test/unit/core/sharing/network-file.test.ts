@@ -1,6 +1,6 @@
 /**
- * The network file: what is signed is read back. Refused is what its operator has not signed as it stands, what a joiner could be hurt by, and a
- * network on which no grant can be made.
+ * Tests reading network files. A file is refused if its signature is invalid, its contents are unsafe, or its proxies cannot hold a
+ * grant.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import canonicalize from 'canonicalize';
@@ -11,7 +11,7 @@ import { paperNetwork as network, operatorKey, repeated } from '../../../kit/net
 
 const file = signNetworkFile(network, operatorKey);
 
-/** A file of any contents, signed as the operator signs: to reach what is checked behind the signature. */
+/** Signs arbitrary contents with the operator's key, to reach the checks after the signature check. */
 function signedAnyway(content: unknown): string {
   const signature = ed25519.sign(utf8(`vouchsafe:network-file:1\n${canonicalize(content)}`), operatorKey);
   return JSON.stringify({ network: content, signer: toHex(ed25519.getPublicKey(operatorKey)), signature: toHex(signature) });
@@ -26,14 +26,14 @@ const codeOf = (text: string): string => {
 };
 
 describe('a network file', () => {
-  test('is read whatever its white space and the order of its fields, and names its signer', () => {
+  test('is read with any white space and field order, and names its signer', () => {
     const { network: content, signer, signature } = JSON.parse(file);
     const reordered = { signature, network: Object.fromEntries(Object.entries(content).reverse()), signer };
     for (const text of [file, JSON.stringify(reordered), JSON.stringify(reordered, null, 7)])
       expect(readNetworkFile(text)).toMatchObject({ network: { ...network, serial: 0 }, signer: toHex(ed25519.getPublicKey(operatorKey)) });
   });
 
-  test('with any value changed after it was signed is refused', () => {
+  test('is refused if any value changed after signing', () => {
     const changes: [string, string][] = [
       ['A network', 'B network'],
       ['pkg.example', 'pkh.example'],
@@ -48,11 +48,11 @@ describe('a network file', () => {
     }
   });
 
-  test('of a newer version says so, whatever else is in it', () => {
+  test('of a newer version is reported as such, regardless of its contents', () => {
     expect(codeOf(signedAnyway({ ...network, version: 3, more: 'fields' }))).toBe('NETWORK_FILE_NEWER_VERSION');
   });
 
-  test('that is none, lacks a part, has one too many or is too large is malformed', () => {
+  test('is malformed if it is unparsable or too large, or has a missing or extra part', () => {
     const { threshold: _, ...without } = network;
     for (const text of [
       '',
@@ -89,12 +89,12 @@ describe('the proxies of a network', () => {
     threshold,
   });
 
-  test('are read back as they were signed, as many as a grant can name', () => {
+  test('survive a round trip, up to the maximum for a grant', () => {
     const many = networkOf(32, 17);
     expect(readNetworkFile(signNetworkFile(many, operatorKey)).network).toMatchObject(many);
   });
 
-  test('are not more than a grant can name, and none is named twice', () => {
+  test('are refused if there are duplicates or too many for a grant', () => {
     const twice = networkOf(3, 2);
     const [first] = twice.proxies;
     if (first === undefined) throw new Error('a network has proxies');

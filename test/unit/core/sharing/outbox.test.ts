@@ -1,6 +1,6 @@
 /**
- * The outbox: a step happens once however often it is repeated, unless it is repeated on purpose after it was final. An account that two steps
- * use at once, a chain that goes away and a phrase that is used in two places change nothing about that.
+ * The outbox performs a step exactly once, unless the caller asks to repeat a final step. This must hold with concurrent steps, an
+ * unreachable chain, and a phrase used on two machines.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -16,12 +16,12 @@ const powerLoss = new Error('power loss');
 
 let documents: MemoryDocuments;
 let nonce: number;
-/** What each signed transaction does. */
+/** The call of each signed transaction, by hash. */
 let calls: Map<Hex, ContractCall>;
 let delivered: Hex[];
-/** What was signed and sent, with its nonce. */
+/** The signed and sent transactions, with their nonces. */
 let log: string[];
-/** What becomes of the next delivery. */
+/** Decides the outcome of the next delivery. */
 let onDelivery: (transaction: SignedTransaction) => TransactionFate;
 
 const final = ({ hash }: SignedTransaction): TransactionFate => {
@@ -45,7 +45,7 @@ const sender: TransactionSender = {
   },
 };
 
-/** The program after a start. */
+/** Creates a new outbox on the same documents, like a restart. */
 const outbox = () => new Outbox(documents, sender);
 
 beforeEach(() => {
@@ -63,7 +63,7 @@ test('performs a step once', async () => {
   expect([calls.size, delivered.length]).toEqual([1, 1]);
 });
 
-test('performs a step again when it is asked to after the last was final', async () => {
+test('repeats a final step on request', async () => {
   const first = await outbox().perform('post-1', account, step);
   const second = await outbox().performAgain('post-1', account, step);
   expect(second.hash).not.toBe(first.hash);
@@ -71,7 +71,7 @@ test('performs a step again when it is asked to after the last was final', async
   expect([calls.size, delivered.length]).toEqual([3, 3]);
 });
 
-test.each(['perform', 'performAgain'] as const)('%s finishes what a crash interrupted with the same bytes', async (method) => {
+test.each(['perform', 'performAgain'] as const)('%s resends the same bytes after a crash', async (method) => {
   onDelivery = () => {
     throw powerLoss;
   };
@@ -82,7 +82,7 @@ test.each(['perform', 'performAgain'] as const)('%s finishes what a crash interr
   expect(calls.size).toBe(1);
 });
 
-test('signs anew when the nonce was used elsewhere, and after a revert only when asked', async () => {
+test('signs again if the nonce was used elsewhere, but after a revert only on request', async () => {
   onDelivery = (transaction) => (delivered.length === 1 ? { kind: 'replaced' } : final(transaction));
   await outbox().performAgain('post-1', account, step);
   expect(calls.size).toBe(2);
@@ -91,26 +91,23 @@ test('signs anew when the nonce was used elsewhere, and after a revert only when
   expect(calls.size).toBe(3);
 });
 
-test.each(['final', 'reverted'] as const)(
-  'a payment elsewhere is made, whatever becomes of the one that a crash interrupted: %s',
-  async (kind) => {
-    const first: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
-    const second: ContractCall = { ...step, method: 'withdraw', arguments: ['0x02'] };
-    onDelivery = () => {
-      throw powerLoss;
-    };
-    await expect(outbox().performAgain('withdraw', account, first)).rejects.toBe(powerLoss);
-    onDelivery = (transaction) =>
-      calls.get(transaction.hash) === first && kind === 'reverted'
-        ? { kind, reason: 'NothingToWithdraw', hash: transaction.hash }
-        : final(transaction);
-    const { hash } = await outbox().performAgain('withdraw', account, second);
-    expect(calls.get(hash)).toBe(second);
-    expect(delivered.map((each) => calls.get(each))).toEqual([first, first, second]);
-  },
-);
+test.each(['final', 'reverted'] as const)('pays a new recipient after an interrupted payment ends as %s', async (kind) => {
+  const first: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
+  const second: ContractCall = { ...step, method: 'withdraw', arguments: ['0x02'] };
+  onDelivery = () => {
+    throw powerLoss;
+  };
+  await expect(outbox().performAgain('withdraw', account, first)).rejects.toBe(powerLoss);
+  onDelivery = (transaction) =>
+    calls.get(transaction.hash) === first && kind === 'reverted'
+      ? { kind, reason: 'NothingToWithdraw', hash: transaction.hash }
+      : final(transaction);
+  const { hash } = await outbox().performAgain('withdraw', account, second);
+  expect(calls.get(hash)).toBe(second);
+  expect(delivered.map((each) => calls.get(each))).toEqual([first, first, second]);
+});
 
-test('what was on its way is finished without being asked for, in its place among the steps of its account', async () => {
+test("finishes an interrupted transaction at start-up, in sequence with the account's other steps", async () => {
   const other: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
   onDelivery = () => {
     throw powerLoss;
@@ -124,7 +121,7 @@ test('what was on its way is finished without being asked for, in its place amon
   expect(calls.size).toBe(2);
 });
 
-test('one account sends one transaction after another, so that no two take one nonce; a failure does not stop the next', async () => {
+test("sends an account's transactions one at a time, and continues after a failure", async () => {
   const started = outbox();
   onDelivery = (transaction) =>
     delivered.length === 1 ? { kind: 'reverted', reason: 'WrongState', hash: transaction.hash } : final(transaction);
@@ -133,7 +130,7 @@ test('one account sends one transaction after another, so that no two take one n
   expect(log).toEqual(['sign first 0', 'send 0', 'sign second 0', 'send 0', 'sign third 1', 'send 1']);
 });
 
-test('a chain that goes away while a transaction waits: what was signed is kept, and a later start sends the same bytes', async () => {
+test('keeps a signed transaction while the chain is down, and resends it after a restart', async () => {
   const unreachable = new AppError('CHAIN_UNREACHABLE', { what: 'The chain does not answer.', consequence: '', remedy: '' });
   onDelivery = () => {
     throw unreachable;
@@ -145,7 +142,7 @@ test('a chain that goes away while a transaction waits: what was signed is kept,
   expect(log).toEqual(['sign post 0', 'send 0', 'send 0']);
 });
 
-test('nothing is signed while a transaction cannot be prepared, and the step can be repeated', async () => {
+test('signs nothing if a transaction cannot be prepared, and allows a retry', async () => {
   const rejected = new AppError('CHAIN_TRANSACTION_REJECTED', { what: 'no', consequence: '', remedy: '' });
   const refusing = { ...sender, prepare: () => Promise.reject(rejected) };
   await expect(new Outbox(documents, refusing).perform('step', account, step)).rejects.toBe(rejected);
@@ -154,7 +151,7 @@ test('nothing is signed while a transaction cannot be prepared, and the step can
   expect(log).toEqual(['sign post 0', 'send 0']);
 });
 
-test('a phrase that is used in two places at once is told, not fought over for ever', async () => {
+test('reports a phrase in use on two machines instead of retrying forever', async () => {
   onDelivery = () => ({ kind: 'replaced' });
   await expect(outbox().perform('step', account, step)).rejects.toMatchObject({
     code: 'CHAIN_ACCOUNT_IN_USE',

@@ -1,4 +1,4 @@
-/** A buyer whose proxies lie, sleep or have lost what they had, and whose PKG is away: it gets the data, or its money back. */
+/** A buyer must get the data or a refund, even if the PKG is offline and proxies lie, hang or lose their data. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
@@ -59,7 +59,7 @@ async function sold(manners: readonly Manner[]) {
   const proxies = manners.map((manner, position): SaleProxy => {
     const answer = async <Value>(value: () => Value): Promise<Value> => {
       if (manner === 'lost its disk') throw away();
-      // Clients give up a service that does not answer.
+      // Simulates the client's timeout.
       if (manner === 'sleeps') await new Promise((resolve) => setTimeout(resolve, 50)).then(() => Promise.reject(away()));
       return value();
     };
@@ -130,7 +130,7 @@ test.each<[readonly Manner[], 'proxies' | 'PKG']>([
   [['lies', 'honest', 'lies', 'honest'], 'proxies'],
   [['honest', 'lies', 'sleeps', 'lost its disk'], 'PKG'],
   [['lost its disk', 'lost its disk', 'sleeps', 'sleeps'], 'PKG'],
-])('with proxies of which %j the buyer gets the key from the %s', async (manners, from) => {
+])('with the proxies %j, the buyer gets the key from the %s', async (manners, from) => {
   const { run, pkgAsked, unpacked, expectedKey, calls } = await sold(manners);
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
   expect(unpacked).toEqual([expectedKey]);
@@ -138,7 +138,7 @@ test.each<[readonly Manner[], 'proxies' | 'PKG']>([
   expect(calls).toEqual(['confirm']);
 });
 
-test('the price comes back in time if the PKG never does', async () => {
+test('the price is refunded after the deadline if the PKG stays offline', async () => {
   const { run, trade, pkg, calls } = await sold(['honest', 'honest', 'honest', 'honest']);
   pkg.isAway = true;
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
@@ -150,7 +150,7 @@ test('the price comes back in time if the PKG never does', async () => {
   expect(calls).toEqual(['settle']);
 });
 
-test('a sale goes on when the PKG is back', async () => {
+test('a sale resumes when the PKG is back', async () => {
   const { run, pkg } = await sold(['honest', 'honest', 'honest', 'honest']);
   pkg.isAway = true;
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });

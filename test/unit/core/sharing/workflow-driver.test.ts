@@ -1,4 +1,4 @@
-/** The driver of the state machines: every step is saved before the next begins, and whatever ends it, a repetition goes on from the last save. */
+/** Tests the driver of the state machines. It saves each state before the next step, so a retry resumes from the last save. */
 import { expect, test } from 'vitest';
 import { advance, type Machine } from '../../../../core/sharing/workflow.ts';
 
@@ -25,27 +25,27 @@ function machineOf(log: string[], options: { waitIn?: State; failIn?: State } = 
   };
 }
 
-test('saves each state before its step begins, tells of it, and ends where there is no step', async () => {
+test('saves and reports each state before its step, and stops at a final state', async () => {
   const log: string[] = [];
   const work = await advance(machineOf(log), { state: 'one', steps: 0 }, { onState: ({ state }) => log.push(`now ${state}`) });
   expect(work).toEqual({ state: 'done', steps: 3 });
   expect(log).toEqual(['step one', 'save two', 'now two', 'step two', 'save three', 'now three', 'step three', 'save done', 'now done']);
 });
 
-test('stops where a step waits for somebody, and saves nothing for it', async () => {
+test('stops without saving when a step waits for another party', async () => {
   const log: string[] = [];
   expect(await advance(machineOf(log, { waitIn: 'two' }), { state: 'one', steps: 0 })).toEqual({ state: 'two', steps: 1 });
   expect(log).toEqual(['step one', 'save two', 'step two']);
 });
 
-test('a step that fails leaves the state before it, from which a repetition goes on', async () => {
+test('keeps the previous state if a step fails, and resumes from it', async () => {
   const log: string[] = [];
   await expect(advance(machineOf(log, { failIn: 'two' }), { state: 'one', steps: 0 })).rejects.toThrow('failed in two');
   expect(log).toEqual(['step one', 'save two', 'step two']);
   expect(await advance(machineOf([]), { state: 'two', steps: 1 })).toEqual({ state: 'done', steps: 3 });
 });
 
-test('a state that could not be saved is not acted on', async () => {
+test('does not act on a state that it could not save', async () => {
   const log: string[] = [];
   const machine = { ...machineOf(log), save: () => Promise.reject(new Error('disk full')) };
   await expect(advance(machine, { state: 'one', steps: 0 })).rejects.toThrow('disk full');

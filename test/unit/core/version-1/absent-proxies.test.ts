@@ -1,6 +1,6 @@
 /**
- * A trade of which some proxies know nothing: from the upload to the payment any t of n suffice, also when they are not the same t each time.
- * Chain, proxies and files are held in memory; machines and cryptography are the real ones.
+ * Any t of n proxies must be enough for a trade, even if a different set is online at each step. Chain, proxies and files are in
+ * memory. The state machines and cryptography are real.
  */
 
 import { beforeEach, expect, test } from 'vitest';
@@ -54,7 +54,7 @@ const networkFile = {
 
 const failed = (code: string) => new AppError(code, { what: code, consequence: '', remedy: '' });
 
-/** A proxy that keeps what it is given, and transforms only a header that it has. */
+/** An in-memory proxy. It re-encrypts only headers that it has stored. */
 class MemoryProxy {
   isDown = false;
   readonly #keys: (typeof proxyKeys)[number];
@@ -115,7 +115,7 @@ beforeEach(() => {
   unpackedUnder = '';
 });
 
-/** What the contracts do with the transactions of this trade. */
+/** Simulates the contracts for this trade. */
 function execute({ method, arguments: values }: ContractCall): void {
   if (method === 'record') {
     const [recordSalt, signer, root, headerHash, ciphertextHash, size] = values as [Hex, Hex, string, Hex, Hex, number];
@@ -224,7 +224,7 @@ async function buy(work: PurchaseWork): Promise<PurchaseWork> {
   return advance(purchaseMachine({ ...shared(), files, keysOf: () => consumer, decided }), work);
 }
 
-/** Who is away during the upload, the fetching, the grant and the collecting; proxies are counted from 1. */
+/** Runs a trade. Each argument lists the proxies that are offline during that step, numbered from 1. */
 async function trade(upload: readonly number[], fetching = upload, granting = upload, collecting = upload): Promise<PurchaseWork> {
   const away = (indices: readonly number[]) => {
     for (const [position, proxy] of proxies.entries()) proxy.isDown = indices.includes(position + 1);
@@ -245,12 +245,12 @@ test.each([1, 2, 3])('completes although proxy %i is down from the upload to the
   expect(unpackedUnder).toBe(encryptedUnder);
 });
 
-test('completes with a proxy that was away at the upload, when one that was there is away later', async () => {
+test('completes with a proxy that missed the upload if another goes offline later', async () => {
   expect(await trade([3], [2], [1], [1])).toMatchObject({ state: 'ended', outcome: 'paid', faultyProxies: [] });
   expect(unpackedUnder).toBe(encryptedUnder);
 });
 
-test('does not wait for a proxy that hangs once the others have given what is needed', async () => {
+test('does not wait for a hung proxy once enough others have answered', async () => {
   const dataset = await publish();
   const hung = (signal?: AbortSignal) =>
     new Promise<never>((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason), { once: true }));
@@ -264,7 +264,7 @@ test('does not wait for a proxy that hangs once the others have given what is ne
   expect(await buy(accepted)).toMatchObject({ state: 'ended', outcome: 'paid', faultyProxies: [] });
 });
 
-test('does not record a dataset of which fewer than t proxies have ciphertext and header, and goes on later', async () => {
+test('records a dataset only after t proxies have its ciphertext and header', async () => {
   for (const proxy of proxies.slice(1)) proxy.isDown = true;
   await expect(publish()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   expect(chain.record).toBeNull();
@@ -273,18 +273,18 @@ test('does not record a dataset of which fewer than t proxies have ciphertext an
   expect(chain.record?.datasetId).toBe(datasetId);
 });
 
-test('goes on when the absent ones are back, whatever one says that refuses for good', async () => {
+test('resumes when offline proxies return, even if another refuses permanently', async () => {
   const [first, ...others] = proxies;
   assert(first !== undefined, 'there are proxies');
   first.port.uploadCiphertext = () => Promise.reject(failed('PROXY_STORAGE_FULL'));
   for (const proxy of others) proxy.isDown = true;
-  // Of the two reasons the one that passes: for the other nothing would be tried again.
+  // The temporary error must be reported, because the permanent one would stop the retries.
   await expect(publish()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   for (const proxy of others) proxy.isDown = false;
   expect(await publish()).toMatchObject({ state: 'ready' });
 });
 
-test('does not take what goes wrong on this machine for an absent proxy', async () => {
+test('does not mistake a local error for an offline proxy', async () => {
   const [first] = proxies;
   assert(first !== undefined, 'there are proxies');
   first.port.uploadCiphertext = () => Promise.reject(new TypeError('a mistake of the program'));

@@ -1,4 +1,4 @@
-/** Cells to stored values: decimals, times, categories, and everything that is refused. */
+/** Tests converting cells to stored values: decimals, times, categories and invalid input. */
 import { describe, expect, test } from 'vitest';
 import {
   compareDecimals,
@@ -58,11 +58,11 @@ describe('decimal numbers', () => {
     '1e99999',
     '9'.repeat(300),
     '١',
-  ])('"%s" is no number', (text) => {
+  ])('"%s" is not a number', (text) => {
     expect(parseDecimal(text, '.')).toBeNull();
   });
 
-  test('with a decimal comma a point is refused, and thousands separators always are', () => {
+  test('a point is refused in decimal-comma mode, and thousands separators are always refused', () => {
     expect(parseDecimal('-1,25', ',')).toEqual({ digits: -125n, exponent: -2 });
     expect(parseDecimal('1.25', ',')).toBeNull();
     expect(parseDecimal('1.234,5', ',')).toBeNull();
@@ -85,7 +85,7 @@ describe('decimal numbers', () => {
     expect(fixed(text, scale)?.integer).toBe(integer);
   });
 
-  test('the error is exact, and a number beyond every width costs no work', () => {
+  test('the rounding error is exact, and a huge number is not expanded', () => {
     expect(formatDecimal((fixed('74.93588199999998', 6) as { error: Decimal }).error)).toBe('0.00000000000002');
     expect(formatDecimal((fixed('1e-400', 6) as { error: Decimal }).error)).toBe('1e-400');
     expect(fixed('1e9999', 0)).toBeNull();
@@ -132,7 +132,7 @@ describe('times', () => {
     expect(at(text)).toBe(BigInt(Date.parse(iso)));
   });
 
-  test('without a zone the chosen offset counts, with one it does not', () => {
+  test('the chosen offset applies only to times without a zone', () => {
     const berlin: TimeReading = { format: 'calendar', zoneOffsetMinutes: 60 };
     expect(at('2013-12-02 21:15:00', berlin)).toBe(BigInt(Date.parse('2013-12-02T20:15:00Z')));
     expect(at('2013-12-02 21:15:00Z', berlin)).toBe(BigInt(Date.parse('2013-12-02T21:15:00Z')));
@@ -146,7 +146,7 @@ describe('times', () => {
     expect(at('2020-01-01 00:00:00.9996')).toBe(BigInt(Date.parse('2020-01-01T00:00:01Z')));
   });
 
-  test('seconds and milliseconds since 1970', () => {
+  test('Unix seconds and milliseconds are read', () => {
     expect(at('1385850000.5', { format: 'epoch-seconds', zoneOffsetMinutes: 0 })).toBe(1_385_850_000_500n);
     expect(at('1385850000500', { format: 'epoch-milliseconds', zoneOffsetMinutes: 0 })).toBe(1_385_850_000_500n);
     expect(at('2013-12-02', { format: 'epoch-seconds', zoneOffsetMinutes: 0 })).toBeNull();
@@ -171,7 +171,7 @@ describe('times', () => {
 });
 
 describe('stored values', () => {
-  test('a number is moved by half its width; white space around it does not count', () => {
+  test('a number is offset by half its range, and surrounding white space is ignored', () => {
     expect(encodeCell(number(2, 32), ' -12.345 ', reading)).toEqual({
       ok: true,
       stored: 2n ** 31n - 1234n,
@@ -180,7 +180,7 @@ describe('stored values', () => {
     expect(formatStored(number(2, 32), 2n ** 31n - 1234n)).toBe('-12.34');
   });
 
-  test('the ends of a width are stored, the values beyond refused', () => {
+  test('the limits of a width are stored, and values beyond them are refused', () => {
     for (const width of [16, 32, 64] as const) {
       const column = number(0, width);
       const { low, high } = columnRange(column);
@@ -192,26 +192,26 @@ describe('stored values', () => {
     expect(encodeCell(number(0, 64), '1e9999', reading)).toEqual({ ok: false, problem: 'out-of-range' });
   });
 
-  test('an empty cell is missing, but not in the time column', () => {
+  test('an empty cell counts as missing, except in the time column', () => {
     expect(encodeCell(number(0, 16), '  ', reading)).toMatchObject({ ok: true, stored: 1n });
     expect(encodeCell(category, '', reading)).toMatchObject({ ok: true, stored: 1n });
     expect(encodeCell(time, '', reading)).toEqual({ ok: false, problem: 'missing-time' });
     expect(formatStored(number(0, 16), 1n)).toBe('');
   });
 
-  test('what is no number or time says so', () => {
+  test('an invalid number or time is reported', () => {
     expect(encodeCell(number(0, 16), 'n/a', reading)).toEqual({ ok: false, problem: 'not-a-number' });
     expect(encodeCell(time, '12', reading)).toEqual({ ok: false, problem: 'not-a-timestamp' });
   });
 
-  test('a category has one stored value however it is composed and padded', () => {
+  test('a category has one stored value for any Unicode composition and padding', () => {
     const stored = categoryStored('Zürich');
     expect(encodeCell(category, ' Zu\u0308rich ', reading)).toMatchObject({ ok: true, stored });
     expect(formatStored(category, stored)).toBe(`0x${stored.toString(16).padStart(16, '0')}`);
     expect(categoryStored('zürich')).not.toBe(stored);
   });
 
-  test('a time is written in UTC, one outside the calendar in milliseconds', () => {
+  test('a time is written in UTC, or in milliseconds if it is outside the calendar', () => {
     expect(formatStored(time, 2n ** 63n)).toBe('1970-01-01T00:00:00.000Z');
     expect(formatStored(time, 2n)).toBe(`${2n - 2n ** 63n} ms`);
   });

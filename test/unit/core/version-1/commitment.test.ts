@@ -1,4 +1,4 @@
-/** The commitment against its plain twin. */
+/** Compares the commitment with a reference implementation. */
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadPoseidon } from '../../../../core/adapters/proving/poseidon.ts';
@@ -25,7 +25,7 @@ const facts: DatasetFacts = {
   owner: `0x${'b2'.repeat(20)}`,
   datasetId: `0x00${'c3'.repeat(31)}`,
 };
-/** Row r of a column of width B: anything from 1 to 2^B - 1. */
+/** The cells of a column of width B range from 1 to 2^B - 1. */
 const cells = columns.map(({ width }) =>
   Array.from({ length: rows }, (_, row) => 1n + ((BigInt(row) * 0x9e3779b97f4a7c15n) % (2n ** BigInt(width) - 1n))),
 );
@@ -56,7 +56,7 @@ beforeAll(async () => {
 });
 
 describe('the root', () => {
-  test('equals the plain twin', () => {
+  test('matches the reference implementation', () => {
     const plain = columns.map((column, position) => ({ ...column, stored: cells[position] as bigint[] }));
     expect(commitment.datasetRoot).toBe(plainRoot({ ...facts, columns: plain, seed: seedHex, keywords: facts.keywords }));
     expect(commitment).toMatchObject({ segmentCount: 3, totalRows: rows });

@@ -1,4 +1,4 @@
-/** The CSV file of a dataset of version 1: every way it may be wrong, and what is left on disk after a failure. */
+/** Tests the CSV import of version 1: malformed files, and the state on disk after a failure. */
 import { createHash } from 'node:crypto';
 import { appendFile, chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -42,7 +42,7 @@ async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 }
 
 describe('records', () => {
-  test('text with delimiters, quotes and line ends in quotes stays one cell; lines are counted through it', async () => {
+  test('a quoted cell may contain delimiters, quotes and line breaks, and line numbers stay correct', async () => {
     const text = 'a,"say ""hi"",\r\nthere"\r\nb,c\r\n"d\ne",f\r\n';
     const records = await collect(csvRecords(csvText([Buffer.from(text)]), ','));
     expect(records).toEqual([
@@ -52,7 +52,7 @@ describe('records', () => {
     ]);
   });
 
-  test('how the bytes are cut into chunks changes nothing', async () => {
+  test('the result does not depend on the chunk size', async () => {
     const bytes = Buffer.from('\ufeffü;"b\r\nc"\r\n\r\n1;2\r3;4\n5;6\r');
     const whole = await collect(csvRecords(csvText([bytes]), ';'));
     for (const size of [1, 2, 3, 5]) {
@@ -63,7 +63,7 @@ describe('records', () => {
   });
 });
 
-describe('what is refused, and with which line', () => {
+describe('the import refuses', () => {
   const utf16 = (text: string) => Buffer.concat([Buffer.from([0xff, 0xfe]), Buffer.from(text, 'utf16le')]);
   const withTime: Schema = { columns: [time, value(1)] };
   const cases: readonly (readonly [string, string | Uint8Array, Schema, string, number | undefined, RegExp])[] = [
@@ -137,14 +137,14 @@ describe('what is refused, and with which line', () => {
     expect(await readdir(home)).toEqual(['data.csv']);
   });
 
-  test('a file that is not there, and a folder in its place', async () => {
+  test('a missing file or a folder', async () => {
     for (const file of [join(home, 'none.csv'), home])
       await expect(importCsv(file, { columns: [value(0)] }, commas, join(home, 'out'))).rejects.toMatchObject({
         code: 'DATASET_SOURCE_UNREADABLE',
       });
   });
 
-  test('more categories than can be told apart', async () => {
+  test('too many categories', async () => {
     const file = await save(`state\n${Array.from({ length: 65_537 }, (_, row) => `s${row}`).join('\n')}\n`);
     const schema: Schema = { columns: [{ source: 0, name: 'state', unit: '', type: 'category', scale: 0, width: 64 }] };
     await expect(importCsv(file, schema, commas, join(home, 'out'))).rejects.toMatchObject({
@@ -181,7 +181,7 @@ describe('the dataset folder', () => {
     expect((await readdir(home)).sort()).toEqual(['data.csv', 'out']);
   });
 
-  test('is not there when the import was stopped', async () => {
+  test('does not exist after a cancelled import', async () => {
     const file = await save(`a\n${'1\n'.repeat(400_000)}`);
     const controller = new AbortController();
     const importing = importCsv(file, schema, commas, join(home, 'out'), {
@@ -192,7 +192,7 @@ describe('the dataset folder', () => {
     expect(await readdir(home)).toEqual(['data.csv']);
   });
 
-  test('says when it was damaged, or written by a newer version', async () => {
+  test('reports damage and a newer version', async () => {
     const file = await save(content);
     const out = join(home, 'out');
     await importCsv(file, schema, commas, out);

@@ -1,4 +1,4 @@
-/** What a crash leaves in a home's dataset folders is settled when they are opened: finished where it was acknowledged, else removed. */
+/** Tests crash recovery of dataset folders. Opening them completes acknowledged imports and removes the others. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,14 +35,14 @@ describe('opening the dataset folders of a home', () => {
     expect(readdirSync(join(home, 'datasets', name(saved)))).toEqual(['content']);
   });
 
-  it('never removes a whole dataset, even one that no document names', async () => {
+  it('never removes a complete dataset, even if no document refers to it', async () => {
     const whole = datasetId('4').slice(2);
     leave(`datasets/${whole}`);
     await settleFolders(home, []);
     expect(readdirSync(join(home, 'datasets'))).toEqual([whole]);
   });
 
-  it('removes decrypted payloads and parts of files, but not a download that can go on', async () => {
+  it('removes decrypted payloads and partial files, but keeps a resumable download', async () => {
     leave('received/7', 'received/8.partial');
     writeFileSync(join(home, 'received', '7.payload'), 'plaintext');
     mkdirSync(join(home, 'ciphertexts'));
@@ -54,12 +54,12 @@ describe('opening the dataset folders of a home', () => {
   });
 });
 
-it('a home whose joining was interrupted says so', async () => {
+it('a home reports an interrupted join', async () => {
   await (await HomeStore.create(home, lock)).close();
   await expect(openParticipant({ home, lock })).rejects.toMatchObject({ code: 'HOME_NOT_A_PARTICIPANT' });
 });
 
-it('a home whose network file is gone says so', async () => {
+it('a home reports a missing network file', async () => {
   const store = await HomeStore.create(home, lock);
   const identity = {
     version: 1,

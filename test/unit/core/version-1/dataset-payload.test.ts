@@ -1,4 +1,4 @@
-/** Payloads: what goes in comes out, whatever the chunks; and everything that a hostile sender may write is refused without a trace. */
+/** Tests payloads. They survive a round trip for any chunk size, and hostile ones are refused without leaving files. */
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -71,7 +71,7 @@ async function receive(bytes: Uint8Array, change: Partial<ExpectedDataset> = {},
   return receivePayload(cut(bytes, chunk), { ...expected, ...change }, join(home, 'received'), await loadPoseidon());
 }
 
-/** The payload under another manifest; the rest follows unchanged. */
+/** Returns the payload with only its manifest changed. */
 function withManifest(change: (manifest: Record<string, unknown>) => unknown): Buffer {
   const length = payload.readUInt32BE(18);
   const manifest = JSON.parse(payload.subarray(22, 22 + length).toString());
@@ -85,18 +85,18 @@ function withManifestText(text: string | Uint8Array): Buffer {
   return Buffer.concat([payload.subarray(0, 18), length, manifest, payload.subarray(22 + payload.readUInt32BE(18))]);
 }
 
-/** The payload with other bytes at a place, counted from the first column. */
+/** Returns the payload with bytes overwritten at `offset`, counted from the first column. */
 function withBytes(offset: number, bytes: Uint8Array): Buffer {
   const changed = Buffer.from(payload);
   changed.set(bytes, 22 + payload.readUInt32BE(18) + offset);
   return changed;
 }
 
-/** What a refusal says. */
+/** Returns the message of a refusal. */
 const wordsOf = (verdict: ReceivedPayload) => (verdict.ok ? '' : english(verdict.detail));
 
 describe('a payload', () => {
-  test.each([1000, 7, 1_000_000])('comes out as it went in, in chunks of %i bytes', async (chunk) => {
+  test.each([1000, 7, 1_000_000])('survives a round trip in chunks of %i bytes', async (chunk) => {
     expect(payload.length).toBe(expected.length);
     const sent = await DatasetFolder.open(join(built, 'sent'));
     const verdict = await receive(payload, {}, chunk);
@@ -115,7 +115,7 @@ describe('a payload', () => {
     await sent.close();
   });
 
-  test('is not written from a folder that was changed to another length', async () => {
+  test('is not written if a file in the folder has changed its length', async () => {
     const folder = await DatasetFolder.open(join(built, 'sent'));
     const manifest = payloadManifest({ ...folder.document, rows: 1499 }, seed, []);
     const writing = async () => {
@@ -129,8 +129,8 @@ describe('a payload', () => {
   });
 });
 
-describe('an original file that does not give the cells', () => {
-  /** What an owner sends and records who proves good cells and adds this file to them. */
+describe('an original file that does not match the cells', () => {
+  /** Builds the payload and record of an owner who proves valid cells but attaches this file. */
   async function lie(file: string | Uint8Array, change: (manifest: PayloadManifest) => PayloadManifest = (manifest) => manifest) {
     const folder = await DatasetFolder.open(join(built, 'sent'));
     const source = Buffer.from(file);
@@ -173,7 +173,7 @@ describe('an original file that does not give the cells', () => {
     expect(await readdir(home)).toEqual([]);
   });
 
-  test('is refused also when the manifest says to read the good file in another way', async () => {
+  test('is refused if the manifest changes how the right file is read', async () => {
     const reading = (change: Partial<PayloadManifest['reading']>) => (manifest: PayloadManifest) => ({
       ...manifest,
       reading: { ...manifest.reading, ...change },
@@ -189,7 +189,7 @@ describe('an original file that does not give the cells', () => {
     expect(await lie(content)).toMatchObject({ ok: true });
   });
 
-  test('is compared anew after an attempt that was cut short', async () => {
+  test('is compared again after an interrupted attempt', async () => {
     await mkdir(join(home, 'received.imported'));
     expect(await lie(content)).toMatchObject({ ok: true });
     expect(await readdir(home)).toEqual(['received']);
@@ -259,7 +259,7 @@ describe('refused without a trace', () => {
   };
   test.each(Object.entries(cases))('%s', async (name, [make, problem]) => {
     const bytes = make();
-    // Where the manifest is the point, the length is the one that it describes.
+    // Tests of the manifest use the length that the manifest describes.
     const keep = problem === 'length-differs' || name === 'half of it';
     const verdict = await receive(bytes, keep ? {} : { length: bytes.length });
     expect(verdict).toMatchObject({ ok: false, problem });

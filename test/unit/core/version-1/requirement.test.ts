@@ -1,4 +1,4 @@
-/** Requirements of version 1: from words to stored values and back, the rules, and the encodings. */
+/** Tests version 1 requirements: validation, encodings, and conversion between words and stored values. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isAppError } from '../../../../core/base/app-error.ts';
@@ -32,7 +32,7 @@ function refusesDocument(change: Record<string, unknown>): void {
 }
 
 describe('a requirement in words', () => {
-  it('writes numbers in one way, which every window takes', () => {
+  it('writes numbers in one canonical form that the window accepts', () => {
     const between = (low: string, high: string) => ({ columns: [{ ...document.columns[0], between: [low, high] }] });
     for (const text of ['+1', '.5', '5.', '1e1', '1E+1', ' 1', '', '-']) {
       refusesDocument(between(text, '9999'));
@@ -41,12 +41,12 @@ describe('a requirement in words', () => {
     const spelled = parseRequirementDocument({ ...document, ...between('-007.50', '3.50') });
     const fields = requirementFields(spelled);
     expect(readRequirementWords(JSON.stringify(spelled), fields)).toEqual(spelled);
-    // Whoever publishes by another program may write it otherwise: the same fields, in words that nobody has to show.
+    // Another program may publish the same values in a different spelling.
     const hostile = { ...spelled, ...between('-7.5', '35e-1') };
     expect(readRequirementWords(JSON.stringify(hostile), fields)).toBeNull();
   });
 
-  it('becomes stored bounds, negative ones too', () => {
+  it('converts to stored bounds, including negative ones', () => {
     const fields = requirementFields(document);
     expect(fields.slots[0]).toEqual({
       colHash: columnHash({ name: 'Pressure', unit: 'bar', type: 'number', scale: 2, width: 32 }),
@@ -61,7 +61,7 @@ describe('a requirement in words', () => {
     expect(requirementProblems(fields)).toEqual([]);
   });
 
-  it('moves a finer bound inwards, so that every cell in between is really meant', () => {
+  it('rounds a bound inwards, so every accepted cell meets it', () => {
     fc.assert(
       fc.property(fc.integer({ min: -1e7, max: 1e7 }), fc.integer({ min: 0, max: 1e7 }), (from, length) => {
         const decimal = (thousandths: number): string =>
@@ -80,7 +80,7 @@ describe('a requirement in words', () => {
     );
   });
 
-  it('moves a bound beyond the width to its end', () => {
+  it('clamps a bound to the range of the width', () => {
     const [slot] = requirementFields({
       ...document,
       columns: [{ type: 'number', name: 'p', unit: '', scale: 0, between: ['-1e30', '1e30'] }],
@@ -136,7 +136,7 @@ describe('the stored form', () => {
     expect(() => parseRequirementFields(change(encodeRequirementFields(fields)))).toThrow(/requirement cannot be used/);
   });
 
-  it('is refused as no object at all', () => {
+  it('is refused if it is not an object', () => {
     for (const value of [null, 5, 'x', []]) expect(() => parseRequirementFields(value)).toThrow(/requirement cannot be used/);
   });
 });

@@ -1,4 +1,4 @@
-/** Schemas and keywords: what is refused, and what the hashes depend on. */
+/** Tests the validation and hashing of schemas and keywords. */
 
 import { describe, expect, test } from 'vitest';
 import { normalizeKeyword } from '../../../../core/dataset/keywords.ts';
@@ -16,7 +16,7 @@ const value = { source: 1, name: 'value', unit: '°C', type: 'number', scale: 3,
 const time = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 } as const;
 
 describe('schema', () => {
-  test('text columns are not promised and do not count', () => {
+  test('text columns are not committed to and do not count', () => {
     const schema = parseSchema({ columns: [time, value, { source: 4, name: 'note', type: 'text' }] });
     expect(promisedColumns(schema)).toEqual([time, value]);
   });
@@ -63,7 +63,7 @@ describe('schema', () => {
 });
 
 describe('keywords', () => {
-  test('they are normalized, counted once and ordered by their hashes', () => {
+  test('are normalized, deduplicated and sorted by hash', () => {
     const tags = keywordTags([' Temperature', 'MACHINE', 'temperature', 'fa\u0301brica']);
     expect(new Set(tags.map((tag) => tag.keyword))).toEqual(new Set(['temperature', 'machine', 'fábrica']));
     expect(tags.every((tag, index) => index === 0 || (tags[index - 1]?.hash as bigint) < tag.hash)).toBe(true);

@@ -1,7 +1,6 @@
 /**
- * The owner's and the consumer's machines against others who do not play along: whoever brings the owner's transactions first, proxies that
- * lie or refuse, and a price that was claimed before the data was collected. The chain is a stand-in of a few
- * fields; the cryptography is real.
+ * Tests the owner's and buyer's state machines against front-running, dishonest proxies, and a price claimed before delivery. The chain
+ * is simulated and the cryptography is real.
  */
 
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -66,7 +65,7 @@ const networkFile = {
   threshold: 2,
 } as unknown as Network;
 
-/** What the contract holds of the one offer, and what the tests let it say. */
+/** The simulated contract state of the one offer. */
 interface Chain {
   state: OfferState;
   dueAt: bigint;
@@ -74,7 +73,7 @@ interface Chain {
   posted: PostedDelivery[];
   /** The t of n of the recorded grant. */
   recordedSize: { threshold: number; proxies: number };
-  /** Seconds by which deadlines are judged. */
+  /** The chain's time in seconds, for deadlines. */
   now: bigint;
   readonly terms: { grantWindow: bigint; deliverWindow: bigint };
   readonly sent: ContractCall[];
@@ -187,7 +186,7 @@ describe('the owner', () => {
     expect(chain.sent.map(({ method }) => method)).toEqual(['revoke']);
   });
 
-  test('ends wherever it stands when the offer is over', async () => {
+  test('stops in any state once the offer has ended', async () => {
     chain.state = 'revoked';
     for (const state of ['made', 'proved', 'submitted', 'verified', 'accepted'] as const)
       expect(await run({ ...facts, state })).toMatchObject({ state: 'ended', outcome: 'revoked' });
@@ -200,7 +199,7 @@ describe('the owner', () => {
     expect(await run({ ...granted, state: 'grant-made' })).toMatchObject({ state: 'ended', outcome: 'revoked' });
   });
 
-  test('makes a grant that the contract takes up to the last second, however long the windows', async () => {
+  test('makes a grant that the contract accepts until the deadline, for any window length', async () => {
     chain.terms.deliverWindow = 30n * 24n * HOUR;
     const limits: bigint[] = [];
     chain.onSend = ({ method, arguments: values }) => {
@@ -211,7 +210,7 @@ describe('the owner', () => {
     expect(limits[0]).toBeGreaterThanOrEqual(chain.dueAt + 2n * chain.terms.deliverWindow);
   });
 
-  test('goes on when another brought its grant first', async () => {
+  test('continues if a third party submitted its grant first', async () => {
     let delivered = 0;
     chain.onSend = ({ method }) => {
       if (method !== 'grant') return;
@@ -224,7 +223,7 @@ describe('the owner', () => {
     expect(delivered).toBe(3);
   });
 
-  test('does not take a refusal of its own grant for its success', async () => {
+  test('does not treat a refused grant as a success', async () => {
     chain.onSend = () => {
       throw refused('GrantInvalid');
     };
@@ -256,7 +255,7 @@ describe('the owner', () => {
     expect(chain.sent.map(({ method }) => method)).toEqual(['post']);
   });
 
-  test('posts the delivery when half of the time for it is over and the consumer says nothing', async () => {
+  test('posts the delivery if the buyer is silent for half of the delivery time', async () => {
     chain.state = 'granted';
     chain.dueAt = START + 24n * HOUR;
     chain.now = START + 11n * HOUR;
@@ -318,7 +317,7 @@ describe('the owner of a dataset', () => {
       { ...work, keywords: [] },
     );
 
-  test('goes on when another brought its record first, but not with a record that is not its own', async () => {
+  test('continues if a third party submitted its record first, but only if the record matches', async () => {
     chain.onSend = () => {
       throw refused('DatasetAlreadyRecorded');
     };
@@ -333,7 +332,7 @@ describe('the owner of a dataset', () => {
   });
 });
 
-describe('the consumer', () => {
+describe('the buyer', () => {
   const record = {
     datasetId: dataset.sourceContext.datasetId,
     owner,
@@ -432,10 +431,10 @@ describe('the consumer', () => {
   });
   const encoded = () => fragments.map((fragment) => toHex(encodeFragment(engine, fragment)));
 
-  test('opens in spite of a proxy that passes off another grant', async () => {
+  test('opens the data although a proxy returns a false grant', async () => {
     const receiverIdentity = receivingIdentityOf(OFFER).replace(consumer, owner);
     for (const [lie, culprits] of [
-      // Each would end the collecting at the first answer, were it believed: a threshold of one, and another receiver's name.
+      // Both lies would stop the collection at the first answer: a threshold of one, and another receiver.
       [{ grant: { ...grant, threshold: 1 }, context: { ...grantContext, receiverIdentity } }, [1]],
       [{ grant: { ...grant, threshold: 1 } }, [1]],
       [{ context: { ...grantContext, headerHash: `0x${'00'.repeat(32)}` as const } }, [1]],
@@ -445,23 +444,23 @@ describe('the consumer', () => {
     }
   });
 
-  test('opens with what was posted when the proxies are silent', async () => {
+  test('uses the posted fragments if the proxies do not answer', async () => {
     chain.posted = [posted(encoded().slice(0, 2))];
     opens(await run(accepted, [silent, silent, silent]), []);
   });
 
-  test('opens with good fragments among bad ones, and with an earlier posting that a later one would hide', async () => {
+  test('finds valid fragments among invalid ones, and in earlier postings', async () => {
     const [first, second, third] = encoded() as [string, string, string];
     chain.posted = [posted(['0x00', first, first]), posted([second.slice(0, -2), third]), posted(['0x', '0x01'])];
     opens(await run(accepted, [silent, silent, silent]), []);
   });
 
-  test('adds what was posted to what too few proxies gave', async () => {
+  test('combines posted fragments with fragments from proxies', async () => {
     chain.posted = [posted(encoded().slice(2))];
     opens(await run(accepted, [served(0), silent, silent]), []);
   });
 
-  test('blames the owner for a record that says another t or n than the grant, and does not wait for more fragments', async () => {
+  test('blames the owner at once if the recorded t or n differs from the grant', async () => {
     for (const recordedSize of [
       { threshold: 1, proxies: 3 },
       { threshold: 3, proxies: 3 },
@@ -476,13 +475,13 @@ describe('the consumer', () => {
     expect(unpacked).toEqual([]);
   });
 
-  test('blames no proxy for what somebody posted', async () => {
+  test('blames no proxy for posted fragments', async () => {
     const [first, second] = fragments as [(typeof fragments)[number], (typeof fragments)[number]];
     chain.posted = [posted([{ ...first, f: second.f }, second].map((fragment) => toHex(encodeFragment(engine, fragment))))];
     opens(await run(accepted, [silent, silent, served(2)]), []);
   });
 
-  test('still collects what it has paid for, when the price was claimed before', async () => {
+  test('still collects the data after the owner has claimed the price', async () => {
     chain.state = 'paid';
     const work = await run(
       accepted,
@@ -492,7 +491,7 @@ describe('the consumer', () => {
     expect(unpacked).toEqual([toHex(dataset.key)]);
   });
 
-  test('says that the escrow is used up when the contract does not lock another price', async () => {
+  test('reports that the funds are used up if the contract cannot lock another price', async () => {
     chain.state = 'verified';
     chain.onSend = () => {
       const text = { what: 'refused', consequence: '', remedy: '' };
@@ -502,7 +501,7 @@ describe('the consumer', () => {
     expect(chain.sent).toEqual([]);
   });
 
-  test('does not call a trade paid that was refunded', async () => {
+  test('does not report a refunded trade as paid', async () => {
     const received = { ...accepted, state: 'received', key: toHex(dataset.key) } as const;
     for (const outcome of ['refunded', 'revoked'] as const) {
       chain.state = outcome;
@@ -511,7 +510,7 @@ describe('the consumer', () => {
     expect(chain.sent).toEqual([]);
   });
 
-  test('refuses, before the price is locked, a context whose file cannot be the recorded one', async () => {
+  test('refuses a context that does not match the recorded file, before the price is locked', async () => {
     const downloads: string[] = [];
     const leaving = (context: SourceContext) => {
       const header = net.dataset(1).header;
@@ -527,7 +526,7 @@ describe('the consumer', () => {
     expect(downloads).toEqual([]);
   });
 
-  test('names the proxy that changed a fragment and opens with the others, or waits for nobody else and pays nothing', async () => {
+  test('names a proxy that changed a fragment, and pays nothing if the other fragments are too few', async () => {
     const [first, second] = fragments as [(typeof fragments)[number], (typeof fragments)[number]];
     const changed = { ...first, f: second.f };
     opens(await run(accepted, [served(0, { fragment: changed }), served(1), served(2)]), [1]);
@@ -537,13 +536,10 @@ describe('the consumer', () => {
     expect(chain.sent).toEqual([]);
   });
 
-  test.each(['grantHash', 'headerHash'] as const)(
-    'takes no fragment that its proxy signed for another %s, and names the proxy',
-    async (field) => {
-      const statement = { [field]: `0x${'77'.repeat(32)}` };
-      opens(await run(accepted, [served(0, { statement }), served(1), served(2)]), [1]);
-    },
-  );
+  test.each(['grantHash', 'headerHash'] as const)('refuses a fragment signed for another %s, and names the proxy', async (field) => {
+    const statement = { [field]: `0x${'77'.repeat(32)}` };
+    opens(await run(accepted, [served(0, { statement }), served(1), served(2)]), [1]);
+  });
 
   describe('before it pays', () => {
     const header = encodeHeader(engine, dataset.header);
@@ -556,7 +552,7 @@ describe('the consumer', () => {
     const gone = proxyPort({ getHeader: () => Promise.reject(serviceError('SERVICE_UNREACHABLE')) });
     const fetched = async (ports: readonly ProxyPort[]) => {
       chain.state = 'verified';
-      // The PKG of this scene does not answer, so the purchase stops once it is fetched.
+      // The PKG does not answer in this test, so the purchase stops after the download.
       await run({ ...facts, state: 'found' }, ports).catch((error: Error) => {
         if (error.message !== 'asked') throw error;
       });
@@ -575,7 +571,7 @@ describe('the consumer', () => {
       expect(await fetched(ports)).toMatchObject({ state: 'fetched', faultyProxies: [2] });
     });
 
-    test('tells of a lie rather than of a silence when no proxy is left, and can be repeated', async () => {
+    test('reports the lying proxy rather than a silent one if all fail, and can retry', async () => {
       await expect(fetched([holding({ header: otherHeader }), gone])).rejects.toMatchObject({
         code: 'HEADER_NOT_RECORDED',
         data: { proxy: 1 },

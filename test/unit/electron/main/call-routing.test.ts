@@ -1,4 +1,4 @@
-/** The routing of windows' calls: what passes, to whom, with what added, and what a window is told of the rest. */
+/** Tests how main validates the window's calls, routes them to services and reports errors. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { contract } from '../../../../electron/ipc-contract.ts';
@@ -35,12 +35,12 @@ function routing(
   return { asked, lines, tasks, perform: (channel: unknown, value: unknown, window = '1') => calls.perform(window, channel, value) };
 }
 
-test('a call of main is answered by main', async () => {
+test('main answers its own channels', async () => {
   const { perform } = routing({ 'app.copy': ({ text }) => (text === 'hello' ? {} : Promise.reject(new TypeError('other text'))) });
   expect(await perform('app.copy', { text: 'hello' })).toEqual({ ok: true, value: {} });
 });
 
-test('while locked, only the installation and its lock answer', async () => {
+test('only the installation and lock channels answer while the app is locked', async () => {
   const locked = () => {
     throw new AppError('LOCKED', { what: 'Vouchsafe is locked.', consequence: 'Nothing was done.', remedy: 'Unlock it.' });
   };
@@ -72,13 +72,13 @@ test.each([
   ['a field more', { id: 'task0001', force: true }],
   ['a field less', {}],
   ['nothing', undefined],
-])('a request with %s reaches nobody', async (_, value) => {
+])('a request with %s is not forwarded', async (_, value) => {
   const { perform, asked } = routing({ 'app.cancelTask': () => ({}) });
   expect(await perform('app.cancelTask', value)).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });
   expect(asked).toEqual([]);
 });
 
-test('a request that is too large, or is no JSON, is refused before it is looked at', async () => {
+test('an oversized or non-JSON request is refused before validation', async () => {
   const { perform } = routing({ 'app.copy': () => ({}) });
   expect(await perform('app.copy', { text: 'x'.repeat(2 << 20) })).toMatchObject({ ok: false, error: { code: 'REQUEST_REFUSED' } });
   const circle: Record<string, unknown> = {};
@@ -86,7 +86,7 @@ test('a request that is too large, or is no JSON, is refused before it is looked
   expect(await perform('app.copy', circle)).toMatchObject({ ok: false, error: { code: 'REQUEST_REFUSED' } });
 });
 
-test('a file goes to the service as its path, and comes back as the token that the window knows', async () => {
+test('a file token becomes a path for the service, and a token again for the window', async () => {
   const inspection = {
     header: [],
     rows: 1,
@@ -103,7 +103,7 @@ test('a file goes to the service as its path, and comes back as the token that t
   expect(tasks.views()).toMatchObject([{ kind: 'file.inspect', subject: 'pump.csv', state: 'done' }]);
 });
 
-test('a page of a table is asked for in the home of the active profile', async () => {
+test('a table page is read from the home of the active profile', async () => {
   const table = { totalRows: 0, columns: [], offset: 0, rows: [] };
   const { perform, asked } = routing({}, () => table);
   const request = { place: { kind: 'own', datasetId: id }, offset: 0, count: 10 };
@@ -111,7 +111,7 @@ test('a page of a table is asked for in the home of the active profile', async (
   expect(asked).toEqual([{ service: 'the-data', method: 'table.rows', value: { ...request, home: '/homes/ada' } }]);
 });
 
-test('where to save is asked before the vault is', async () => {
+test('the save dialog opens before the vault is called', async () => {
   const { perform, asked } = routing({}, (_, method, value) =>
     method === 'received.list' ? [] : { path: (value as { path: string }).path },
   );
@@ -130,7 +130,7 @@ test.each([
   ['..csv', 'csv.csv'],
   ['readings.bat', 'readings.bat.csv'],
   ['report', 'report.csv'],
-])('a received file that its owner called %s is proposed as %s', async (fileName, proposed) => {
+])('a received file named %s gets the suggested name %s', async (fileName, proposed) => {
   const received = {
     offerId: '3',
     requestId: id,
@@ -149,20 +149,20 @@ test.each([
   expect(await perform('received.save', { offerId: '3' })).toEqual({ ok: true, value: { path: `/saved/${proposed}` } });
 });
 
-test("a call about an own network goes to that network's operator", async () => {
+test("a call about a hosted network goes to that network's operator service", async () => {
   const { perform, asked } = routing({}, () => []);
   await perform('ownNetwork.applications', { networkId });
   expect(asked).toMatchObject([{ service: `operator-${networkId}`, method: 'ownNetwork.applications' }]);
 });
 
-test('an answer of another shape does not pass; its fault is noted, its content is not', async () => {
+test('a malformed answer is refused and logged without its content', async () => {
   const { perform, lines } = routing({}, () => ({ blockNumber: 'secret text' }));
   expect(await perform('requirement.reclaim', { requestId: id })).toMatchObject({ ok: false, error: { code: 'PROGRAM_FAULT' } });
   expect(lines.join()).toContain('blockNumber');
   expect(lines.join()).not.toContain('secret text');
 });
 
-test('an error of a service reaches the window in its words, and its task', async () => {
+test("a service's error message reaches the window and the task", async () => {
   const locked = new AppError('LOCKED', { what: 'Locked.', consequence: 'None.', remedy: 'Unlock.' });
   const { perform, tasks } = routing({}, () => Promise.reject(locked));
   expect(await perform('requirement.reclaim', { requestId: id })).toMatchObject({ ok: false, error: { code: 'LOCKED', what: 'Locked.' } });
@@ -183,7 +183,7 @@ test.each([
   expect(tasks.views()).toMatchObject([{ kind: channel, subject: '3', about }]);
 });
 
-test('a window that asks without end is told to wait, and another one is not', async () => {
+test('a window that sends too many calls is throttled, and other windows are not', async () => {
   const { perform } = routing({ 'app.tasks': () => [] });
   const answers = await Promise.all(Array.from({ length: 1000 }, () => perform('app.tasks', {})));
   expect(answers.filter(({ ok }) => ok).length).toBeGreaterThan(100);
@@ -191,6 +191,6 @@ test('a window that asks without end is told to wait, and another one is not', a
   expect(await perform('app.tasks', {}, '2')).toMatchObject({ ok: true });
 });
 
-test('every channel has an answerer that there is', () => {
+test('every channel has an existing handler', () => {
   expect([...new Set(Object.values(contract).map(({ answeredBy }) => answeredBy))].sort()).toEqual(['data', 'main', 'operator', 'vault']);
 });

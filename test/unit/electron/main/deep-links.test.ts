@@ -1,4 +1,4 @@
-/** Links of the scheme vouchsafe:, good and bad. */
+/** Tests valid and invalid `vouchsafe:` links. */
 import { describe, expect, test } from 'vitest';
 import { readLink } from '../../../../electron/main/deep-links.ts';
 import { linkAmong, wordsWithoutLongLink } from '../../../../electron/main/link-scheme.ts';
@@ -6,20 +6,20 @@ import { linkAmong, wordsWithoutLongLink } from '../../../../electron/main/link-
 const id = `0x${'ab'.repeat(32)}`;
 
 describe('a link', () => {
-  test('is about its thing, from the side of the profile', () => {
+  test("opens its request or offer in the profile's role", () => {
     expect(readLink(`vouchsafe://requirement/${id}`, ['owner'])).toEqual({ about: { kind: 'requirement', id, side: 'owner' } });
     expect(readLink(`vouchsafe://requirement/${id}`, ['consumer'])).toEqual({ about: { kind: 'requirement', id, side: 'consumer' } });
     expect(readLink('vouchsafe://offer/17', ['owner', 'consumer'])).toEqual({ about: { kind: 'offer', id: '17', side: 'owner' } });
     expect(readLink('vouchsafe://offer/17/', [])).toEqual({ about: { kind: 'offer', id: '17', side: 'consumer' } });
   });
 
-  test('of a network invites to join it, with nothing but its signer and name', () => {
+  test('to a network is an invitation with only a signer and a name', () => {
     const invitation = { signer: id, name: 'Harbour data' };
     expect(readLink(`vouchsafe://network?signer=${id}&name=Harbour%20data`, [])).toEqual({ invitation });
     expect(readLink(`vouchsafe://network?signer=${id}`, [])).toEqual({ invitation: { signer: id, name: null } });
   });
 
-  test('has its name shown with every character in it', () => {
+  test('shows hidden characters in its name', () => {
     expect(readLink(`vouchsafe://network?signer=${id}&name=${encodeURIComponent('Harbour\u202e')}`, [])).toEqual({
       invitation: { signer: id, name: 'Harbour\ufffd' },
     });
@@ -45,19 +45,19 @@ describe('a link', () => {
     ['a network with a field twice', `vouchsafe://network?signer=${id}&signer=${id}`],
     ['a network with an overlong name', `vouchsafe://network?signer=${id}&name=${'x'.repeat(81)}`],
     ['far too many characters', `vouchsafe://offer/${'1'.repeat(2000)}`],
-  ])('with %s is refused in words', (_, link) => {
+  ])('with %s is refused with a reason', (_, link) => {
     expect(() => readLink(link, ['owner'])).toThrow(expect.objectContaining({ code: 'LINK_INVALID' }));
   });
 });
 
-test('a link to a thing is not followed where no profile could see it, one to a network is', () => {
+test('only network links are followed if there is no profile', () => {
   const needsProfile = expect.objectContaining({ code: 'LINK_NEEDS_PROFILE' });
   expect(() => readLink('vouchsafe://offer/17', null)).toThrow(needsProfile);
   expect(() => readLink(`vouchsafe://requirement/${id}`, null)).toThrow(needsProfile);
   expect(readLink(`vouchsafe://network?signer=${id}`, null)).toEqual({ invitation: { signer: id, name: null } });
 });
 
-test('a link that is too long to be handed to a running app is cut off, and nothing else', () => {
+test('a link too long to pass to a running app is truncated, and other arguments are kept', () => {
   const long = `vouchsafe://offer/${'1'.repeat(50_000)}`;
   expect(wordsWithoutLongLink(['/usr/bin/vouchsafe', '--flag', long])).toEqual(['/usr/bin/vouchsafe', '--flag', 'vouchsafe:']);
   expect(wordsWithoutLongLink(['/usr/bin/vouchsafe', `--flag=${'1'.repeat(2000)}`, 'vouchsafe://offer/1'])).toBeNull();
@@ -65,7 +65,7 @@ test('a link that is too long to be handed to a running app is cut off, and noth
   expect(() => readLink('vouchsafe:', ['owner'])).toThrow(expect.objectContaining({ code: 'LINK_INVALID' }));
 });
 
-test('the link is found among the arguments of a start', () => {
+test('the link is found among the command-line arguments', () => {
   expect(linkAmong(['/usr/bin/vouchsafe', '--flag', 'vouchsafe://offer/1'])).toBe('vouchsafe://offer/1');
   expect(linkAmong(['/usr/bin/vouchsafe', '/home/someone/vouchsafe'])).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-/** The diagnostics bundle: it helps, and tells nobody who the user is. */
+/** The diagnostics bundle must help with debugging without identifying the user. */
 import { expect, test } from 'vitest';
 import { type DiagnosticsInput, diagnosticsText, logsText } from '../../../../electron/main/diagnostics.ts';
 import { emptyInstallation } from '../../../../electron/main/installation.ts';
@@ -23,19 +23,19 @@ const input: DiagnosticsInput = {
   ],
 };
 
-test('versions, states and lines are in it', () => {
+test('the bundle contains versions, states and log lines', () => {
   const bundle = JSON.parse(diagnosticsText(input, home));
   expect(bundle).toMatchObject({ versions: { vouchsafe: '0.1.0' }, services: [{ kind: 'vault', state: 'failing', restarts: 4 }] });
   expect(bundle.logs[0]).toBe('1970-01-01T00:00:00.000Z data: cannot read <home>/measurements/pump.csv');
 });
 
-test('neither the user, nor addresses, ids or words of a phrase are', () => {
+test('the bundle omits the user name, addresses, ids and recovery words', () => {
   const text = diagnosticsText(input, home);
   for (const secret of ['ada', address.slice(2), '0123456789abcdef0123', 'abandon', '123456789012345678901234567890'])
     expect(text).not.toContain(secret);
 });
 
-test('a log that is passed on holds its lines, and as little of whom they are about', () => {
+test('an exported log keeps its lines and omits identifying details', () => {
   const text = logsText(input.logs, home);
   expect(text.split('\n')).toHaveLength(input.logs.length + 1);
   expect(text).toContain('1970-01-01T00:00:00.000Z data: cannot read <home>/measurements/pump.csv\n');

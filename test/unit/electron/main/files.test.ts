@@ -1,4 +1,4 @@
-/** Files that were chosen or dropped: which get a token, and what the others are told. */
+/** Tests which chosen or dropped files get a token, and the errors for the others. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ test('a file gets a token that stands for its path', async () => {
   expect(files.get(file.token)).toEqual(file);
 });
 
-test('what was read of a file to be shown is what is used, whatever becomes of the file', async () => {
+test('the previewed contents of a file are used, even if the file changes later', async () => {
   const files = new ChosenFiles();
   const path = join(folder, 'network.json');
   writeFileSync(path, 'of the harbour');
@@ -43,7 +43,7 @@ test('what was read of a file to be shown is what is used, whatever becomes of t
   expect(() => files.text('othertoken', read)).toThrow(expect.objectContaining({ code: 'FILE_TOKEN_UNKNOWN' }));
 });
 
-test('a network file that is gone when it is read is told of', async () => {
+test('a network file that disappears before it is read is reported', async () => {
   await expect(readNetworkText(join(folder, 'unplugged.json'))).rejects.toMatchObject({ code: 'FILE_UNREADABLE' });
 });
 
@@ -56,12 +56,12 @@ test.each([
   await expect(new ChosenFiles().add(join(folder, name))).rejects.toMatchObject({ code });
 });
 
-test('what has no path of its own, and a device, are refused', async () => {
+test('devices and files without a path are refused', async () => {
   await expect(new ChosenFiles().add('data.csv')).rejects.toMatchObject({ code: 'FILE_MISSING' });
   await expect(new ChosenFiles().add('/dev/null')).rejects.toMatchObject({ code: 'FILE_NOT_PLAIN' });
 });
 
-test('a token is good until a thousand newer ones are, or until all are forgotten', async () => {
+test('a token expires after 1,000 newer tokens, or when all are cleared', async () => {
   const files = new ChosenFiles();
   const path = join(folder, 'data.csv');
   const first = await files.add(path);

@@ -1,4 +1,4 @@
-/** Main's small files: whole or absent, for this user alone, and a window's place that is lost does no harm. */
+/** Tests main's settings files. They are private and written atomically, and a lost window position is harmless. */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const place = { x: 1, y: 2, width: 1280, height: 820, maximized: false };
 
-test('the installation is read back as it was written, and a disk that refuses is told of in words', () => {
+test('the installation survives a round trip, and a disk error is reported', () => {
   const { store, unreadable } = openInstallationFile(folder);
   expect(unreadable).toBeNull();
   expect(store.read()).toBeUndefined();
@@ -28,7 +28,7 @@ test('the installation is read back as it was written, and a disk that refuses i
   expect(() => openInstallationFile(occupied)).toThrow(expect.objectContaining({ code: 'DISK_NOT_WRITABLE' }));
 });
 
-test("the window's place is kept, and a file that is broken, foreign or cannot be written is as good as none", () => {
+test('the window position is saved, and a broken, foreign or unwritable file is ignored', () => {
   keepPlace(folder, place);
   expect(keptPlace(folder)).toEqual(place);
   for (const text of ['{"main": ', 'null', '{"main": null}', '{"main": {"x": "1"}}', JSON.stringify({ main: { ...place, width: 1 } })]) {
@@ -40,7 +40,7 @@ test("the window's place is kept, and a file that is broken, foreign or cannot b
   expect(keptPlace(occupied)).toBeUndefined();
 });
 
-test('the theme that the user chose is known before the app is there', () => {
+test('the chosen theme can be read before the app is ready', () => {
   expect(chosenTheme(folder)).toBe('system');
   const { store } = openInstallationFile(folder);
   store.write({ ...emptyInstallation, settings: { ...emptyInstallation.settings, theme: 'dark' } });

@@ -1,4 +1,4 @@
-/** What an installation remembers, and what becomes of a file of it that cannot be read. */
+/** Tests the installation's stored state, and the handling of an unreadable state file. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ const profile = {
   lastBackupAtMs: null,
 };
 
-test('what is changed is kept, and told', () => {
+test('a change is saved and announced', () => {
   let kept: InstallationState | undefined;
   let changes = 0;
   const store = {
@@ -52,7 +52,7 @@ test('what is changed is kept, and told', () => {
   expect(again.state).toEqual(kept);
 });
 
-test('what does not fit the schema is not kept', () => {
+test('a change that violates the schema is not saved', () => {
   const written: unknown[] = [];
   const installation = new Installation(
     { read: () => undefined, write: (state) => written.push(state), setAside: () => '' },
@@ -63,7 +63,7 @@ test('what does not fit the schema is not kept', () => {
   expect(installation.state).toEqual(emptyInstallation);
 });
 
-test('a good file, a fresh one and none stay where they are', () => {
+test('a valid, new or missing file is not moved aside', () => {
   expect(setAsideIfUnreadable(file, 5)).toBeNull();
   for (const content of [{}, { state: emptyInstallation }]) {
     writeFileSync(file, JSON.stringify(content));

@@ -1,4 +1,4 @@
-/** The lock: how the sealing key is made, kept and opened, with and without a keychain, and what a reset keychain says. */
+/** Tests how the sealing key is created, stored and unlocked, with a working, missing or reset keychain. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { english } from '../../../../core/base/sentence.ts';
@@ -8,7 +8,7 @@ import { emptyInstallation, Installation } from '../../../../electron/main/insta
 import { Lock, tryDelayMs } from '../../../../electron/main/lock.ts';
 import type { PassphraseSealing, SystemKeychain } from '../../../../electron/main/sealing-key.ts';
 
-/** Seals by putting a mark of this very keychain before the text. */
+/** A fake keychain that "seals" a text by prefixing `mark`. */
 function keychain(mark: string, available = true): SystemKeychain {
   return {
     available,
@@ -31,7 +31,7 @@ const sealing: PassphraseSealing = {
   },
 };
 
-/** An installation whose user types the given texts, one after the other; closes the window when there are none left. */
+/** Simulates a user who types the queued texts in order, and closes the prompt when none are left. */
 function installation(system: SystemKeychain) {
   const texts: string[] = [];
   const asked: SecretPurpose[] = [];
@@ -42,7 +42,7 @@ function installation(system: SystemKeychain) {
   let isPatient = false;
   let dismiss: (() => void) | undefined;
   let locking = async (): Promise<void> => undefined;
-  /** From now on the user leaves questions open. */
+  /** Makes the user leave later prompts open. */
   const wait = () => {
     isPatient = true;
   };
@@ -77,7 +77,7 @@ function installation(system: SystemKeychain) {
   const replace = (next: SystemKeychain) => {
     current = next;
   };
-  /** What is done while services end. */
+  /** Sets a step to run while the services are stopping. */
   const whileLocking = (step: () => Promise<void>) => {
     locking = step;
   };
@@ -100,7 +100,7 @@ test('with a keychain the key needs no passphrase', async () => {
   expect(told).toEqual(['unlocked', 'locking', 'unlocked']);
 });
 
-test('without one the user is told why a passphrase is needed, and a wrong one can be corrected', async () => {
+test('without a keychain, the prompt explains the passphrase and allows a retry', async () => {
   const { lock, asked, texts, problems, state } = installation(keychain('none', false));
   texts.push('short', 'correct horse');
   await lock.begin(false);
@@ -115,7 +115,7 @@ test('without one the user is told why a passphrase is needed, and a wrong one c
   expect(lock.key()).toEqual(key);
 });
 
-test('who closes the question stays where he was', async () => {
+test('closing the prompt changes nothing', async () => {
   const { lock, texts } = installation(keychain('none', false));
   await expect(lock.begin(false)).rejects.toMatchObject({ name: 'AbortError' });
   expect(lock.state).toBe('first-start');
@@ -126,7 +126,7 @@ test('who closes the question stays where he was', async () => {
   expect(lock.state).toBe('locked');
 });
 
-test('a reset keychain is told apart from a wrong passphrase, before one is asked for, and nothing is replaced', async () => {
+test('a reset keychain is reported before the passphrase prompt, and nothing is replaced', async () => {
   const { lock, texts, asked, state, replace } = installation(keychain('mine'));
   texts.push('correct horse');
   await lock.begin(true);
@@ -148,7 +148,7 @@ test('a reset keychain is told apart from a wrong passphrase, before one is aske
   expect(lock.state).toBe('unlocked');
 });
 
-test('a passphrase can be added, changed and taken away; the key stays the same', async () => {
+test('adding, changing or removing a passphrase keeps the key', async () => {
   const { lock, texts, state } = installation(keychain('mine'));
   await lock.begin(false);
   const key = lock.key();
@@ -165,14 +165,14 @@ test('a passphrase can be added, changed and taken away; the key stays the same'
   expect(lock.key()).toEqual(key);
 });
 
-test('a passphrase stays where there is nothing else', async () => {
+test('the passphrase cannot be removed without a keychain', async () => {
   const { lock, texts } = installation(keychain('none', false));
   texts.push('correct horse');
   await lock.begin(true);
   await expect(lock.removePassphrase()).rejects.toMatchObject({ code: 'KEYCHAIN_UNAVAILABLE' });
 });
 
-test('a copy of the key that someone got is not erased by locking, and theirs does not change the lock', async () => {
+test('each caller gets an independent copy of the key', async () => {
   const { lock } = installation(keychain('mine'));
   await lock.begin(false);
   const copy = lock.key();
@@ -180,7 +180,7 @@ test('a copy of the key that someone got is not erased by locking, and theirs do
   expect(lock.key().some((byte) => byte !== 0)).toBe(true);
 });
 
-test('it locks when nobody was there for long enough, at sleep, and when the desktop is locked', () => {
+test('the app locks after the idle time, on sleep, and with the desktop', () => {
   let idleSeconds = 0;
   let minutes = 5;
   let locked = 0;
@@ -207,7 +207,7 @@ test('it locks when nobody was there for long enough, at sleep, and when the des
   expect(locked).toBe(3);
 });
 
-test('it locks each time that the screen becomes locked without an event', async () => {
+test('the app detects each screen lock, even without an event', async () => {
   const screen = [false, true, true, false, true];
   const lockedAt: number[] = [];
   let look = 0;
@@ -221,7 +221,7 @@ test('it locks each time that the screen becomes locked without an event', async
   expect(lockedAt).toEqual([1, 4]);
 });
 
-test('a key that the system lost can be left behind, and no other', async () => {
+test('starting over is allowed only if the keychain lost the key', async () => {
   const { lock, state, told, replace } = installation(keychain('mine'));
   const notLost = expect.objectContaining({ code: 'KEY_NOT_LOST' });
   await lock.begin(false);
@@ -237,7 +237,7 @@ test('a key that the system lost can be left behind, and no other', async () => 
   expect(lock.state).toBe('unlocked');
 });
 
-test('a question that was left open does not keep it from locking', async () => {
+test('an open prompt does not prevent locking', async () => {
   const { lock, wait } = installation(keychain('mine'));
   await lock.begin(false);
   wait();
@@ -248,14 +248,14 @@ test('a question that was left open does not keep it from locking', async () => 
   expect(lock.state).toBe('locked');
 });
 
-test('nobody gets the key any more while the services of those who had it end', async () => {
+test('the key is unavailable while services stop for a lock', async () => {
   const { lock, whileLocking } = installation(keychain('mine'));
   await lock.begin(false);
   const ends = Promise.withResolvers<void>();
   whileLocking(() => ends.promise);
   const locked = lock.lock();
   await new Promise((resolve) => setImmediate(resolve));
-  // A service that is asked for now would be started after those that end, and outlive the lock with the key.
+  // A service started now would miss the shutdown and keep the key after locking.
   expect(() => lock.key()).toThrow(expect.objectContaining({ code: 'LOCKED' }));
   expect(lock.state).toBe('locked');
   const unlocking = lock.unlock();
@@ -266,7 +266,7 @@ test('nobody gets the key any more while the services of those who had it end', 
   expect(lock.state).toBe('unlocked');
 });
 
-test('locks from before an unlock do not undo it', async () => {
+test('earlier lock requests do not undo a later unlock', async () => {
   const { lock, texts, wait } = installation(keychain('mine'));
   texts.push('correct horse');
   await lock.begin(true);
@@ -274,19 +274,19 @@ test('locks from before an unlock do not undo it', async () => {
   wait();
   const left = expect(lock.unlock()).rejects.toMatchObject({ name: 'AbortError' });
   await new Promise((resolve) => setImmediate(resolve));
-  // Nobody is there: the auto-lock says so every few seconds.
+  // While the user is idle, the auto-lock fires every few seconds.
   await Promise.all([lock.lock(), lock.lock(), left]);
   texts.push('correct horse');
   await lock.unlock();
   expect(lock.state).toBe('unlocked');
 });
 
-test('whoever goes on guessing waits longer each time, and who knows it begins anew', async () => {
+test('the delay grows with wrong passphrases and resets after the right one', async () => {
   const { lock, texts, waits, problems } = installation(keychain('none', false));
   texts.push('correct horse');
   await lock.begin(false);
   await lock.lock();
-  // Closing the question and opening it again starts nothing anew.
+  // Reopening the prompt does not reset the delay.
   texts.push('wrong', 'wrong', 'wrong');
   await expect(lock.unlock()).rejects.toMatchObject({ name: 'AbortError' });
   texts.push('wrong', 'wrong', 'correct horse');

@@ -1,14 +1,14 @@
-/** What the secret window is told of typed words, and that no answer repeats any of them. */
+/** Tests the secret window's input checks. No message may quote a typed word. */
 import { expect, test } from 'vitest';
 import { english, type Said } from '../../../../core/base/sentence.ts';
 import { confirmationProblem, passphraseProblem, phraseProblem, rehearsalProblem } from '../../../../electron/main/phrase-checks.ts';
 
 const phrase = `${'abandon '.repeat(23)}art`;
-/** The problem in words. */
+/** Returns the problem as English text. */
 const words = (problem: Said | null) => (problem === null ? null : english(problem));
 const mixed = Array.from({ length: 24 }, (_, place) => `word${String.fromCharCode(97 + place)}`).join(' ');
 
-test('a phrase is taken in any case and spacing, and refused by the number of its word', async () => {
+test('a phrase is accepted in any case and spacing, and a wrong word is reported by position', async () => {
   expect(await phraseProblem(`  ${phrase.toUpperCase().replaceAll(' ', '  ')}\n`)).toBeNull();
   expect(words(await phraseProblem('abandon art'))).toContain('2 words');
   const typo = words(await phraseProblem(phrase.replace('art', 'artichoke5')));
@@ -17,7 +17,7 @@ test('a phrase is taken in any case and spacing, and refused by the number of it
   expect(words(await phraseProblem('abandon '.repeat(24)))).toContain('checksum');
 });
 
-test('three words are compared with their places', () => {
+test('three words are checked against their positions in the phrase', () => {
   const places = [2, 7, 23];
   expect(confirmationProblem(mixed, places, 'wordc wordh wordx')).toBeNull();
   expect(confirmationProblem(mixed, places, ' WORDC,wordh, wordx ')).toBeNull();
@@ -33,7 +33,7 @@ test('a rehearsal names the first word that is wrong', () => {
   expect(words(rehearsalProblem(mixed, 'worda wordb'))).toContain('2');
 });
 
-test('a passphrase needs some length and has a limit', async () => {
+test('a passphrase has a minimum and a maximum length', async () => {
   expect(words(await passphraseProblem('1234567'))).toContain('7 characters');
   expect(await passphraseProblem('12345678')).toBeNull();
   expect(words(await passphraseProblem('x'.repeat(1025)))).toContain('at most 1024');

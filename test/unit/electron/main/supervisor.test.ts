@@ -1,4 +1,4 @@
-/** The supervisor: with processes of the test's own making, that answer, die, and hear what they are told. */
+/** Tests the supervisor with fake processes that answer, crash or refuse to start. */
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -7,7 +7,7 @@ import { ServiceLogs } from '../../../../electron/main/service-logs.ts';
 import { type ServicePlan, type ServiceProcess, Services } from '../../../../electron/main/supervisor.ts';
 import type { ServiceKind } from '../../../../electron/views.ts';
 
-/** What a process does with what it is told. */
+/** How a fake process handles a message. */
 type Behaviour = (process: FakeProcess, message: { readonly kind?: string; readonly id?: number; readonly name?: string }) => void;
 
 class FakeProcess extends EventEmitter implements ServiceProcess {
@@ -46,17 +46,17 @@ class FakeProcess extends EventEmitter implements ServiceProcess {
   }
 }
 
-/** Starts, and echoes whatever it is asked. */
+/** Starts and echoes every call. */
 const obedient: Behaviour = (process, { kind, id, name }) => {
   if (kind !== 'call') return;
   if (name === 'stop') process.die(0);
   else process.answer(id, { ok: true, value: name });
 };
-/** Ends at each start. */
+/** Exits at every start. */
 const dying: Behaviour = (process, { kind }) => {
   if (kind === 'call') process.die();
 };
-/** Says why it cannot start. */
+/** Reports a start-up error. */
 const refusing: Behaviour = (process, { id, name }) => {
   const error = { code: 'HOME_IN_USE', what: 'In use.', consequence: 'None.', remedy: 'Close it.', data: {} };
   if (name === 'start') process.answer(id, { ok: false, error });
@@ -105,7 +105,7 @@ test('a service is forked once, gets its configuration, and answers', async () =
   expect(services.views()).toMatchObject([{ id: 'data', state: 'running', restarts: 0, error: null }]);
 });
 
-test('a service that dies is started again, with a configuration made anew; calls wait for it', async () => {
+test('a crashed service restarts with a fresh configuration, and calls wait for it', async () => {
   const { services, forked } = supervisor();
   let made = 0;
   await services.start(plan({ configuration: () => ({ start: ++made }) }));
@@ -117,7 +117,7 @@ test('a service that dies is started again, with a configuration made anew; call
   expect(forked[1]?.heard[0]).toMatchObject({ value: { start: 2 } });
 });
 
-test('a call that was open when a service died fails in words', async () => {
+test('a pending call fails with a clear error if its service crashes', async () => {
   const { services, forked } = supervisor(() => (process, message) => {
     if (message.name === 'start') obedient(process, message);
   });
@@ -129,7 +129,7 @@ test('a call that was open when a service died fails in words', async () => {
   await failed;
 });
 
-test('a service that dies at each start is left alone after the fourth time, and the rest goes on', async () => {
+test('a service is not restarted after its fourth crash, and other services continue', async () => {
   const { services, forked, logs } = supervisor((kind) => (kind === 'prover' ? dying : obedient));
   await services.start(plan());
   const failed = expect(services.start(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
@@ -140,7 +140,7 @@ test('a service that dies at each start is left alone after the fourth time, and
   expect(services.views()[1]?.error?.code).toBe('SERVICE_FAILING');
   await expect(services.call('prover', 'perform', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
   expect(await services.call('data', 'table.rows', {})).toBe('table.rows');
-  // Windows that ask for it again and again do not start it again and again; whoever says so does.
+  // Calls from a window do not restart a failed service. Only an explicit restart does.
   await expect(services.start(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
   expect(forked.length).toBe(1 + 4);
   const failedAgain = expect(services.startAnew(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
@@ -150,7 +150,7 @@ test('a service that dies at each start is left alone after the fourth time, and
   expect(logs.lines('prover').length).toBeGreaterThan(3);
 });
 
-test('deaths far apart are no failing', async () => {
+test('crashes that are far apart do not mark a service as failed', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   for (let death = 0; death < 8; death++) {
@@ -160,7 +160,7 @@ test('deaths far apart are no failing', async () => {
   expect(services.views()).toMatchObject([{ state: 'running', restarts: 8 }]);
 });
 
-test('a person may start a service again as often as they like', async () => {
+test('manual restarts are unlimited', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   for (let time = 0; time < 8; time++) {
@@ -171,7 +171,7 @@ test('a person may start a service again as often as they like', async () => {
   expect(services.views()).toMatchObject([{ state: 'running', error: null }]);
 });
 
-test('a service that says why it cannot start is not tried again by itself, but when someone needs it or asks', async () => {
+test('a service that reports a start-up error is retried only on demand', async () => {
   let behaviour = refusing;
   const { services, forked } = supervisor(() => behaviour);
   await expect(services.start(plan())).rejects.toMatchObject({ code: 'HOME_IN_USE' });
@@ -201,7 +201,7 @@ test('a service without its key waits for the unlock', async () => {
   expect(services.stateOf('pkg-1')).toBe('running');
 });
 
-test('why a service could not go on is in its error', async () => {
+test('the error of a failed service includes the reason', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   for (let death = 0; death < 4; death++) {
@@ -215,7 +215,7 @@ test('why a service could not go on is in its error', async () => {
   expect(english(error?.what ?? '')).toMatch(/left alone\. The disk is full\.$/);
 });
 
-test('services that work together get the ends of a channel, each time that one of them comes up', async () => {
+test('connected services get a new channel whenever one of them starts', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   const peers = [{ id: 'data', name: 'data' }];
@@ -229,7 +229,7 @@ test('services that work together get the ends of a channel, each time that one 
   expect(vault?.heard.at(-1)).toEqual({ connect: 'data' });
 });
 
-test('a stopped service ends, is forgotten, and answers nobody', async () => {
+test('a stopped service exits, is removed and takes no calls', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   await services.stop('data');
@@ -240,7 +240,7 @@ test('a stopped service ends, is forgotten, and answers nobody', async () => {
   await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_STOPPED' });
 });
 
-test('a service that is wanted again while it ends is started when it has ended', async () => {
+test('a service requested while it is stopping starts after it has exited', async () => {
   const slow: Behaviour = (process, message) => void setTimeout(() => obedient(process, message), message.name === 'stop' ? 5000 : 0);
   const { services, forked } = supervisor(() => slow);
   const starting = services.start(plan());
@@ -256,7 +256,7 @@ test('a service that is wanted again while it ends is started when it has ended'
   expect(forked).toHaveLength(2);
 });
 
-test('a service that does not end by itself is ended', async () => {
+test('a service that does not exit is killed', async () => {
   const deaf: Behaviour = (process, message) => {
     if (message.name !== 'stop') obedient(process, message);
   };
@@ -268,7 +268,7 @@ test('a service that does not end by itself is ended', async () => {
   expect(services.views()).toEqual([]);
 });
 
-test('the log keeps the last two thousand lines, cut to a bearable length', () => {
+test('the log keeps the last 2,000 lines and truncates long ones', () => {
   const logs = new ServiceLogs();
   for (let line = 0; line < 5000; line++) logs.add(line % 2 === 0 ? 'data' : 'prover', `line ${line}`);
   logs.add('data', 'x'.repeat(10_000));

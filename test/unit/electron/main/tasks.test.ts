@@ -1,4 +1,4 @@
-/** The tasks drawer's registry: what runs, how it ends, and what a vault tells of its own work. */
+/** Tests the registry behind the tasks drawer, for tasks of main and of vaults. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { Tasks } from '../../../../electron/main/tasks.ts';
@@ -23,7 +23,7 @@ function registry() {
 const anOffer = { kind: 'offer', id: '1', side: 'owner' } as const;
 const about = { kind: 'offer.make', subject: 'pump.csv', about: anOffer, cancellable: true } as const;
 
-test('a task shows its progress and its end', async () => {
+test('a task shows its progress and its result', async () => {
   const { tasks, progress } = registry();
   const answer = await tasks.run(about, async ({ onProgress }) => {
     onProgress({ step: 'prove', fraction: 0.5 });
@@ -37,14 +37,14 @@ test('a task shows its progress and its end', async () => {
   expect(tasks.views()).toMatchObject([{ state: 'done', cancellable: false, error: null }]);
 });
 
-test('a task that fails shows the error in words, and so does the caller get it', async () => {
+test('a failed task shows its error and passes it to the caller', async () => {
   const { tasks } = registry();
   const error = new AppError('DISK_FULL', { what: 'The disk is full.', consequence: 'Nothing was lost.', remedy: 'Make room.' });
   await expect(tasks.run(about, () => Promise.reject(error))).rejects.toBe(error);
   expect(tasks.views()).toMatchObject([{ state: 'failed', error: { code: 'DISK_FULL', remedy: 'Make room.' } }]);
 });
 
-test('a cancelled task ends as cancelled; one that cannot be cancelled goes on', async () => {
+test('cancelling stops a task only if it is cancellable', async () => {
   const { tasks } = registry();
   const started = tasks.run(about, ({ id, signal }) => {
     const ended = new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
@@ -59,7 +59,7 @@ test('a cancelled task ends as cancelled; one that cannot be cancelled goes on',
   });
 });
 
-test("a vault's own work is taken over, updated, and cancelled there", () => {
+test("a vault's task is listed, updated, and cancelled in that vault", () => {
   const { tasks, progress } = registry();
   const cancelled: string[] = [];
   const work = {
@@ -83,7 +83,7 @@ test("a vault's own work is taken over, updated, and cancelled there", () => {
   expect(tasks.views()).toEqual([]);
 });
 
-test('what is locked away: main ends its own work, a vault is asked for nothing, and neither is remembered', async () => {
+test("locking cancels only main's tasks, and clears the list", async () => {
   const { tasks } = registry();
   const cancelled: string[] = [];
   const work = { id: 'work0001', kind: 'offer.continue', subject: '7', about: anOffer, error: null, cancellable: true };
@@ -98,7 +98,7 @@ test('what is locked away: main ends its own work, a vault is asked for nothing,
   const offering = tasks.run({ ...about, kind: 'offer.make' }, () => offer.promise);
   tasks.cancelOfMain();
   await backup;
-  // To cancel work of a vault is to pause it, for good: a lock is no wish to stop sharing.
+  // Cancelling would pause the vault's work permanently. A user who locks the app does not want that.
   expect(cancelled).toEqual([]);
   expect(tasks.views().find(({ kind }) => kind === 'offer.make')?.state).toBe('running');
   offer.resolve();
@@ -107,7 +107,7 @@ test('what is locked away: main ends its own work, a vault is asked for nothing,
   expect(tasks.views()).toEqual([]);
 });
 
-test("a vault cannot pass its work off as main's, or as that of another vault", async () => {
+test('a vault cannot report a task in the name of main or another vault', async () => {
   const { tasks } = registry();
   const work = { kind: 'offer.continue', subject: 'forged', about: null, error: null, cancellable: true, state: 'done', progress: null };
   const cancelled: string[] = [];
@@ -122,7 +122,7 @@ test("a vault cannot pass its work off as main's, or as that of another vault", 
   expect(cancelled).toEqual(['ada']);
 });
 
-test('what a vault worked on is forgotten with its process, and nothing else is', async () => {
+test("only a vault's own tasks are removed when its process exits", async () => {
   const { tasks } = registry();
   const work = { kind: 'dataset.publish', subject: 'pump', about: null, progress: null, error: null, cancellable: true };
   const note = (service: string, id: string, state: string) => tasks.noteWork(service, { ...work, id, state }, () => undefined);
@@ -136,7 +136,7 @@ test('what a vault worked on is forgotten with its process, and nothing else is'
   expect(tasks.views()).toHaveLength(3);
 });
 
-test('only so many ended tasks are remembered, and none that runs is forgotten', async () => {
+test('the list limits finished tasks and keeps all running ones', async () => {
   const { tasks } = registry();
   const endless = Promise.withResolvers<void>();
   const running = tasks.run({ ...about, subject: 'runs' }, () => endless.promise);

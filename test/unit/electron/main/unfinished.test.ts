@@ -1,4 +1,4 @@
-/** Folders that are being made: marked until the installation knows them, and removed at the next start where it does not. */
+/** A new folder is marked as unfinished until the installation records it. The next start removes marked folders that were not recorded. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ function fill(id: string): void {
   writeFileSync(join(parent, id, 'data'), 'of somebody');
 }
 
-test('what was made stays without its mark, and what failed leaves nothing', async () => {
+test('a finished folder loses its mark, and a failed one is removed', async () => {
   await whileMaking(join(parent, 'made'), async () => fill('made'), nothingToUndo);
   const undone: string[] = [];
   const fail = async () => {
@@ -28,9 +28,9 @@ test('what was made stays without its mark, and what failed leaves nothing', asy
   expect([readdirSync(parent), undone]).toEqual([['made'], ['stopped']]);
 });
 
-test('a start removes what was being made and is not known, and nothing that has no mark', async () => {
-  await clearUnfinished(parent, []); // before anything was ever made
-  // Ended while `begun` was made, and again right after `known` was recorded; `old` has no mark and belongs to nobody known.
+test('a start removes only folders that are marked and not recorded', async () => {
+  await clearUnfinished(parent, []); // No folder exists yet.
+  // The app died while creating `begun`, and right after recording `known`. `old` is neither marked nor recorded.
   for (const id of ['begun', 'known', 'old']) fill(id);
   for (const id of ['begun', 'known', 'never-there']) writeFileSync(join(parent, `${id}.unfinished`), '');
   await clearUnfinished(parent, ['known']);

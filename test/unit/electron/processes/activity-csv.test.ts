@@ -1,4 +1,4 @@
-/** The activity as a table for a spreadsheet. */
+/** Tests the CSV export of the activity list. */
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
 import { activityCsv } from '../../../../electron/processes/activity-csv.ts';
@@ -18,7 +18,7 @@ const entry: ActivityView = {
 };
 const network = { name: 'Harbour, "north"', chainId: 31337 };
 
-test('every entry is a row, whatever its texts are', () => {
+test('every entry is one row, for any text', () => {
   const [row, ...others] = parse(activityCsv(network, [entry]), { columns: true }) as Record<string, string>[];
   expect(others).toEqual([]);
   expect(row).toEqual({
@@ -37,7 +37,7 @@ test('every entry is a row, whatever its texts are', () => {
 });
 
 test.each(['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', '\r=1', '=HYPERLINK("http://example.org")'])(
-  'a text that a spreadsheet would compute is a text: %j',
+  'a formula is exported as text: %j',
   (name) => {
     const [row] = parse(activityCsv({ ...network, name }, [entry]), { columns: true, ltrim: false }) as Record<string, string>[];
     expect(row?.network).toBe(`'${name}`);

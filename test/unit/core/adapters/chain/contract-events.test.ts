@@ -1,4 +1,4 @@
-/** Events that anybody can publish, read for everybody: one with bytes that are no text must not hide the others. */
+/** Anybody can publish events, so an event with invalid text must not hide the others. */
 
 import type { Contract } from 'ethers';
 import { expect, test } from 'vitest';
@@ -11,7 +11,7 @@ const account: Hex = `0x${'11'.repeat(20)}`;
 const contracts = { entityRegistry: account, dataRecords: account, groth16Verifier: account, sharingMarket: account, tradeMarket: account };
 const requestId: Hex = `0x${'22'.repeat(32)}`;
 
-/** A chain with one request, whose words are these bytes. */
+/** Returns a chain with one request whose text is the given bytes. */
 function chainWith(words: string): ChainProvider {
   const { abi } = loadContractArtifact('tradeMarket') as unknown as { abi: Contract['interface'] };
   const { data, topics } = abi.encodeEventLog('Published', [requestId, account, 5n, [10n, 1n, 0n, true], 'abcd']);
@@ -26,7 +26,7 @@ function chainWith(words: string): ChainProvider {
 test.each([
   ['text', '65666768', 'efgh'],
   ['bytes that are no text', 'ff666768', ''],
-])('words of a request that are %s', async (_, bytes, words) => {
+])('reads a request whose words are %s', async (_, bytes, words) => {
   const trade = createEthersTrade(chainWith(bytes), contracts, 0);
   expect(await trade.requestIds()).toEqual([requestId]);
   expect(await trade.requestWords(requestId)).toBe(words);

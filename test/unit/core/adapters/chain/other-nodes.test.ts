@@ -1,4 +1,4 @@
-/** Limits and words of nodes that others make, such as Besu, Nethermind and hosted ones. */
+/** Tests the limits and error messages of third-party nodes, such as Besu, Nethermind and hosted providers. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,4 @@
-/** Nodes and services that answer, but not as such: a page that asks to log in, a gateway before a service that is down, a node that is behind. */
+/** Tests unusable answers from nodes and services, such as a login page, a gateway error or a lagging node. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -22,7 +22,7 @@ import { codeOf } from '../../../../kit/services-scene.ts';
 const account: Hex = `0x${'11'.repeat(20)}`;
 const contracts = { entityRegistry: account, dataRecords: account, groth16Verifier: account, sharingMarket: account };
 
-/** Only its hash and its account are asked for here. */
+/** Only the hash and the account are used. */
 const signed: SignedTransaction = { raw: '0x', hash: `0x${'22'.repeat(32)}`, from: account, nonce: 0 };
 
 let server: Server | undefined;
@@ -31,7 +31,7 @@ afterEach(() => {
   server?.close();
 });
 
-/** Answers every request with this, where `{"id":0}` stands for the id that was asked with. */
+/** Starts a server with a fixed answer. It replaces the id in `{"id":0}` with the request's id. */
 async function answering(status: number, body: string): Promise<string> {
   server = createServer(async (request, response) => {
     const asked = (await request.toArray()).join('');
@@ -47,7 +47,7 @@ test.each([
   ['a node that is behind', 200, '{"jsonrpc":"2.0","id":0,"error":{"code":-32000,"message":"header not found"}}'],
   ['nothing', 200, '{"jsonrpc":"2.0","id":0,"result":null}'],
   ['text', 200, '{"jsonrpc":"2.0","id":0,"result":"none"}'],
-])('where the chain should be, %s is no chain', async (_, status, body) => {
+])('the chain client does not accept %s as a chain', async (_, status, body) => {
   const provider = new ChainProvider([await answering(status, body)], 5);
   try {
     const market = createEthersMarket(provider, contracts, 0);
@@ -68,13 +68,13 @@ test.each([
   [503, '', 'SERVICE_UNREACHABLE'],
   [404, '<html>Not found</html>', 'SERVICE_ANSWER_MALFORMED'],
   [503, '{"error":{"code":"SERVICE_BUSY","what":"","consequence":"","remedy":""}}', 'SERVICE_BUSY'],
-])('where a service should be, status %i with %j is %s', async (status, body, code) => {
+])('the service client reports status %i with %j as %s', async (status, body, code) => {
   const url = await answering(status, body);
   const connection = new ServiceConnection({ url, serviceName: say`proxy ${1}`, clock: systemClock, random: systemRandom });
   expect(await codeOf(connection.request({ method: 'GET', path: '/v1/info' }))).toBe(code);
 });
 
-test('a certificate that is not accepted is named, by the chain as by a service', async () => {
+test('both clients report a rejected certificate', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'unusable-answers-'));
   const files = writeCertificate(folder);
   server = createSecureServer(readCertificate(files));

@@ -1,4 +1,4 @@
-/** Tables written to a file and read back, and files that hold none. */
+/** Tests writing and reading table files, and refusing malformed ones. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ const head = { unit: '', decimals: 0, rounded: false };
 const number = (cells: FilledColumn['cells']): FilledColumn => ({ ...head, kind: 'number', title: 'a', cells });
 const text = (cells: FilledColumn['cells']): FilledColumn => ({ ...head, kind: 'text', title: 'b', cells });
 
-/** Writes a table as an import does, but in clear. */
+/** Writes a table like an import does, but unencrypted. */
 async function writeTable(place: string, table: Table): Promise<void> {
   const file = await KeyedFile.create(place, null);
   for await (const block of blocksOf(table)) appendBlock(file, block);
@@ -42,7 +42,7 @@ async function cellsOf(table: Table): Promise<unknown[][]> {
   return columns;
 }
 
-test('a table is read back as it was written, whatever its cells', async () => {
+test('a table with any cells survives a round trip', async () => {
   const spread = BigInt(SPREAD_MAX);
   const least = fc.bigInt({ min: EMPTY + 1n, max: -EMPTY - 1n - spread });
   const distance = fc.option(fc.bigInt({ min: 0n, max: spread }), { freq: 5 });
@@ -60,12 +60,12 @@ test('a table is read back as it was written, whatever its cells', async () => {
         await read.close();
       }
     }),
-    // The least integer is next to the one that stands for an empty cell.
+    // The smallest integer is one above the marker for an empty cell.
     { numRuns: 30, examples: [[EMPTY + 1n, [[0n, null]]]] },
   );
 });
 
-test('a table of several blocks comes through a stream of any pieces', async () => {
+test('a table of several blocks is read from a stream with any chunk size', async () => {
   const table = tableOf([number(Array.from({ length: 40_000 }, (_, row) => (row % 9 === 4 ? null : BigInt(row * row))))]);
   await writeTable(path, table);
   const bytes = readFileSync(path);

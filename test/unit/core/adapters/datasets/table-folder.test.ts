@@ -1,4 +1,4 @@
-/** The folder that an import fills, and what an interruption leaves of it. */
+/** Tests the folder that an import writes, both complete and interrupted. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ const original = (last: () => void) => ({
   },
 });
 
-test('what stands on the disk before the end of an import cannot be read', async () => {
+test('the data of an unfinished import is unreadable on disk', async () => {
   const place = join(folder, 'interrupted');
   let seen = '';
   const look = () => {
@@ -35,7 +35,7 @@ test('what stands on the disk before the end of an import cannot be read', async
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a whole folder gives its table and its file again', async () => {
+test('a complete folder returns its table and its original file', async () => {
   const place = join(folder, 'whole');
   const seed = `0x${'11'.repeat(32)}` as const;
   await writeTableFolder(

@@ -1,4 +1,4 @@
-/** A process that saves a growing counter in a home and says so after each save: argv is the folder. */
+/** A child process that keeps saving a counter and prints it after each save. Its argument is the home folder. */
 import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
 
 const store = await HomeStore.open(process.argv[2] ?? '', { passphrase: 'a test passphrase' });

@@ -1,4 +1,4 @@
-/** A home on disk: what is sealed, who may open it, damage, and processes killed while saving. */
+/** Tests a home on disk: sealing, locking, damage, and kills during a save. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,7 @@ afterEach(() => rm(parent, { recursive: true }));
 
 const person = z.object({ phrase: z.string() });
 
-/** Starts the child and waits until it has acknowledged `saves` saves; then it is killed. Answers the last acknowledged count. */
+/** Starts the child and kills it after `saves` acknowledged saves. Returns the last acknowledged count. */
 async function killAfter(saves: number): Promise<number> {
   const child = spawn(process.execPath, [fileURLToPath(new URL('./home-store-child.ts', import.meta.url)), folder], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -39,7 +39,7 @@ async function killAfter(saves: number): Promise<number> {
 }
 
 describe('a home', () => {
-  test('documents come back after reopening, and nothing on disk shows them', async () => {
+  test('returns its documents after reopening, and stores no plaintext', async () => {
     const store = await HomeStore.create(folder, lock);
     await store.write('person', { phrase: 'a very secret phrase' });
     await store.write('dataset-0x12'.replace('0x', ''), { n: 1 });
@@ -58,7 +58,7 @@ describe('a home', () => {
     expect((await stat(folder)).mode & 0o777).toBe(shownMode(0o700));
   });
 
-  test('the last of several saves under way at once is the one that stays', async () => {
+  test('keeps the last of several concurrent saves', async () => {
     const store = await HomeStore.create(folder, lock);
     const value = { phrase: '' };
     const saves = Array.from({ length: 20 }, (_, index) => {
@@ -70,7 +70,7 @@ describe('a home', () => {
     await store.close();
   });
 
-  test('making twice, opening none, opening twice and a short passphrase are refused', async () => {
+  test('refuses a second creation, a missing home, a second opening and a short passphrase', async () => {
     await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({ code: 'HOME_MISSING' });
     await expect(HomeStore.create(folder, { passphrase: 'short' })).rejects.toMatchObject({ code: 'PASSPHRASE_TOO_SHORT' });
     const store = await HomeStore.create(folder, lock);
@@ -81,12 +81,12 @@ describe('a home', () => {
     await (await HomeStore.open(folder, lock)).close();
   });
 
-  test('a home whose place is taken by a file is refused by name', async () => {
+  test('reports a file at the path of its folder', async () => {
     await writeFile(folder, '');
     await expect(HomeStore.create(folder, lock)).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
   });
 
-  test('a wrong passphrase does not open it and does not keep it locked', async () => {
+  test('refuses a wrong passphrase and can be opened afterwards', async () => {
     const store = await HomeStore.create(folder, lock);
     await store.write('person', { phrase: 'p' });
     await store.close();
@@ -96,7 +96,7 @@ describe('a home', () => {
     await again.close();
   });
 
-  test('a key from a keychain opens a home as well', async () => {
+  test('opens with a key from a keychain', async () => {
     const key = new Uint8Array(32).fill(3);
     const store = await HomeStore.create(folder, { key });
     await store.write('person', { phrase: 'p' });
@@ -106,7 +106,7 @@ describe('a home', () => {
     await (await HomeStore.open(folder, { key })).close();
   });
 
-  test('a damaged document is refused, the others still open; exchanged documents are noticed', async () => {
+  test('refuses damaged or swapped documents, and still opens the others', async () => {
     const store = await HomeStore.create(folder, lock);
     await store.write('person', { phrase: 'p' });
     await store.write('other', { phrase: 'o' });
@@ -120,7 +120,7 @@ describe('a home', () => {
     await store.close();
   });
 
-  test('a document of another form names the place and not the value', async () => {
+  test('reports the invalid field of a document without its value', async () => {
     const store = await HomeStore.create(folder, lock);
     await store.write('person', { phrase: ['top', 'secret'] });
     const failure = await store.read('person', person).catch((error: unknown) => error);
@@ -129,7 +129,7 @@ describe('a home', () => {
     await store.close();
   });
 
-  test('a process killed while saving loses nothing acknowledged, leaves no half document and no lock', async () => {
+  test('keeps acknowledged saves after a kill, with no partial document or stale lock', async () => {
     await (await HomeStore.create(folder, lock)).close();
     for (const saves of [1, 7, 20]) {
       const acknowledged = await killAfter(saves);

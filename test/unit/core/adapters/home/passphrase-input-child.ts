@@ -1,4 +1,4 @@
-/** Asks for a secret at the terminal and says what it got without repeating it. */
+/** A child process that prompts for a secret and reports the result without printing the secret. */
 import { readNewPassphrase, readPassphrase, readPhrase } from '../../../../../core/adapters/home/passphrase-input.ts';
 import { isAppError } from '../../../../../core/base/app-error.ts';
 import { wordsOf } from '../../../../../core/base/typed-text.ts';

@@ -1,4 +1,4 @@
-/** Passphrases from a descriptor and typed at a real pseudo-terminal, which must not show them. */
+/** Tests reading passphrases from a file descriptor and from a real pseudo-terminal, which must not echo them. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
@@ -28,7 +28,7 @@ async function fromDescriptor(content: string | Uint8Array): Promise<string> {
   }
 }
 
-/** Types at a prompt of a process in a pseudo-terminal of its own (`script` of util-linux) and answers all that its screen shows. */
+/** Types at a prompt in a pseudo-terminal (util-linux `script`) and returns the screen's contents. */
 async function type(keys: string, question: 'passphrase' | 'new' | 'phrase' = 'passphrase'): Promise<string> {
   const child = fileURLToPath(new URL('./passphrase-input-child.ts', import.meta.url));
   const terminal = spawn('script', ['--quiet', '--return', '--command', `"${process.execPath}" "${child}" ${question}`, '/dev/null'], {
@@ -48,13 +48,13 @@ async function type(keys: string, question: 'passphrase' | 'new' | 'phrase' = 'p
 }
 
 describe('from a file descriptor', () => {
-  test('the first line, with or without its end, in any UTF-8', async () => {
+  test('reads the first line as UTF-8, with or without a line ending', async () => {
     expect(await fromDescriptor('correct horse')).toBe('correct horse');
     expect(await fromDescriptor('correct horse\r\nsecond line\n')).toBe('correct horse');
     expect(await fromDescriptor(' pässwörd 🔑 \n')).toBe(' pässwörd 🔑 ');
   });
 
-  test('several secrets from one descriptor, a line each', async () => {
+  test('reads several secrets, one per line', async () => {
     const path = join(folder, 'secrets');
     await writeFile(path, `first secret\nsecond secret\n1. ${words.slice(0, 12).join(' ')}\n13. ${words.slice(12).join(', ')}`);
     const fd = openSync(path, 'r');
@@ -66,7 +66,7 @@ describe('from a file descriptor', () => {
     }
   });
 
-  test('nothing, too much, no text and no descriptor are refused by name', async () => {
+  test('refuses empty, oversized or non-text input, and a missing descriptor', async () => {
     await expect(fromDescriptor('')).rejects.toMatchObject({ code: 'PASSPHRASE_EMPTY' });
     await expect(fromDescriptor('\nsecond')).rejects.toMatchObject({ code: 'PASSPHRASE_EMPTY' });
     await expect(fromDescriptor('x'.repeat(100_000))).rejects.toMatchObject({ code: 'PASSPHRASE_TOO_LONG' });
@@ -77,21 +77,21 @@ describe('from a file descriptor', () => {
 
 if (process.platform === 'linux')
   describe('at a terminal', () => {
-    test('typed without echo; backspace and Ctrl-U correct', async () => {
+    test('does not echo, and supports backspace and Ctrl-U', async () => {
       const screen = await type('wrong\u0015corrrect\u007f\u007f\u007f\u007fect höfse\u007f\u007f\u007frse\r');
       expect(screen).toContain('length 13');
       expect(screen).toContain('digest equal');
       expect(screen).not.toMatch(/corr|wrong/);
     });
 
-    test('editing keys edit, and no other key becomes part of the secret', async () => {
+    test('applies editing keys and keeps other special keys out of the secret', async () => {
       // Up, function key 5, Home, Delete, End, left, right, Tab, Alt-x.
       expect(await type('\u001b[A\u001b[15~Xcorrect hrse\u001b[H\u001b[3~\u001b[F\u001b[D\u001b[D\u001b[Dö\u001b[C\t\u001bx\r')).toContain(
         'digest equal',
       );
     });
 
-    test('a new one is asked for twice, until both are the same', async () => {
+    test('asks for a new passphrase twice, until both entries match', async () => {
       const screen = await type('correct hörse\rcorect hörse\rcorrect hörse\rcorrect hörse\r', 'new');
       expect(screen).toContain('These were two different ones');
       expect(screen).toContain('digest equal');
@@ -101,11 +101,11 @@ if (process.platform === 'linux')
       expect(await type(`${words.slice(0, 6).join(' ')}\r${words.slice(6).join(' ')}\r`, 'phrase')).toContain(`${words.length} words`);
     });
 
-    test('Ctrl-C is an answer of its own', async () => {
+    test('reports Ctrl-C as a cancellation', async () => {
       expect(await type('half\u0003')).toContain('PASSPHRASE_CANCELLED');
     });
 
-    test('without a terminal and without a descriptor nothing is asked', async () => {
+    test('does not prompt if there is neither a terminal nor a descriptor', async () => {
       const child = spawn(process.execPath, [fileURLToPath(new URL('./passphrase-input-child.ts', import.meta.url))], {
         stdio: ['ignore', 'pipe', 'inherit'],
       });

@@ -1,4 +1,4 @@
-/** Who trusts a network's own certificate authority, and for what. */
+/** Tests the scope of trust in a network's own certificate authority. */
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,4 @@
-/** A service that reads its certificate again. */
+/** Tests a service that reloads its certificate. */
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -8,7 +8,7 @@ import { keepCertificateFresh, readCertificate } from '../../../../../core/adapt
 import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
 import { withFolder } from '../../../../kit/ledger-network.ts';
 
-test('refuses TLS 1.2 also after an hour', () =>
+test('still refuses TLS 1.2 after an hour', () =>
   withFolder(async (folder) => {
     const files = writeCertificate(folder);
     const server = createServer(readCertificate(files));

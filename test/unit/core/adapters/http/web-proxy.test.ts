@@ -1,4 +1,4 @@
-/** A company's web proxy and certificate authority, both made here. Only the proxy knows where the service's name leads. */
+/** Tests clients behind a company's web proxy and certificate authority. Only the web proxy can resolve the service's name. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ beforeAll(() => Promise.all([service, proxy].map((server) => once(server.listen(
 beforeEach(() => void useProxy().stubEnv('no_proxy', '.inside.test, 10.0.0.0/8,192.168.*,169.254/16,<local>'));
 afterAll(() => void [service, proxy].map((server) => server.close()));
 
-/** Asks as the client of a service and as that of a chain; both must end like this. */
+/** Sends a request with the service client and with the chain client. Both results must match `expected`. */
 async function expectOf(host: string, expected: RegExp, isTrusted = true): Promise<void> {
   const [url, authority] = [`https://${host}`, isTrusted ? { host, certificate: company.cert } : undefined];
   const connection = new ServiceConnection({ url, authority, serviceName: say`PKG`, clock: systemClock, random: systemRandom });

@@ -1,4 +1,4 @@
-/** Damage that LevelDB does not notice, and stores of format 1. */
+/** Tests the detection of damage that LevelDB misses, and the upgrade of format 1 stores. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '@noble/hashes/sha2.js';

@@ -1,4 +1,7 @@
-/** A process that copies one ledger into the place of another, says so after each step, and kills itself after so many: argv is the folder of either, and the steps. */
+/**
+ * A child process that replaces one ledger with a copy of another and prints each step. Its arguments are the two folders and the
+ * number of steps after which it kills itself.
+ */
 import { writeSync } from 'node:fs';
 import { CopyFolder, openLedgerFolder } from '../../../../../core/adapters/ledger/ledger-folder.ts';
 import { openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';

@@ -1,4 +1,4 @@
-/** Artifacts of a package are used only when they are those of its manifest. */
+/** A packaged app must use only artifacts that match its manifest. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ describe('built artifacts', () => {
     mkdirSync(join(path, '..'), { recursive: true });
     writeFileSync(path, content);
   };
-  /** A package as it is laid out: the archive's files are a plain folder here. */
+  /** Creates the layout of a package, with a plain folder in place of the archive. */
   const layOut = (files: object) => {
     write(at('app.asar', manifestName), JSON.stringify({ version: 1, files }));
     return artifactsOf(at('app.asar'));
@@ -29,7 +29,7 @@ describe('built artifacts', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  test('of a package are those beside its archive', async () => {
+  test('are found beside the archive in a package', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     expect(artifacts.packaged).toBe(true);
     expect(artifacts.lists(name)).toBe(true);
@@ -37,7 +37,7 @@ describe('built artifacts', () => {
     expect(await artifacts.file(name)).toEqual({ path: at(packagedFolderName, name), sha256, bytes: text.length });
   });
 
-  test('are refused when their bytes are others, read or used as a file', async () => {
+  test('are refused if changed, whether read as bytes or used by path', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     write(at(packagedFolderName, name), `${text}.`);
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_CHANGED' }));
@@ -50,21 +50,21 @@ describe('built artifacts', () => {
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_CHANGED' }));
   });
 
-  test('say what is missing', async () => {
+  test('are named in the error if missing', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     rmSync(at(packagedFolderName), { recursive: true });
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_MISSING' }));
     await expect(artifacts.file(name)).rejects.toMatchObject({ code: 'RESOURCES_MISSING' });
   });
 
-  test('need a manifest in a package, and one that is well-formed', () => {
+  test('need a well-formed manifest in a package', () => {
     mkdirSync(at('app.asar'));
     expect(() => artifactsOf(at('app.asar'))).toThrow('ENOENT');
     expect(() => layOut({ '../../outside': { sha256, bytes: 1 } })).toThrow();
     expect(() => layOut({ [name]: { sha256: 'none', bytes: 1 } })).toThrow();
   });
 
-  test('of a checkout are what was built there', () => {
+  test('come from the build folder in a checkout', () => {
     write(at('build', name), text);
     const artifacts = artifactsOf(folder);
     expect(artifacts.packaged).toBe(false);

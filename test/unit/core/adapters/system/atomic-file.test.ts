@@ -1,4 +1,4 @@
-/** What a crash leaves of a file, and files that another program holds. */
+/** Tests the clean-up of partial files, and retries on files that another program holds open. */
 
 import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { AtomicFile, clearAbandoned, retryWhileHeld } from '../../../../../core/adapters/system/atomic-file.ts';
 
-test('a hidden part of a file is removed once nobody writes to it, and nothing else is', async () => {
+test('removes only partial files that are no longer being written', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
   try {
     const old = new Date(Date.now() - 3_600_000);
@@ -26,7 +26,7 @@ test('a hidden part of a file is removed once nobody writes to it, and nothing e
 
 // Windows may refuse to remove a folder with an open file.
 if (process.platform !== 'win32')
-  test('a folder that is gone in the middle is named', async () => {
+  test('reports a folder that disappears during a write', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
     const file = await AtomicFile.create(join(folder, 'pkg.backup'));
     rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-/** A process that encrypts half of a file and then waits to be killed: argv is the output path. */
+/** A child process that encrypts half a file and waits to be killed. Its argument is the output path. */
 import { randomBytes } from 'node:crypto';
 import { encryptToFile } from '../../../../../core/adapters/system/encrypted-file.ts';
 
@@ -8,7 +8,7 @@ const outputPath = process.argv[2] ?? '';
 async function* halfASource(): AsyncGenerator<Uint8Array> {
   for (let block = 0; block < 4; block++) yield new Uint8Array(1 << 20);
   process.stdout.write('half\n');
-  setInterval(() => undefined, 1000); // keeps the process alive while nothing comes
+  setInterval(() => undefined, 1000); // keeps the process alive
   await new Promise(() => undefined);
 }
 

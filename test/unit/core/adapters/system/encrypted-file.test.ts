@@ -1,4 +1,4 @@
-/** Files encrypted to disk and back: the snapshot rule, cancelling, bad disks, and a process killed in the middle. */
+/** Tests file encryption on disk: changed sources, cancellation, disk errors and kills. */
 
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -31,7 +31,7 @@ async function sourceFile(): Promise<{ path: string; content: Uint8Array; plaint
 }
 
 describe('files encrypted to disk', () => {
-  test('the source that was committed to is encrypted, and the output is private', async () => {
+  test('the committed source is encrypted to a private file', async () => {
     const { path, content, plaintextSha256 } = await sourceFile();
     const outputPath = join(folder, 'out');
     const progress: number[] = [];
@@ -101,7 +101,7 @@ describe('files encrypted to disk', () => {
     expect((await readdir(folder)).sort()).toEqual(['out', 'source']);
   });
 
-  test('one key array encrypts once', async () => {
+  test('a key array can encrypt only once', async () => {
     const key = freshKey();
     const empty = { ...label, plaintextBytes: 0 };
     const attempt = () =>
@@ -110,7 +110,7 @@ describe('files encrypted to disk', () => {
     await expect(attempt()).rejects.toThrow('fresh key');
   });
 
-  test('a missing source and a folder that is not there are named', async () => {
+  test('a missing source or folder is reported', async () => {
     const missing = join(folder, 'missing');
     await expect(
       encryptToFile({ source: fileSource(missing), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label }),
@@ -122,14 +122,14 @@ describe('files encrypted to disk', () => {
   });
 
   if (process.platform === 'linux')
-    test('a full disk is named: /dev/full answers every write with ENOSPC', async () => {
+    test('a full disk (/dev/full) is reported', async () => {
       const full = await open('/dev/full', 'w');
       const step = writing(join(folder, 'out'), () => full.write(new Uint8Array(10)));
       await expect(step).rejects.toMatchObject({ code: 'DISK_FULL', data: { reason: 'ENOSPC' } });
       await full.close();
     });
 
-  test('discarding twice is harmless, and what had the name stays', async () => {
+  test('discarding twice is harmless and keeps the existing file', async () => {
     await writeFile(join(folder, 'out'), 'earlier');
     const file = await AtomicFile.create(join(folder, 'out'));
     await file.write(utf8('half'));
@@ -139,7 +139,7 @@ describe('files encrypted to disk', () => {
     expect(await readFile(join(folder, 'out'), 'utf8')).toBe('earlier');
   });
 
-  test('a process that is killed in the middle leaves no output, only a leftover that is cleared', async () => {
+  test('a killed process leaves only a partial file, which is cleaned up', async () => {
     const outputPath = join(folder, 'out');
     const child = spawn(process.execPath, [fileURLToPath(new URL('./encrypted-file-child.ts', import.meta.url)), outputPath], {
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,9 +1,9 @@
-/** A network that is made on free ports keeps them for good: they must be ports that no outgoing connection is given. */
+/** A network keeps its ports permanently, so they must be outside the ephemeral range used for outgoing connections. */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { freePorts, requireFreePorts } from '../../../../../core/adapters/system/free-ports.ts';
 
-test('free ports differ, can be listened on, and are none that the system gives to outgoing connections', async () => {
+test('free ports are distinct, usable and outside the ephemeral range', async () => {
   const ports = await freePorts(28);
   expect(new Set(ports).size).toBe(28);
   expect(Math.max(...ports)).toBeLessThan(32_768);
@@ -12,7 +12,7 @@ test('free ports differ, can be listened on, and are none that the system gives 
   await new Promise((resolve) => server.close(resolve));
 });
 
-test('a port that another program has is named before a network is made with it', async () => {
+test('a port in use is reported before the network is created', async () => {
   const [first = 0] = await freePorts(1);
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(first, '127.0.0.1', resolve));

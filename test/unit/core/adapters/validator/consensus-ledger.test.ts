@@ -1,4 +1,4 @@
-/** What the ledger does for others costs it no more than they are sent. */
+/** Serving blocks to a peer must not read much more than it sends. */
 import { keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { OrderedConsensusLedger } from '../../../../../core/adapters/validator/consensus-ledger.ts';
@@ -22,7 +22,7 @@ test.each([
   [100, catchUpBlocksMax, catchUpBlocksMax],
   [catchUpBytesMax / 2 - 10_000, 2, 3],
   [catchUpBytesMax - 10_000, 1, 2],
-])('of blocks with %i bytes, %i are sent and %i read', async (bytes, sent, read) => {
+])('with blocks of %i bytes, sends %i and reads %i', async (bytes, sent, read) => {
   let reads = 0;
   const ledger = {
     certifiedAt: (height: number) => {
@@ -43,6 +43,6 @@ test.each([
   });
   const blocks = await new Promise<readonly CertifiedBlock[]>((resolve) => port.read(1, resolve));
   expect(blocks.length).toBe(sent);
-  // The first is looked at for its epoch, too.
+  // The first block is read once more for its epoch.
   expect(reads).toBe(read + 1);
 });

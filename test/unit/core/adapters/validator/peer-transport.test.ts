@@ -1,4 +1,4 @@
-/** Connections between validators over real sockets on loopback: who gets in, what is cut off, and what a slow or lying peer costs. */
+/** Tests connections between validators over loopback sockets: authentication, bans, and limits for slow or hostile peers. */
 import { generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectPlain, createServer, type Socket } from 'node:net';
@@ -29,7 +29,7 @@ import { Seeded } from '../../../../simulator/seeded.ts';
 const genesisHash: Hex = `0x${'11'.repeat(32)}`;
 const host = '127.0.0.1';
 const ping = frameOf(new Uint8Array(0));
-/** Impatient, so that nothing takes long; what a test is about it sets itself. */
+/** Short timeouts keep the tests fast. Each test overrides the limits that it checks. */
 const quick: Partial<TransportLimits> = {
   tickMs: 200,
   silentTicksMax: 1_000,
@@ -53,7 +53,7 @@ interface Node {
   readonly received: { readonly from: Hex; readonly envelope: Envelope }[];
 }
 
-/** Keys in the order of their names: each calls those after it. */
+/** Returns keys sorted by name. Each node dials the nodes after it. */
 function keys(count: number): KeyObject[] {
   const pairs = Array.from({ length: count }, () => generateKeyPairSync('ed25519').privateKey);
   return pairs.sort((left, right) => (publicKeyName(left) < publicKeyName(right) ? -1 : 1));
@@ -79,7 +79,7 @@ async function start(key: KeyObject, options: { limits?: Partial<TransportLimits
 
 const addressOf = (node: Node) => ({ name: node.name, transportKey: node.name, host, port: node.transport.port });
 
-/** Somebody at an address that nobody listens on: it calls. */
+/** A peer that only dials. Nothing listens at its address. */
 const callerOf = (key: KeyObject) => ({ name: publicKeyName(key), transportKey: publicKeyName(key), host, port: 9 });
 
 function meet(...nodes: readonly Node[]): void {
@@ -102,7 +102,7 @@ async function connected(...nodes: readonly Node[]): Promise<void> {
 
 const poll = (finalHeight: number): Envelope => ({ epoch: 0, messages: [{ kind: 'poll', finalHeight, view: 0, isEntered: true }] });
 
-/** A client of our own making, with a certificate of a key, or none. */
+/** Connects a raw TLS client, with a certificate for `key` or without one. */
 function call(node: Node, key: KeyObject | null, options: ConnectionOptions = {}): TLSSocket {
   const identity = key === null ? {} : transportIdentity(key);
   const socket = connect({ host, port: node.transport.port, ...identity, sigalgs: 'ed25519', rejectUnauthorized: false, ...options });
@@ -111,12 +111,12 @@ function call(node: Node, key: KeyObject | null, options: ConnectionOptions = {}
   return socket;
 }
 
-/** When a connection is over, well or not. */
+/** Resolves when the socket closes, with or without an error. */
 async function closed(socket: Socket): Promise<void> {
   if (!socket.closed) await new Promise((resolve) => socket.once('close', resolve));
 }
 
-/** A member that greets properly and then does what a test has it do. */
+/** Connects as a member, sends a valid greeting and returns the socket. */
 async function member(node: Node, key: KeyObject): Promise<TLSSocket> {
   const socket = call(node, key);
   await once(socket, 'secureConnect');
@@ -125,7 +125,7 @@ async function member(node: Node, key: KeyObject): Promise<TLSSocket> {
   return socket;
 }
 
-/** A node, and the key of a member that calls it. */
+/** Returns a node and the key of a member that dials it. */
 async function nodeWithCaller(limits: Partial<TransportLimits> = {}): Promise<{ node: Node; caller: KeyObject; name: Hex }> {
   const [caller, own] = keys(2) as [KeyObject, KeyObject];
   const node = await start(own, { limits });
@@ -134,7 +134,7 @@ async function nodeWithCaller(limits: Partial<TransportLimits> = {}): Promise<{ 
 }
 
 describe('the certificate', () => {
-  it('is one that the system reads, signed by its own key', () => {
+  it('is valid X.509 and self-signed', () => {
     const [key] = keys(1) as [KeyObject];
     const certificate = new X509Certificate(transportIdentity(key).cert);
     expect(certificate.verify(certificate.publicKey)).toBe(true);
@@ -147,7 +147,7 @@ describe('the certificate', () => {
 });
 
 describe('peers', () => {
-  it('speak both ways over one connection, and what they say is counted', async () => {
+  it('send both ways over one connection and count the traffic', async () => {
     const [first, second] = (await Promise.all(keys(2).map((key) => start(key)))) as [Node, Node];
     meet(first, second);
     await connected(first, second);
@@ -161,10 +161,10 @@ describe('peers', () => {
       expect(statusOf(node, other.name)).toMatchObject({ sent: 100, received: 100, dropped: 0, refused: 0, connections: 1, fault: null });
       await until(() => expect(statusOf(node, other.name).queuedBytes).toBe(0));
     }
-    first.transport.send(`0x${'99'.repeat(32)}`, poll(1)); // nobody
+    first.transport.send(`0x${'99'.repeat(32)}`, poll(1)); // an unknown peer
   });
 
-  it('carry the largest envelopes, cut into frames', async () => {
+  it('carry the largest envelopes, split into frames', async () => {
     const [first, second] = (await Promise.all(keys(2).map((key) => start(key)))) as [Node, Node];
     meet(first, second);
     await connected(first, second);
@@ -179,7 +179,7 @@ describe('peers', () => {
     expect(transactions().every((bytes) => bytes.length === 131_072 && bytes.every((byte) => byte === 7))).toBe(true);
   });
 
-  it('twelve of them all reach each other, with one connection a pair', async () => {
+  it('form a full mesh of twelve, with one connection per pair', async () => {
     const nodes = await Promise.all(keys(12).map((key) => start(key)));
     meet(...nodes);
     await connected(...nodes);
@@ -194,7 +194,7 @@ describe('peers', () => {
     }
   });
 
-  it('find each other again when one restarts, whoever of the two calls', async () => {
+  it('reconnect after either side restarts', async () => {
     const pair = keys(2) as [KeyObject, KeyObject];
     for (const restarted of [0, 1] as const) {
       const nodes = (await Promise.all(pair.map((key) => start(key)))) as [Node, Node];
@@ -218,7 +218,7 @@ describe('peers', () => {
     }
   });
 
-  it('come and go with the membership', async () => {
+  it('connect and disconnect as the membership changes', async () => {
     const [first, second, third] = (await Promise.all(keys(3).map((key) => start(key)))) as [Node, Node, Node];
     meet(first, second);
     await connected(first, second);
@@ -227,14 +227,14 @@ describe('peers', () => {
     await until(() => expect(second.transport.peers.map(({ state }) => state)).not.toEqual(['connected']));
     second.transport.send(first.name, poll(1));
     expect(first.received).toEqual([]);
-    // Under its name another key: the old one is no longer let in.
+    // The member gets a new key, so the old key is refused.
     const [other] = keys(1) as [KeyObject];
     third.transport.setPeers([{ ...addressOf(first), transportKey: publicKeyName(other) }]);
     await until(() => expect(third.transport.strangers.fault?.code).toBe('PEER_WRONG_KEY'));
     expect(third.transport.peers.map(({ state }) => state)).toEqual(['waiting']);
   });
 
-  it('are told apart from programs that have the port', async () => {
+  it('report a port that is already in use', async () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const { transport } = await start(first);
     const taken = start(second, { port: transport.port });
@@ -244,7 +244,7 @@ describe('peers', () => {
 });
 
 describe('strangers', () => {
-  it('with another key than the expected one are left alone, at either end', async () => {
+  it('are refused at either end if their key is not the expected one', async () => {
     const [first, second, impostor] = keys(3) as [KeyObject, KeyObject, KeyObject];
     const caller = await start(first);
     const wrong = await start(impostor);
@@ -257,7 +257,7 @@ describe('strangers', () => {
     expect(statusOf(caller, publicKeyName(second))).toMatchObject({ sent: 0, connections: 0 });
   });
 
-  it('without a certificate, with an unknown key, with TLS 1.2, with a key of another kind or without TLS get nowhere', async () => {
+  it('are refused without TLS 1.3 and a certificate for a known key of the right type', async () => {
     const { node, caller } = await nodeWithCaller();
     const attempts: [() => Socket, string][] = [
       [() => call(node, null), 'PEER_NO_CERTIFICATE'],
@@ -280,7 +280,7 @@ describe('strangers', () => {
     await member(node, caller);
   });
 
-  it('who only hold connections open are sent away, the oldest first, and keep nobody out', async () => {
+  it('with idle connections are dropped oldest first, and block no member', async () => {
     const { node, caller } = await nodeWithCaller({ strangersMax: 3 });
     const idle: Socket[] = [];
     for (let index = 0; index < 10; index++) {
@@ -293,7 +293,7 @@ describe('strangers', () => {
     await member(node, caller);
   });
 
-  it('of one network send each other away, and nobody else; and are answered only so often', async () => {
+  it('displace only connections from their own IP network, and have a handshake rate limit', async () => {
     const { node } = await nodeWithCaller({ strangersMax: 3, handshakes: { burst: 8, perSecond: 0.001 } });
     const open = async (localAddress: string): Promise<Socket> => {
       const socket = connectPlain({ host, port: node.transport.port, localAddress });
@@ -310,9 +310,9 @@ describe('strangers', () => {
     expect(alone.destroyed).toBe(false);
   });
 
-  it('who are peers but should be called, and not call, are not let in, but called back', async () => {
+  it('that are peers dialling in the wrong direction are refused and dialled back', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
-    // It called once, and will again in an hour.
+    // The node dials once and then waits an hour.
     const node = await start(own, { limits: { retryMs: 3_600_000, retryMaxMs: 3_600_000 } });
     const { port } = await start(other).then(async ({ transport }) => {
       const { port: free } = transport;
@@ -332,9 +332,9 @@ describe('strangers', () => {
     expect(node.transport.strangers.refused).toBe(0);
   });
 
-  it('who are cut off do not get in again by an answer to a call that they kept waiting', async () => {
+  it('cannot evade a ban by answering an earlier connection late', async () => {
     const { node, caller, name } = await nodeWithCaller({ handshakeMs: 60_000 });
-    // It takes the call of the node that announces itself, and does not answer yet.
+    // The peer accepts the node's connection but delays the handshake.
     const asked: Socket[] = [];
     const plainServer = createServer((kept) => asked.push(kept.on('error', () => kept.destroy())));
     plainServer.listen(0, host);
@@ -348,7 +348,7 @@ describe('strangers', () => {
     socket.write(frameOf(new Uint8Array([255])));
     await closed(socket);
     expect(statusOf(node, name).state).toBe('cut-off');
-    // Now it does.
+    // Now the peer completes the handshake.
     const answering = createSecureServer({
       ...transportIdentity(caller),
       sigalgs: 'ed25519',
@@ -367,7 +367,7 @@ describe('observers', () => {
   const observe = (node: Node, ...members: readonly Node[]) => node.transport.setPeers(members.map(addressOf), false);
   const states = (node: Node) => node.transport.observers.map(({ state }) => state);
 
-  it('call every member, whoever has the smaller key, and are spoken with under the key that they show', async () => {
+  it('dial every member regardless of key order, and are identified by their key', async () => {
     const pairs = keys(3);
     for (const which of [0, 1, 2]) {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2 } })));
@@ -385,7 +385,7 @@ describe('observers', () => {
     }
   });
 
-  it('who become members are called by those that should call, and members that are removed become observers', async () => {
+  it('follow the dialling order once they are members, and removed members become observers', async () => {
     const pairs = keys(3);
     for (const which of [0, 1, 2]) {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2, orphanMs: 100 } })));
@@ -394,7 +394,7 @@ describe('observers', () => {
       meet(...members);
       observe(joining, ...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
-      // The members know first: what it needs to learn of it must still reach it.
+      // The members learn of the change first. Their messages must still reach the observer.
       for (const node of members) node.transport.setPeers(nodes.map(addressOf));
       for (const node of members) {
         await until(() => {
@@ -406,13 +406,13 @@ describe('observers', () => {
       joining.transport.setPeers(nodes.map(addressOf));
       for (const node of nodes)
         await until(() => expect(node.transport.peers.map(({ state }) => state)).toEqual(['connected', 'connected']));
-      // And it goes again, without knowing it.
+      // The new member is removed again and does not know it yet.
       meet(...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
     }
   });
 
-  it('give way to the newest, the longest there first, and keep no member out', async () => {
+  it('are dropped oldest first when there are too many, and block no member', async () => {
     const [caller, own] = keys(2) as [KeyObject, KeyObject];
     const node = await start(own, { limits: { observersMax: 2 } });
     node.transport.setPeers([callerOf(caller)]);
@@ -432,7 +432,7 @@ describe('observers', () => {
     expect(states(node)).toEqual(['connected', 'connected']);
   });
 
-  it('may say less than a member, and are cut off like one', async () => {
+  it('have a lower traffic limit than members, and are banned in the same way', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     const node = await start(own, { limits: { observersMax: 2 } });
     const socket = call(node, other);
@@ -450,7 +450,7 @@ describe('observers', () => {
     expect(states(node)).toEqual(['cut-off']);
   });
 
-  it('with the key of the node itself, or of a member that shows another one, are none', async () => {
+  it('are refused if they use the identity of the node or of a member', async () => {
     const [own, first, second] = keys(3) as [KeyObject, KeyObject, KeyObject];
     const node = await start(own, { limits: { observersMax: 2 } });
     node.transport.setPeers([{ ...callerOf(first), transportKey: publicKeyName(second) }]);
@@ -481,7 +481,7 @@ describe('the greeting', () => {
     ['that is an envelope', frameOf(encodeEnvelope(poll(1))[0]!), 'PEER_GARBAGE'],
     ['that is too long', frameOf(new Uint8Array(100)), 'PEER_GARBAGE'],
     ['that is empty', ping, 'PEER_GARBAGE'],
-  ])('%s ends the connection', async (_name, greeting, code) => {
+  ])('%s closes the connection', async (_name, greeting, code) => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = call(node, caller);
     socket.on('secureConnect', () => socket.write(concatBytes(greeting, frameOf(encodeEnvelope(poll(2))[0]!))));
@@ -492,7 +492,7 @@ describe('the greeting', () => {
     expect(node.received).toEqual([]);
   });
 
-  it('tells both sides that their networks differ, and nothing goes between them', async () => {
+  it('reports different networks on both sides, and lets no message pass', async () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const nodes = [await start(first), await start(second, { genesis: `0x${'22'.repeat(32)}` })] as const;
     meet(...nodes);
@@ -504,7 +504,7 @@ describe('the greeting', () => {
     expect(nodes.map(({ received }) => received)).toEqual([[], []]);
   });
 
-  it('any input is one, or a DecodeError', () => {
+  it('decodes any input or throws a DecodeError', () => {
     const { taken, refused } = fuzz({
       seed: 3,
       count: 100_000,
@@ -517,13 +517,13 @@ describe('the greeting', () => {
   });
 });
 
-describe('a peer that misbehaves', () => {
+describe('a peer', () => {
   it.each([
     ['a frame that is too long', Uint8Array.of(...lengthOf(envelopeBytesMax + 1))],
     ['the longest length there is', Uint8Array.of(0xff, 0xff, 0xff, 0xff)],
     ['what is no envelope', frameOf(Uint8Array.of(1, 2, 3))],
     ['an envelope of nothing', frameOf(new Uint8Array(10))],
-  ])('and sends %s is cut off for a while, and let in again afterwards', async (_name, garbage) => {
+  ])('that sends %s is banned temporarily', async (_name, garbage) => {
     const { node, caller, name } = await nodeWithCaller({ cutOffMs: 300 });
     const socket = await member(node, caller);
     socket.write(concatBytes(frameOf(encodeEnvelope(poll(1))[0]!), garbage, frameOf(encodeEnvelope(poll(2))[0]!)));
@@ -535,7 +535,7 @@ describe('a peer that misbehaves', () => {
     await member(node, caller);
   });
 
-  it('is not let in while it is cut off', async () => {
+  it('is refused while it is banned', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await member(node, caller);
     socket.resume().write(frameOf(Uint8Array.of(1)));
@@ -545,7 +545,7 @@ describe('a peer that misbehaves', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', connections: 1 });
   });
 
-  it('and stops in the middle of a frame has said nothing, and may call again', async () => {
+  it('that stops within a frame delivers nothing and may reconnect', async () => {
     const { node, caller, name } = await nodeWithCaller();
     for (const kept of [1, 4, 5, 20]) {
       const socket = await member(node, caller);
@@ -558,7 +558,7 @@ describe('a peer that misbehaves', () => {
     expect(statusOf(node, name)).toMatchObject({ received: 0, connections: 4 });
   });
 
-  it('and sends more than anybody may is cut off', async () => {
+  it('that exceeds the rate limit is banned', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await member(node, caller);
     const pings = concatBytes(...Array.from({ length: 1_000 }, () => ping));
@@ -571,7 +571,7 @@ describe('a peer that misbehaves', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', fault: { code: 'PEER_FLOOD' } });
   });
 
-  it('and sends few messages, each with as many signatures to check as it may hold, is cut off as well', async () => {
+  it('that sends a few messages with too many signatures in total is banned', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await member(node, caller);
     const place = { phase: 'commit', height: 1, view: 0, blockHash: `0x${'11'.repeat(32)}` } as const;
@@ -579,14 +579,14 @@ describe('a peer that misbehaves', () => {
     const proofs = { finalCertificate: null, lockCertificate: null, viewChange: null, proposals: [] };
     const frame = frameOf(encodeEnvelope({ epoch: 0, messages: [{ kind: 'votes-known', nonce: 0, view: 0, votes, ...proofs }] })[0]!);
     const enough = Math.ceil(inboundRate.burst / partCostBytes / knownVotesMax);
-    // While they arrive its allowance grows again, the more the slower the machine is.
+    // The allowance refills while the messages arrive, especially on a slow machine.
     socket.resume().write(concatBytes(...Array.from({ length: 4 * enough }, () => frame)));
     await closed(socket);
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', fault: { code: 'PEER_FLOOD' } });
     expect(node.received.length).toBeLessThan(4 * enough);
   });
 
-  it('is none for giving blocks to copy as quickly as they are taken', async () => {
+  it('is not banned for serving a ledger copy at full speed', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await member(node, caller);
     const past = { block: new Uint8Array(600), certificate: new Uint8Array(500), receipts: new Uint8Array(50) };
@@ -598,19 +598,19 @@ describe('a peer that misbehaves', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'connected', refused: 0 });
   });
 
-  it('and goes on with messages that are not what they say is cut off', async () => {
+  it('that keeps sending forged messages is banned', async () => {
     const { node, caller, name } = await nodeWithCaller({ lies: { burst: 5, perSecond: 0.000_1 } });
     const socket = await member(node, caller);
     socket.resume();
     for (let lie = 0; lie < 5; lie++) node.transport.refuse(name);
     expect(statusOf(node, name)).toMatchObject({ state: 'connected', refused: 5 });
     node.transport.refuse(name);
-    node.transport.refuse(`0x${'99'.repeat(32)}`); // nobody
+    node.transport.refuse(`0x${'99'.repeat(32)}`); // an unknown peer
     await closed(socket);
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', refused: 6, fault: { code: 'PEER_LIES' } });
   });
 
-  it('and falls silent is given up', async () => {
+  it('that falls silent is disconnected', async () => {
     const { node, caller, name } = await nodeWithCaller({ tickMs: 10, silentTicksMax: 3 });
     const socket = await member(node, caller);
     socket.resume();
@@ -618,7 +618,7 @@ describe('a peer that misbehaves', () => {
     expect(statusOf(node, name).fault?.code).toBe('PEER_SILENT');
   });
 
-  it('is kept while it gives signs of life, and gets some', async () => {
+  it('stays connected while it sends heartbeats, and receives heartbeats too', async () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const limits = { tickMs: 20, silentTicksMax: 50 };
     const nodes = [await start(first, { limits }), await start(second, { limits })] as const;
@@ -634,7 +634,7 @@ function lengthOf(length: number): number[] {
 }
 
 describe('a slow peer', () => {
-  it('costs no more than its queue: the oldest is dropped, and the newest arrives in order', async () => {
+  it('has a bounded queue that drops the oldest messages and delivers the rest in order', async () => {
     const queueMax = 8_388_608;
     const { node, caller, name } = await nodeWithCaller({ queueBytesMax: queueMax });
     const socket = await member(node, caller);
@@ -678,7 +678,7 @@ describe('a slow peer', () => {
 });
 
 describe('frames', () => {
-  it('come out as they went in, however they are cut', () => {
+  it('survive a round trip for any chunk size', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), fc.nat(), (payloads, seed) => {
         const random = new Seeded(seed);
@@ -699,7 +699,7 @@ describe('frames', () => {
     );
   });
 
-  it('that are too long are refused at their length', () => {
+  it('that are too long are refused from their length prefix', () => {
     const reader = new FrameReader();
     const frames: Uint8Array[] = [];
     const push = () =>
@@ -712,7 +712,7 @@ describe('frames', () => {
     expect(frames).toEqual([new Uint8Array(5)]);
   });
 
-  it('of any input are whole, or it is refused', () => {
+  it('are complete or refused, for any input', () => {
     const random = new Seeded(5);
     let frames = 0;
     let refused = 0;
@@ -737,7 +737,7 @@ describe('frames', () => {
     expect(Math.min(frames, refused)).toBeGreaterThan(10_000);
   });
 
-  it('wait within a bound, against a plain queue', () => {
+  it('are queued within a limit, like in the reference queue', () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.nat({ max: 400 }), { freq: 2 })), (acts) => {
         const queue = new FrameQueue(1_000);

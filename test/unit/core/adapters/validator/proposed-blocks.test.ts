@@ -1,4 +1,4 @@
-/** Blocks that others pass on are read once, however many messages bring them, and only as what they are. */
+/** A proposed block is decoded once even if many messages carry it. The cache must not confuse blocks that claim the same hash. */
 import { keccak256 } from 'ethers';
 import { describe, expect, test } from 'vitest';
 import { ProposedBlocks, proposedBlockOf } from '../../../../../core/adapters/validator/proposed-blocks.ts';
@@ -13,7 +13,7 @@ const blockAt = (height: number): Block => ({ ...genesis, header: { ...genesis.h
 const proposedAt = (height: number) => proposedBlockOf(blockAt(height), blockHash(blockAt(height).header, hash));
 const copyOf = (height: number) => ({ ...proposedAt(height), bytes: Uint8Array.from(proposedAt(height).bytes) });
 
-/** How often anything is hashed. */
+/** Counts the calls of the hash function. */
 function counting() {
   let count = 0;
   const blocks = new ProposedBlocks((bytes) => {
@@ -23,7 +23,7 @@ function counting() {
   return { blocks, hashed: () => count };
 }
 
-describe('a block that several messages bring', () => {
+describe('a block in several messages', () => {
   test('is read once', () => {
     const { blocks, hashed } = counting();
     const first = blocks.read(copyOf(1));
@@ -34,7 +34,7 @@ describe('a block that several messages bring', () => {
     expect(hashed()).toBe(once);
   });
 
-  test('is not taken for one that only names its hash', () => {
+  test('is not confused with another block that claims its hash', () => {
     const { blocks } = counting();
     blocks.read(copyOf(1));
     const good = copyOf(1);
@@ -52,13 +52,13 @@ describe('a block that several messages bring', () => {
     expect(blocks.read(good)).toEqual(blockAt(1));
   });
 
-  test('and is bad stays bad, also before a good one of its name', () => {
+  test('stays refused if invalid, and does not hide a valid block with that hash', () => {
     const { blocks } = counting();
     expect(blocks.read({ ...copyOf(1), bytes: copyOf(2).bytes })).toBeNull();
     expect(blocks.read(copyOf(1))).toEqual(blockAt(1));
   });
 
-  test('is read again once many others were', () => {
+  test('is read again after many other blocks', () => {
     const { blocks, hashed } = counting();
     blocks.read(copyOf(1));
     for (let height = 2; height < 40; height++) blocks.read(copyOf(height));

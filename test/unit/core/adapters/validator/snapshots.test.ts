@@ -1,4 +1,4 @@
-/** How nodes give and take ledgers: servers that lie or fall silent are left, none is kept busy, and blocks go on meanwhile. */
+/** Tests ledger copying between nodes: lying or silent servers, limits on a server's work, and new blocks during a copy. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -43,7 +43,7 @@ const patience = { timeout: 30_000 };
 type Answer = (message: SnapshotMessage) => SnapshotMessage | null;
 const honest: Answer = (message) => message;
 
-/** What a client that is at the genesis block makes of these servers, the first of which it asks first. */
+/** Copies a ledger from these servers, starting with the first. The client starts at the genesis block. */
 async function taken(
   servers: readonly Answer[],
   { ownHeight = (): number => 0, onState = async (): Promise<void> => undefined, place = memoryStore() } = {},
@@ -96,7 +96,7 @@ async function taken(
 }
 
 describe('a node that is far behind', () => {
-  test('takes the state after one block, whatever becomes final meanwhile', async () => {
+  test('copies the state of one block while newer blocks become final', async () => {
     const before = ledger.head().header.height;
     let more = 3;
     const onState = async () => {
@@ -114,7 +114,7 @@ describe('a node that is far behind', () => {
     ['falls silent in the middle', (message) => (isSlots(message) ? null : message), false],
     ['promises more blocks than there are', (message) => (message.kind === 'snapshot-offer' ? { ...message, height: 99 } : message), false],
     ['changes the state in the middle', (message) => (isSlots(message) ? { ...message, height: 1 } : message), false],
-  ])('leaves one that %s, and goes on with another', async (_what, liar, isLie) => {
+  ])('switches away from a server that %s', async (_what, liar, isLie) => {
     const { outcome, refused, height } = await taken([liar, honest]);
     expect({ outcome, refused, height }).toEqual({
       outcome: 'installed',
@@ -123,7 +123,7 @@ describe('a node that is far behind', () => {
     });
   });
 
-  test('copies nothing because a few say that it is far behind', async () => {
+  test('does not copy if only a few peers say that it is far behind', async () => {
     let begun = 0;
     const client = new SnapshotClient({
       height: () => 0,
@@ -149,7 +149,7 @@ describe('a node that is far behind', () => {
     await client.close();
   });
 
-  test('keeps its ledger where that was faster', async () => {
+  test('discards the copy if its own ledger catches up first', async () => {
     let height = 0;
     const onState = async () => {
       height = ledger.head().header.height - 1;
@@ -157,7 +157,7 @@ describe('a node that is far behind', () => {
     expect((await taken([honest], { ownHeight: () => height, onState })).outcome).toBe('discarded');
   });
 
-  test('follows as before where the disk has no room for a copy', async () => {
+  test('keeps following block by block if the disk has no room for a copy', async () => {
     const full = memoryStore();
     let room = 3;
     const write: LedgerStore['write'] = async (writes) => {
@@ -168,7 +168,7 @@ describe('a node that is far behind', () => {
   });
 });
 
-describe('the consensus on a ledger that was copied', () => {
+describe('consensus on a copied ledger', () => {
   const vote = { phase: 'prepare' as const, view: 2, blockHash: hashOf(8) };
   const raft: DurableRecord = { kind: 'raft', state: { term: 4, vote: null } };
   const nodeOn = (restored: readonly DurableRecord[]): Runtime =>
@@ -198,7 +198,7 @@ describe('the consensus on a ledger that was copied', () => {
       onVotesLost: () => undefined,
     });
 
-  test('stands at its last block in its epoch, and keeps what it signed in that', () => {
+  test('starts at the last block and keeps its votes of that epoch', () => {
     const { height: head } = ledger.head().header;
     const start = { height: 5, blockHash: ledger.blocks.at(5)?.hash as Hex };
     const committee = new Committee(ledger.genesisHash, 1, membersOf(ledger.epoch.validators));
@@ -224,8 +224,8 @@ describe('the consensus on a ledger that was copied', () => {
   });
 });
 
-describe('a node that gives', () => {
-  test('is kept busy by nobody: of many questions at once it answers the last', async () => {
+describe('a node that serves a copy', () => {
+  test('answers the last of many simultaneous requests', async () => {
     const answers: SnapshotMessage[] = [];
     const server = new SnapshotServer({
       store,
@@ -241,7 +241,7 @@ describe('a node that gives', () => {
     expect(answers.at(-1)).toEqual({ kind: 'past', fromHeight: 1 + (500 % 9), blocks: pastBlocks(store, 1 + (500 % 9)) });
   });
 
-  test('keeps states for more nodes than may be strangers, and answers none for which it has none', async () => {
+  test('keeps more snapshots than it allows observers, and ignores nodes without a snapshot', async () => {
     const answered: Hex[] = [];
     const server = new SnapshotServer({
       store,
@@ -261,10 +261,10 @@ describe('a node that gives', () => {
   });
 });
 
-describe('a state that is kept', () => {
+describe('a snapshot', () => {
   afterEach(() => vi.useRealTimers());
 
-  test('is forgotten after an hour, also when its node goes on asking', async () => {
+  test('expires after an hour, even if its client keeps asking', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     let answers = 0;
     const server = new SnapshotServer({
@@ -273,7 +273,6 @@ describe('a state that is kept', () => {
       send: () => answers++,
       onFailure: (error) => expect.unreachable(String(error)),
     });
-    /** Whether an answer comes. */
     const isAnswered = async (after: Uint8Array): Promise<boolean> => {
       const before = answers;
       server.receive('0xff', { kind: 'state-wanted', after });
@@ -318,7 +317,7 @@ describe('the folder of a ledger', () => {
 
   afterAll(() => rmSync(home, { recursive: true }));
 
-  /** Lets a process copy the others' ledger that is killed after so many steps; gives the last that it told, and what the next start finds. */
+  /** Runs a copy that is killed after `steps` steps. Returns its last reported step and the state at the next start. */
   async function killedAfter(steps: number): Promise<{ step: string | undefined; content: string[] }> {
     const folder = join(home, `ledger-${steps}`);
     await cp(join(home, 'old'), folder, { recursive: true });
@@ -336,7 +335,7 @@ describe('the folder of a ledger', () => {
     return { step: output.trimEnd().split('\n').at(-1), content };
   }
 
-  test('holds the old ledger or the whole copy, and what waited in the old one, whenever the process is killed', {
+  test('holds the old ledger or the complete copy, plus pending transactions, after a kill at any step', {
     timeout: 300_000,
   }, async () => {
     const steps: (string | undefined)[] = [];
@@ -350,7 +349,7 @@ describe('the folder of a ledger', () => {
     expect(steps.slice(0, 2)).toEqual(['begun', 'blocks']);
   });
 
-  test('takes no copy that would take the last room on the disk, which the ledger itself needs', async () => {
+  test('refuses a copy that would leave the ledger no disk space', async () => {
     const folder = join(home, 'full');
     const present = await openLedgerFolder(folder);
     await openLedger(present);
@@ -361,7 +360,7 @@ describe('the folder of a ledger', () => {
     await present.close();
   });
 
-  test('holds the copy also when the old ledger was gone in part', async () => {
+  test('holds the copy even if the old ledger was only partly deleted', async () => {
     const folder = join(home, 'ledger');
     await cp(join(home, 'others'), `${folder}-next`, { recursive: true });
     await cp(join(home, 'old'), folder, { recursive: true });
@@ -376,7 +375,7 @@ function isSlots(message: SnapshotMessage): message is Extract<SnapshotMessage, 
   return message.kind === 'state' && message.entries[0]?.key[0] === 's'.charCodeAt(0);
 }
 
-/** The message with the first bytes that it brings changed. */
+/** Returns the message with its first payload changed. */
 function changed(message: SnapshotMessage, kind: 'past' | 'state', change: (bytes: Uint8Array) => Uint8Array): SnapshotMessage {
   if (message.kind === 'past' && kind === 'past')
     return { ...message, blocks: message.blocks.map((past) => ({ ...past, block: change(past.block.slice()) })) };

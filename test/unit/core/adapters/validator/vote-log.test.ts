@@ -1,4 +1,4 @@
-/** The vote log: what is acknowledged survives every crash, what is damaged is refused, and nothing is acknowledged after an error. */
+/** Tests the vote log. Acknowledged records survive every crash, damage is refused, and nothing is acknowledged after an error. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ async function open(files: LogFiles, logId: Uint8Array, settled = () => 0, compa
   });
 }
 
-/** Appends and waits until it is durable. */
+/** Appends records and waits until they are durable. */
 function written(log: FileVoteLog, records: readonly DurableRecord[]): Promise<void> {
   return new Promise((resolve) => log.append(records, resolve));
 }
@@ -57,7 +57,7 @@ describe('on a real disk', () => {
   });
   afterEach(() => rm(folder, { recursive: true }));
 
-  it('gives back what was appended, over restarts and compaction', async () => {
+  it('returns the appended records after restarts and compaction', async () => {
     const files = filesIn(folder);
     const logId = await FileVoteLog.create(files);
     expect(await codeOf(FileVoteLog.create(files))).toBe('VOTE_LOG_EXISTS');
@@ -80,7 +80,7 @@ describe('on a real disk', () => {
     expect(errors).toEqual([]);
   });
 
-  it('is refused when it is missing, or another key has it', async () => {
+  it('refuses a log that is missing or belongs to another key', async () => {
     const files = filesIn(folder);
     const logId = await FileVoteLog.create(files);
     expect(await codeOf(open(files, new Uint8Array(16)))).toBe('VOTE_LOG_OTHER');
@@ -97,7 +97,7 @@ function encodedBytes(records: readonly DurableRecord[]): number {
 }
 
 describe('acknowledgements', () => {
-  it('come in order, and appends that arrive during an fsync share the next', async () => {
+  it('come in order, and appends during one fsync share the next fsync', async () => {
     const disk = new PowerLossDisk();
     const { log } = await open(disk, await FileVoteLog.create(disk));
     const acknowledged: number[] = [];
@@ -114,10 +114,10 @@ describe('acknowledgements', () => {
     openGate();
     await log.close();
     expect(acknowledged).toEqual(Array.from({ length: 51 }, (_, index) => index));
-    expect(disk.syncs - syncs).toBe(3); // the first, the fifty others, the mark of closing
+    expect(disk.syncs - syncs).toBe(3); // the first append, the other fifty, and the closing mark
   });
 
-  it('come at once for nothing, if nothing is under way', async () => {
+  it('are immediate for an empty append to an idle log', async () => {
     const disk = new PowerLossDisk();
     const { log } = await open(disk, await FileVoteLog.create(disk));
     let isDone = false;
@@ -128,7 +128,7 @@ describe('acknowledgements', () => {
     await log.close();
   });
 
-  it.each(['EIO', 'ENOSPC'])('never come after an error of the disk (%s), which is told once', async (code) => {
+  it.each(['EIO', 'ENOSPC'])('stop after a disk error (%s), which is reported once', async (code) => {
     for (const callsLeft of [1, 2]) {
       errors.length = 0;
       const disk = new PowerLossDisk();
@@ -141,7 +141,7 @@ describe('acknowledgements', () => {
       log.append(votes(1, 2), () => acknowledged.push('first'));
       log.append([], () => acknowledged.push('empty'));
       await settle();
-      disk.failAt = Number.POSITIVE_INFINITY; // the disk works again, but nobody knows what is on it
+      disk.failAt = Number.POSITIVE_INFINITY; // The disk works again, but its contents are unknown.
       log.append(votes(1, 3), () => acknowledged.push('second'));
       log.append([], () => acknowledged.push('empty too'));
       await log.close();
@@ -154,13 +154,13 @@ describe('acknowledgements', () => {
   });
 });
 
-/** Lets everything happen that waits for no gate: a disk in memory needs no more than microtasks. */
+/** Runs all work that no gate blocks. The in-memory disk needs only microtasks. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await Promise.resolve();
 }
 
 describe('a torn tail', () => {
-  it('is cut at whatever byte the file ends, and only the batch that it belongs to', async () => {
+  it('loses only its own batch, wherever the file ends', async () => {
     const whole = new PowerLossDisk();
     const logId = await FileVoteLog.create(whole);
     const { log } = await open(whole, logId);
@@ -183,7 +183,7 @@ describe('a torn tail', () => {
       expect(opened.records).toEqual(all.slice(0, wholeBatches).flat());
       expect(opened.isCut).toBe(length > (ends[wholeBatches] ?? 0));
       expect(disk.bytesOf(voteLogName)).toHaveLength(ends[wholeBatches] ?? 0);
-      // What comes after the cut stands where the torn batch stood.
+      // The next append replaces the torn batch.
       await written(opened.log, votes(1, 99));
       await opened.log.close();
       expect((await open(disk, logId)).records).toEqual([...all.slice(0, wholeBatches).flat(), ...votes(1, 99)]);
@@ -192,7 +192,7 @@ describe('a torn tail', () => {
   });
 });
 
-it('a cut is told at every start until others were asked', async () => {
+it('a truncation is reported at every start until the peers have been asked', async () => {
   const whole = new PowerLossDisk();
   const logId = await FileVoteLog.create(whole);
   const { log } = await open(whole, logId);
@@ -216,7 +216,7 @@ it('a cut is told at every start until others were asked', async () => {
   }
 });
 
-it('what is appended to a closing log is not acknowledged, and harms nothing', async () => {
+it('an append during closing is not acknowledged and does no harm', async () => {
   const disk = new PowerLossDisk();
   const logId = await FileVoteLog.create(disk);
   const { log } = await open(disk, logId);
@@ -232,7 +232,7 @@ it('what is appended to a closing log is not acknowledged, and harms nothing', a
 });
 
 describe('damage', () => {
-  it('of any one bit is refused, or was in the last batch and costs no other', async () => {
+  it('to any bit is refused, or loses only the last batch', async () => {
     for (const isClosed of [true, false]) {
       const whole = new PowerLossDisk();
       const logId = await FileVoteLog.create(whole);
@@ -252,7 +252,7 @@ describe('damage', () => {
         const code = await codeOf(opening);
         codes.set(code, (codes.get(code) ?? 0) + 1);
         if (code !== 'no error') {
-          expect(disk.bytesOf(voteLogName)).toEqual(flipped); // it stays as it was
+          expect(disk.bytesOf(voteLogName)).toEqual(flipped); // The file is unchanged.
           continue;
         }
         const { records, isCut } = await opening;
@@ -263,7 +263,7 @@ describe('damage', () => {
     }
   });
 
-  it('of any kind gives an error that says what to do, or whole batches from the beginning', async () => {
+  it('of any kind gives an error with a remedy, or a prefix of complete batches', async () => {
     const disk = new PowerLossDisk();
     const logId = await FileVoteLog.create(disk);
     const { log } = await open(disk, logId);
@@ -295,14 +295,14 @@ describe('damage', () => {
     await log.close();
   });
 
-  it('of another format is told', async () => {
+  it('is distinguished from another format', async () => {
     const disk = new PowerLossDisk();
     const logId = new Uint8Array(16).fill(1);
     const marker = new Uint8Array(16).fill(2);
     disk.put(voteLogName, concatBytes(encodeHeader({ logId, marker }), encodeBatch(marker, 0, [Uint8Array.of(77)])));
     expect(await codeOf(open(disk, logId))).toBe('VOTE_LOG_DAMAGED');
     disk.put(voteLogName, concatBytes(encodeHeader({ logId, marker }), encodeBatch(marker, 1, [])));
-    expect((await open(disk, logId)).records).toEqual([]); // no batch of this file
+    expect((await open(disk, logId)).records).toEqual([]); // not a batch of this file
     disk.put(voteLogName, new Uint8Array(0));
     expect(await codeOf(open(disk, logId))).toBe('VOTE_LOG_DAMAGED');
     const newer = encodeHeader({ logId, marker }, 2);
@@ -312,7 +312,7 @@ describe('damage', () => {
 });
 
 describe('a crash', () => {
-  it('between any two system calls loses nothing that was acknowledged, and invents nothing', async () => {
+  it('between any two system calls keeps all acknowledged records and invents none', async () => {
     const history = voteHistory(3, 16);
     const compactionBytes = 2_048;
     // The ledger lags a little behind the log.
@@ -370,7 +370,7 @@ function textOf(records: readonly DurableRecord[]): string {
   return records.map((record) => Buffer.from(encodeRecord(record)).toString('hex')).join('\n');
 }
 
-it('appends beyond the size of a batch are acknowledged whole', async () => {
+it('appends larger than a batch are acknowledged as a whole', async () => {
   const disk = new PowerLossDisk();
   const logId = await FileVoteLog.create(disk);
   const { log } = await open(disk, logId, () => 0, 1_000_000_000);

@@ -1,4 +1,4 @@
-/** Requirements in words, their hash, and the answers of offers, beside known answers that another program computed. */
+/** Compares the encodings and hashes of requirements and answers with known answers from an independent program. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test, vi } from 'vitest';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
@@ -30,13 +30,13 @@ describe('a requirement in words', () => {
     expect(String(requirementHash(slots, hash))).toBe(h);
   });
 
-  test('is read back only if it says what the contract holds', () => {
+  test('is read back only if it matches the contract', () => {
     const published = JSON.stringify(words);
     expect(readPublishedRequirement(published, BigInt(h), hash)).toEqual(words);
     expect(readPublishedRequirement(published.replace('240', '241'), BigInt(h), hash)).toBeNull();
     expect(readPublishedRequirement('{', BigInt(h), hash)).toBeNull();
     expect(readPublishedRequirement(published.replace('"480"', '"soon"'), BigInt(h), hash)).toBeNull();
-    // A member that a later version adds.
+    // A property that a later version might add.
     expect(readPublishedRequirement(published.replace('{', '{"more":1,'), BigInt(h), hash)).toEqual(words);
   });
 
@@ -55,7 +55,7 @@ describe('a requirement in words', () => {
   test.each([
     ['atLeast', '3'],
     ['atMost', '2'],
-  ])('takes 2.5 rows as %s %s', (side, bound) => {
+  ])('rounds 2.5 rows to %s %s', (side, bound) => {
     expect(boundOf({ asks: '', kind: 'number', unit: '', claims: [{ fact: 'values', [side]: '2.5' }] })).toBe(bound);
   });
 

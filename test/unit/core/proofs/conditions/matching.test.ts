@@ -1,4 +1,4 @@
-/** Which columns answer a requirement. */
+/** Tests which columns match a requirement. */
 import { expect, test } from 'vitest';
 import { matchOf } from '../../../../../core/proofs/conditions/matching.ts';
 import { sampleColumns } from '../../../../../core/proofs/conditions/sample-trial.ts';

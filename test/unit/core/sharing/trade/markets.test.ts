@@ -1,4 +1,4 @@
-/** Many buyers or one exclusive buyer, also when they trade on different markets. */
+/** A dataset has either many buyers or one exclusive buyer, even across markets. */
 import { expect, test } from 'vitest';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from '../../../../../core/sharing/trade/market.ts';

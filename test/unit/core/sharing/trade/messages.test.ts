@@ -1,4 +1,4 @@
-/** An owner takes only receipts that the market takes: a single other one would make the market refuse the offer. */
+/** An owner must accept only receipts that the market accepts. One invalid receipt would make the market refuse the offer. */
 import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { Signature } from 'ethers';
 import { expect, test } from 'vitest';
@@ -14,7 +14,7 @@ const grantHash = repeated('07', 32);
 const receipt = signReceipt({ privateKey, address }, place, 5n, grantHash);
 const { r, s, v } = Signature.from(receipt);
 
-test('a receipt counts for one chain, market, offer and grant', () => {
+test('a receipt is valid for only one chain, market, offer and grant', () => {
   expect(isReceiptOf(address, receipt, place, 5n, grantHash)).toBe(true);
   expect(isReceiptOf(address, receipt, { ...place, chainId: 2n }, 5n, grantHash)).toBe(false);
   expect(isReceiptOf(address, receipt, { ...place, market: address }, 5n, grantHash)).toBe(false);

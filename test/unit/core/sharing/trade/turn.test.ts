@@ -1,4 +1,4 @@
-/** The table of states in docs/trade.md, as each side sees it. */
+/** Tests the state table of docs/trade.md for owner and buyer. */
 import { expect, test } from 'vitest';
 import { marketOutcomes } from '../../../../../core/sharing/trade/market.ts';
 import { turnOf } from '../../../../../core/sharing/trade/turn.ts';
