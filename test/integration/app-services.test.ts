@@ -1,6 +1,6 @@
 /**
- * The services behind the app's windows, joined by links as main joins them: two profiles trade a file in a real network through nothing but the
- * channels of the contract, and what is cancelled, restarted or asked for in vain behaves as windows promise.
+ * Tests the app's services without windows, linked as main links them. Two profiles trade a file on a real network using only the IPC
+ * channels, with cancellation, restarts and refused calls.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,13 +24,13 @@ const passphrase = 'the operator of the network';
 const ether = 10n ** 18n;
 const choice = { pseudonymIndex: 0 };
 
-/** Two ends of a connection, the second answering with `handlers`. */
+/** Returns both ends of a link. The second end answers with `handlers`. */
 function connected(handlers: Handlers = {}): { readonly here: Link; readonly there: Link } {
   const { port1, port2 } = new MessageChannel();
   return { here: new Link(port1 as unknown as Port), there: new Link(port2 as unknown as Port, handlers) };
 }
 
-/** A request as main passes it on: with paths where windows have none. */
+/** A request as main forwards it, with file paths added. */
 type Sent<Name extends ChannelName> = (string extends keyof RequestOf<Name> ? unknown : Omit<RequestOf<Name>, 'file'>) & {
   readonly path?: string;
   readonly home?: string;
@@ -40,7 +40,7 @@ interface Told {
   readonly value: unknown;
 }
 
-/** A service as main sees it: every answer is held to the contract. */
+/** A client for a service. Like main, it validates every answer against the IPC contract. */
 class Asked {
   readonly link: Link;
   readonly told: Told[] = [];
@@ -121,18 +121,18 @@ describe('two profiles of the app', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test('trade a file through the channels alone, with a cancelled proof on the way', async () => {
+  test('trade a file through the IPC channels, and resume a cancelled proof', async () => {
     const { phrase } = await owner.link.call<{ phrase: string }>('phrase', {});
     expect(phrase.split(' ')).toHaveLength(24);
     expect(await owner.link.call('summary', {})).toMatchObject({ enrolled: true, roles: ['owner'] });
     expect(await owner.ask('network.status', {})).toMatchObject({ online: true, pkg: 'reachable', threshold: 2 });
 
-    // The file, before anything is made of it.
+    // Inspect the file.
     const inspection = await data.link.call<Omit<ResponseOf<'file.inspect'>, 'file'>>('file.inspect', { path: at('data.csv') });
     expect(inspection.rows).toBe(ROWS);
     expect(inspection.columns.map(({ type }) => type)).toEqual(['time', 'number']);
 
-    // A request.
+    // Publish a request.
     const asked = (claims: RequirementWordsView['slots'][number]['claims']): RequirementWordsView => ({
       version: 2,
       slots: [{ asks: 'Temperature', kind: 'number', unit: 'Cel', claims }],
@@ -161,7 +161,7 @@ describe('two profiles of the app', () => {
     });
     expect(await consumer.ask('requirement.mine', {})).toHaveLength(1);
 
-    // A dataset.
+    // Import a dataset.
     const columns = [0, 1].map((place) => ({ place, unit: place === 1 ? '°F' : '' }));
     const imported = await owner.ask('dataset.import', { path: at('data.csv'), name: 'Machine', columns, ...choice });
     expect(imported).toMatchObject({ state: 'imported', name: 'Machine', rows: ROWS, publishing: false });
@@ -185,7 +185,7 @@ describe('two profiles of the app', () => {
     expect(steps).toContainEqual({ step: 'encrypted', fraction: null });
     await expect(owner.ask('dataset.remove', { datasetId })).rejects.toMatchObject({ code: 'DATASET_ON_CHAIN' });
 
-    // The owner calls the column differently, and chooses it.
+    // The owner's column has a different title, so the owner selects it.
     const { requestId } = requirement;
     const [open] = await owner.ask('requirement.open', {});
     expect(open?.requirement).toMatchObject({ requestId, mine: false });
@@ -200,7 +200,7 @@ describe('two profiles of the app', () => {
       slots: [{ column: 1, fits: true, claims: [{ holds: true }, { holds: true }, { holds: true }] }],
     });
 
-    // The offer, cancelled in the middle and taken up again.
+    // Start the offer, cancel it, and resume it.
     const stop = new AbortController();
     const cancelled = owner.ask(
       'offer.make',
@@ -221,7 +221,7 @@ describe('two profiles of the app', () => {
       answer: [{ title: 'value', unit: '[degF]' }],
     });
 
-    // The buyer hears of it and buys; the owner is away. What arrives is checked, and the owner is paid.
+    // The buyer buys while the owner is offline. The data is checked and the owner is paid.
     await vi.waitFor(
       () => expect(notices(consumer)).toEqual([{ said: 'An offer arrived', about: { kind: 'offer', id: offerId, side: 'consumer' } }]),
       { timeout: 30_000, interval: 200 },
@@ -254,7 +254,7 @@ describe('two profiles of the app', () => {
     await owner.ask('identity.withdraw', { pseudonymIndex: 0, to: identity.pseudonyms[0]?.address as string });
     expect((await owner.ask('identity.get', {})).pseudonyms[0]?.credit).toBe('0');
 
-    // What is left to read.
+    // Check the history.
     const events = (await owner.ask('activity.list', {})).map(({ event }) => event);
     expect(events).toEqual(expect.arrayContaining(['DataRecorded', 'Published', 'Offered', 'Bought', 'Ended']));
     expect((await owner.ask('dataset.activity', { datasetId })).length).toBeGreaterThan(3);
@@ -268,7 +268,7 @@ describe('two profiles of the app', () => {
     expect([...owner.told, ...consumer.told].filter(({ event }) => event === 'log')).toEqual([]);
   });
 
-  test('go on after a restart with what waited for the network', async () => {
+  test('resume work that waited for the network after a restart', async () => {
     writeFileSync(at('other.csv'), readFileSync(at('data.csv')));
     const other = { path: at('other.csv'), columns: null, ...choice };
     const spare = await owner.ask('dataset.import', { ...other, name: 'Spare' });

@@ -1,7 +1,6 @@
 /**
- * A proxy's storage on MinIO and SeaweedFS. To get them:
- *
- *     micromamba create -y -p ./build/bucket-servers -c conda-forge minio-server seaweedfs
+ * Tests a proxy's storage on MinIO and SeaweedFS. Install them with:
+ * `micromamba create -y -p ./build/bucket-servers -c conda-forge minio-server seaweedfs`
  */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -46,7 +45,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     await expect(storageScene({ ...bucket, secretAccessKey: 'wrong' })).rejects.toThrow('HTTP 403');
   });
 
-  test('starts while the bucket is away, and finishes an upload and a deletion when it is back', async () => {
+  test('starts while the bucket is offline, and finishes an upload and a deletion when it is back', async () => {
     const { failing, relayed } = await relayTo(bucket);
     const scene = await storageScene(relayed);
     failing.add('PUT');

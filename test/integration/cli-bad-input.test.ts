@@ -1,6 +1,7 @@
 /**
- * What the command line says to bad input and to services that are not there: the code, exit code 1, nothing lost, and the same command again
- * goes on when the cause is gone. One network; every test has homes of its own and leaves the services running.
+ * Tests commands with bad input and stopped services. Each must print an error code, exit with 1, lose no data, and succeed once the
+ * cause is fixed.
+ * The tests share one network. Each has its own homes and must leave the services running.
  */
 
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -84,9 +85,9 @@ describe('the command line', () => {
     return errors;
   }
   const home = () => join(homes, 'home');
-  /** A person who has joined, is approved and enrolled: every test has a copy of this home. */
+  /** The home of an enrolled member. Each test gets a copy. */
   const person = () => join(folder, 'person');
-  /** Makes a home whose pseudonym 0 is enrolled with these roles, and gives its address. */
+  /** Creates a home, enrols pseudonym 0 with these roles, and returns its address. */
   async function enrolled(folder: string, roles: readonly string[]): Promise<string> {
     const joined = await does(`join --home ${folder} --network ${file()} --name Somebody --roles ${roles.join(' ')}`);
     const id = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
@@ -101,7 +102,7 @@ describe('the command line', () => {
   };
   const rows = 'time,value\n2024-01-01T00:00:00Z,1.5\n2024-01-01T00:05:00Z,2.5\n';
 
-  test('PKG not running: joining keeps the home and its phrase, and applying goes on when it is back', async () => {
+  test('keeps home and phrase if the PKG is down during a join, and can apply later', async () => {
     const newcomer = join(homes, 'newcomer');
     await without('pkg', async () => {
       const { code, output, errors } = await run(`join --home ${newcomer} --network ${file()} --name Somebody`);
@@ -113,7 +114,7 @@ describe('the command line', () => {
     expect(await does(`identity apply --name Somebody --home ${newcomer}`)).toContain('is pending');
   });
 
-  test('a phrase that was written down on numbered lines restores; the next step that is named brings back what it owns', async () => {
+  test('accepts a phrase on numbered lines, and suggests the restore command', async () => {
     const words = (await does(`identity phrase --home ${person()}`)).trim().split(' ');
     const lines = [0, 6, 12, 18].map((start) =>
       words
@@ -132,7 +133,7 @@ describe('the command line', () => {
     expect(await does(`identity show --home ${restored}`)).toContain(address);
   });
 
-  test('proxies not running: publishing names the proxy, keeps what is encrypted, and goes on when they are back', async () => {
+  test('names an offline proxy when publishing, keeps the encrypted file, and resumes later', async () => {
     const dataset = /dataset (0x[0-9a-f]{64})/.exec(await does(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('proxies', async () => {
       const errors = await isRefused(`dataset publish ${dataset} --home ${home()}`, 'SERVICE_UNREACHABLE');
@@ -143,17 +144,17 @@ describe('the command line', () => {
     expect(output.startsWith('uploaded\nrecorded\nready\n')).toBe(true);
   });
 
-  test('ledger not running: every step that needs it says so, and goes on when it is back', async () => {
+  test('reports an offline chain at each step, and resumes when it is back', async () => {
     const dataset = /dataset (0x[0-9a-f]{64})/.exec(await does(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('validators', async () => {
       await isRefused(`requirement open --home ${home()}`, 'CHAIN_UNREACHABLE');
-      // The proxies look the signer up on the chain, so they are the first to miss it.
+      // The proxies look up the signer on the chain, so they fail first.
       await isRefused(`dataset publish ${dataset} --home ${home()}`, 'CHAIN_UNREACHABLE');
     });
     expect(await does(`dataset publish ${dataset} --home ${home()}`)).toContain('ready');
   });
 
-  test('a transaction that the contract would reject is not sent; its reason is told', async () => {
+  test('reports why the contract would reject a transaction, without sending it', async () => {
     expect(await does(`identity withdraw --to ${address} --home ${home()}`)).toContain('The market holds nothing');
     const participant = await openParticipant({ home: home(), lock: { passphrase } });
     const withdrawal = participant.withdraw(participant.keysOf(0).account, address).finally(() => participant.close());
@@ -161,14 +162,14 @@ describe('the command line', () => {
     expect(await does(`identity show --home ${home()}`)).toContain(`${address}  20 coins, 0 to withdraw`);
   });
 
-  test('a step that the role of the pseudonym does not allow is refused before anything is proved', async () => {
+  test("refuses a step outside the pseudonym's role before proving anything", async () => {
     const ownerOnly = join(homes, 'owner-only');
     await enrolled(ownerOnly, ['owner']);
     await isRefused(`requirement publish --column value --between 0 3 --price 5 --home ${ownerOnly}`, 'IDENTITY_NOT_LIVE');
     expect(await does(`requirement list --home ${ownerOnly}`)).toContain('No requirement yet');
   });
 
-  test('ports taken: the service names the port, stops what it began, and starts when the port is free', async () => {
+  test('names a port in use, stops cleanly, and starts once the port is free', async () => {
     const { network: content } = readNetworkFile(readFileSync(file(), 'utf8'));
     for (const kind of ['proxies', 'pkg', 'validators'] as const) await stop(kind);
     const port = Number(new URL(content.pkg.url).port);
@@ -190,12 +191,12 @@ describe('the command line', () => {
     }
   });
 
-  test('wrong passphrase: says so and changes nothing', async () => {
+  test('reports a wrong passphrase and changes nothing', async () => {
     await isRefused(`dataset list --home ${home()}`, 'SEALED_WRONG_PASSPHRASE', 'another passphrase');
     await does(`dataset list --home ${home()}`);
   });
 
-  test('corrupt sealed file: names the document', async () => {
+  test('names a corrupt sealed document', async () => {
     const path = join(home(), 'identity.sealed');
     const bytes = readFileSync(path);
     bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
@@ -203,7 +204,7 @@ describe('the command line', () => {
     expect(await isRefused(`dataset list --home ${home()}`, 'SEALED_DAMAGED')).toContain('identity');
   });
 
-  test('a network file of another signer, put into the home later, is not used', async () => {
+  test("refuses a home's network file if its signer has changed", async () => {
     const text = readFileSync(file(), 'utf8').replace(/"signer": "0x[0-9a-f]{4}/, '"signer": "0xabcd');
     writeFileSync(join(home(), 'network.json'), text);
     await isRefused(`dataset list --home ${home()}`, 'NETWORK_FILE_SIGNATURE_INVALID');
@@ -231,7 +232,7 @@ describe('the command line', () => {
     expect(await does(`dataset list --home ${home()}`)).toContain('No dataset yet');
   });
 
-  test('arguments that name nothing are refused in words', async () => {
+  test('refuses invalid arguments with a reason', async () => {
     await isRefused(`activity 5x --home ${home()}`, 'ARGUMENT_INVALID');
     await isRefused(`offer revoke 0x5 --home ${home()}`, 'ARGUMENT_INVALID');
     await isRefused(`purchase fetch 5 --home ${home()}`, 'OFFER_UNKNOWN');
@@ -241,14 +242,14 @@ describe('the command line', () => {
     await isRefused(`requirement publish --column x --between 5 3 --price 1 --home ${home()}`, 'REQUIREMENT_IMPOSSIBLE');
   });
 
-  test('joining into a folder with other files, such as a network: it stays as it was', async () => {
+  test('refuses to join into a folder with other files, and leaves it unchanged', async () => {
     const before = readFileSync(file());
     const names = readdirSync(network());
     await isRefused(`join --home ${network()} --network ${file()} --name Somebody`, 'HOME_FOLDER_OCCUPIED');
     expect(readFileSync(file())).toEqual(before);
     expect(readdirSync(network())).toEqual(names);
     await isRefused(`join --home ${home()} --network ${file()} --name Somebody`, 'HOME_EXISTS');
-    // What a joining leaves that was killed before its key was whole is no obstacle.
+    // The leftovers of a join that was killed while writing its key do not block a new join.
     const begun = join(homes, 'begun');
     mkdirSync(begun);
     writeFileSync(join(begun, 'home.lock'), '');
@@ -256,7 +257,7 @@ describe('the command line', () => {
     expect(await does(`join --home ${begun} --network ${file()} --name Somebody`)).toContain('is pending');
   });
 
-  test('a name that the PKG would not take is refused before a home is made', async () => {
+  test('refuses an invalid name before creating a home', async () => {
     const newcomer = join(homes, 'newcomer');
     const { code, output, errors } = await vouchsafe(['join', '--home', newcomer, '--network', file(), '--name', ''], { passphrase });
     expect(errors).toContain('ARGUMENT_INVALID\n  --name takes');
@@ -265,14 +266,14 @@ describe('the command line', () => {
     expect(existsSync(newcomer)).toBe(false);
   });
 
-  test('a command that is printed for a home with spaces can be typed as it stands', async () => {
+  test('quotes a home path with spaces in suggested commands', async () => {
     const spaced = join(homes, "Ada's home");
     cpSync(person(), spaced, { recursive: true });
     const { output } = await vouchsafe(['dataset', 'list', '--home', spaced], { passphrase });
     expect(output).toContain(`--home '${homes}/Ada'\\''s home'`);
   });
 
-  test('a network that cannot be: nothing is made', async () => {
+  test('creates nothing for an invalid network plan', async () => {
     const place = join(homes, 'another-network');
     const creating = (options: string) => `network create --home ${place} ${options}`;
     await isRefused(creating('--first-port 65533'), 'NETWORK_PLAN_INVALID');
@@ -284,13 +285,13 @@ describe('the command line', () => {
     await isRefused(creating('--host localhost --certificate none.pem --private-key none.pem'), 'SERVICE_CERTIFICATE_UNUSABLE');
   });
 
-  test('an operator names a folder without a network, or sends more coins than there are', async () => {
+  test("refuses a folder without a network, and a transfer above the operator's balance", async () => {
     await isRefused(`pkg list --network-home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
     await isRefused(`network fund ${address} 5 --home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
     await isRefused(`network fund ${address} 9999999999999 --home ${network()}`, 'CHAIN_INSUFFICIENT_FUNDS', operator.passphrase);
   });
 
-  test('a network file that is newer, changed, no network file or not there', async () => {
+  test('refuses a network file that is newer, changed, malformed or missing', async () => {
     const content = JSON.parse(readFileSync(file(), 'utf8'));
     const given = (change: unknown) => csv(typeof change === 'string' ? change : JSON.stringify(change));
     const newcomer = join(homes, 'newcomer');
@@ -299,7 +300,7 @@ describe('the command line', () => {
     await isRefused(joining(given({ ...content, network: { ...content.network, name: 'Mine' } })), 'NETWORK_FILE_SIGNATURE_INVALID');
     await isRefused(joining(given('time,value\n')), 'NETWORK_FILE_MALFORMED');
     await isRefused(joining(`${homes}/none.json`), 'FILE_NOT_READABLE');
-    // Nothing was made by any of them.
+    // None of the attempts created a home.
     expect(existsSync(newcomer)).toBe(false);
   });
 });

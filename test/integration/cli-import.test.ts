@@ -1,4 +1,4 @@
-/** Files that an owner gives to the command line. The network does not run: an import needs none. */
+/** Tests `dataset import` on the command line. An import needs no running network. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -40,7 +40,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('a preset', () => {
-  test('keeps what was chosen, and is suggested for files with the same header', async () => {
+  test('stores the import options, and is suggested for files with the same header', async () => {
     const january = file('january.csv', 'time,level,flow\n01/02/2024 10:00,5,1\n01/02/2024 11:00,-999,2\n02/02/2024 10:00,6,3\n');
     const march = file('march.csv', 'time,level,flow\n03/04/2024 10:00,7,1\n03/04/2024 11:00,-999,2\n');
     const answers = ['--dates', 'day-first', '--reading', '-999', '--zone', '+01:00', '--unit', 'level=m', '--columns', 'time', 'level'];
@@ -60,7 +60,7 @@ describe('several files', () => {
   const february = 'time,level,state\n2024-02-01 00:00,3,on\n2024-02-02 00:00,4,off\nTotal,7,\n';
   const january = 'time,state,level\n2024-01-01 00:00,on,1\n2024-01-02 00:00,off,2\n';
 
-  test('become one dataset in the order of their times; its original is an archive of them', async () => {
+  test('become one dataset in time order, with an archive of them as its original', async () => {
     const output = await does('dataset', 'import', file('feb.csv', february), file('jan.csv', january));
     expect(output).toContain('4 rows\ncolumn 1 "time": time\ncolumn 2 "level": number\ncolumn 3 "state": text\n');
     const id = /dataset 0x([0-9a-f]{64})/.exec(output)?.[1] as string;
@@ -79,7 +79,7 @@ describe('several files', () => {
 describe('standard input', () => {
   const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-  test('ends by Ctrl-C while it is silent, and leaves no copy', async () => {
+  test('can be interrupted with Ctrl-C while idle, and leaves no copy', async () => {
     const temporary = mkdtempSync(join(folder, 'temporary-'));
     const child = spawn(process.execPath, [main, 'dataset', 'inspect', '-'], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', TMPDIR: temporary },
@@ -98,7 +98,7 @@ describe('standard input', () => {
   });
 });
 
-test('an import says what it decided and what it took for an open question', async () => {
+test('an import prints its decisions and assumptions', async () => {
   const path = file('two.csv', 'a,b\n1,2\n3,4\n\nwhen,depth\n03/04/2026 10:00,1.5\n03/04/2026 11:00,2.5\n');
   const output = await does('dataset', 'import', path, '--table', '2', '--zone', 'Europe/Berlin');
   expect(output).toContain('column 2 "depth": number');

@@ -1,4 +1,4 @@
-/** A script runs a network and a trade with `--json` alone: each id that it needs comes from the JSON of an earlier command. */
+/** Runs a network and a trade like a script, using only `--json`. Every id comes from the JSON of an earlier command. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('makes and runs a network, whose log has one value a line', async () => {
+test('creates and runs a network that logs one JSON value per line', async () => {
   const { file } = await network('create --first-port 0');
   expect(messages).toContain('made: signed network file');
   const shown = await json(`network show ${file}`);
@@ -102,7 +102,7 @@ test('buys the data, and prints no key of the purchase', async () => {
   expect(await ada(`backup save ${at('backup')} --backup-passphrase-fd 3`)).toMatchObject({ kind: 'person', datasets: 1, savedAt: time });
 });
 
-test('lists what the home knows while the chain does not answer', async () => {
+test("lists the home's offers while the chain is down", async () => {
   await services?.end('SIGTERM');
   expect(await ada('offer list', 1)).toMatchObject([{ offerId: ids.offerId, error: { code: 'CHAIN_UNREACHABLE' } }]);
 });

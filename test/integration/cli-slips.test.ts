@@ -1,7 +1,4 @@
-/**
- * Slips that people make, and what they meet afterwards: nothing that somebody does once may lock them out. One network, which does not run;
- * every test has a home of its own.
- */
+/** Tests common user mistakes. No single mistake may lock a user out. The tests share one stopped network, and each has its own home. */
 import { spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -42,7 +39,7 @@ async function isRefused(words: readonly string[], error: string): Promise<strin
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'slips-'));
   await createStoryNetwork(folder, passphrase);
-  // The PKG does not run: the home is made, and applying can follow.
+  // The PKG is down, so `join` creates the home but cannot apply.
   await isRefused(
     ['join', '--home', join(folder, 'person'), '--network', join(folder, 'network', 'network.json'), '--name', 'Ada'],
     'SERVICE_UNREACHABLE',
@@ -73,7 +70,7 @@ describe('a record', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain(`${id}  imported   ${'n'.repeat(200)}\n`);
   });
 
-  test('that an older version saved with too long a name opens, and can be removed', async () => {
+  test('with an overlong name from an older version can be opened and removed', async () => {
     const id = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const store = await HomeStore.open(home, { passphrase });
     const work = await store.read(`dataset-${id.slice(2)}`, z.looseObject({}));
@@ -98,7 +95,7 @@ describe('a record', () => {
 });
 
 describe("a network's folder", () => {
-  /** What a proxy answers when it is asked for a proving key, and whether it said that keys are missing. */
+  /** Asks a proxy for a proving key. Returns the status, and whether the proxy logged that keys are missing. */
   async function keyFrom(network: string): Promise<{ status: number; complains: boolean }> {
     const { network: described } = readNetworkFile(readFileSync(join(network, 'network.json'), 'utf8'));
     const [files] = Object.values(described.circuits);
@@ -113,7 +110,7 @@ describe("a network's folder", () => {
     }
   }
 
-  test('can be moved, also one of an older version that was made with a relative path', async () => {
+  test('can be moved, even if an older version created it with a relative path', async () => {
     const moved = join(home, '..', 'moved');
     cpSync(join(folder, 'network'), moved, { recursive: true });
     expect(await keyFrom(moved)).toEqual({ status: 200, complains: false });
@@ -122,7 +119,7 @@ describe("a network's folder", () => {
     expect(await keyFrom(moved)).toEqual({ status: 200, complains: false });
   });
 
-  test('without its proving keys says so, and its services run', async () => {
+  test('reports missing proving keys and still runs its services', async () => {
     const moved = join(home, '..', 'moved');
     cpSync(join(folder, 'network'), moved, { recursive: true });
     rmSync(join(moved, 'artifacts'), { recursive: true });
@@ -141,14 +138,14 @@ describe('joining', () => {
     'Ada',
   ];
 
-  test('goes on with the same phrase when it is repeated', async () => {
+  test('keeps the same phrase when repeated', async () => {
     const shown = await does(['identity', 'phrase', '--home', home]);
     const { output, errors } = await run(joining(home));
     expect(output).toContain(shown.trim());
     expect(errors).toContain('SERVICE_UNREACHABLE');
   });
 
-  test('goes on where it was interrupted before the home was whole', async () => {
+  test('resumes after an interruption left the home incomplete', async () => {
     rmSync(join(home, 'identity.sealed'));
     const { output, errors } = await run(joining(home));
     expect(output).toContain('Write these 24 words down');
@@ -166,7 +163,7 @@ describe('joining', () => {
     }
   });
 
-  test("does not take another's home", async () => {
+  test("refuses another person's home", async () => {
     const words =
       'legal winner thank year wave sausage worth useful legal winner thank year wave sausage worth useful legal winner thank year wave sausage worth title';
     const { code, errors } = await run([...joining(home)], { passphrase, phrase: words });
@@ -177,7 +174,7 @@ describe('joining', () => {
 
 describe('a backup', () => {
   const secrets = (words: readonly string[], second = 'the passphrase of the backup') =>
-    // One descriptor gives both secrets, a line each.
+    // One descriptor supplies both secrets, one per line.
     vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
 
   test('replaces an earlier one of the same home, and no other file', async () => {
@@ -188,19 +185,19 @@ describe('a backup', () => {
     expect(errors).toContain('BACKUP_PLACE_OCCUPIED');
     expect(code).toBe(1);
     expect(readFileSync(csv, 'utf8')).toBe(rows);
-    // Another home: the earlier backup is all that its owner has.
+    // Another home must not overwrite this backup, which may be its owner's only copy.
     const other = join(home, '..', 'other');
     await run(['join', '--home', other, '--network', join(folder, 'network', 'network.json'), '--name', 'Bea']);
     expect((await secrets(['backup', 'save', file, '--home', other])).errors).toContain('BACKUP_PLACE_OCCUPIED');
   });
 });
 
-test('a path means what it means to the shell in which it was typed', async () => {
+test("a relative path is resolved from the folder of the user's shell", async () => {
   const script = fileURLToPath(new URL('../../scripts/run.mjs', import.meta.url));
   const project = dirname(dirname(script));
   const place = dirname(csv);
   const { INIT_CWD: _, ...environment } = process.env;
-  // npm runs scripts in the project's folder, and says where it was called.
+  // npm runs scripts in the project folder and passes the caller's folder in INIT_CWD.
   for (const [cwd, env] of [
     [place, environment],
     [project, { ...environment, INIT_CWD: place }],

@@ -1,5 +1,5 @@
-/** More kills of `npm run crash`, after the few in crash.test.ts. */
+/** A long run of `npm run crash`. crash.test.ts has the short run. */
 import { it } from 'vitest';
 import { crashAndCheck } from '../crash/crash-check.ts';
 
-it('stories survive 100 kills with everything that was acknowledged', () => crashAndCheck({ kills: 100, seed: 'long' }));
+it('trades survive 100 kills without losing acknowledged data', () => crashAndCheck({ kills: 100, seed: 'long' }));

@@ -1,6 +1,6 @@
-/** A short run of `npm run crash`: services and workflow killed a few times during one story. */
+/** A short run of `npm run crash`, which kills services and clients during a trade. */
 
 import { it } from 'vitest';
 import { crashAndCheck } from '../crash/crash-check.ts';
 
-it('a story survives 6 kills with everything that was acknowledged', () => crashAndCheck({ kills: 6, seed: 'integration' }));
+it('a trade survives 6 kills without losing acknowledged data', () => crashAndCheck({ kills: 6, seed: 'integration' }));

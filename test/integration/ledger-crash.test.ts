@@ -1,4 +1,4 @@
-/** kill -9 at random moments: no acknowledged transaction is lost, and the state is what a replay from genesis gives. */
+/** Kills a validator at random moments. No acknowledged transaction may be lost, and the state must match a replay from genesis. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

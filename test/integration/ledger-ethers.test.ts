@@ -1,4 +1,4 @@
-/** ethers, unmodified, on the ledger: over HTTP and WebSocket, and across a restart. */
+/** Tests unmodified ethers against the ledger, over HTTP and WebSocket and across a restart. */
 import { Contract, ContractFactory, isError, JsonRpcProvider, type Log, Wallet, WebSocketProvider } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -120,7 +120,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('counts nonces that wait, refuses stale ones, and takes the same transaction twice', async () => {
+  it('counts pending nonces, refuses stale ones, and accepts a resent transaction', async () => {
     await withCounter(async ({ provider }) => {
       const wallet = testWallet(1).connect(provider);
       const fields = { to: testWallet(2).address, value: 1n, gasLimit: 21_000n, gasPrice: 0n, chainId: 7331, type: 0 };
@@ -145,7 +145,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('sends from an account without coins, and charges no fee that is offered', async () => {
+  it('sends from an account without coins, and pays no fee even if it offers one', async () => {
     await withCounter(async ({ validator, provider, contract }) => {
       const pauper = testWallet(12).connect(provider);
       const receipt = await (
@@ -163,7 +163,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('runs calls and estimates at the present time although no block was made since', async () => {
+  it('runs calls and estimates at the current time, even if the last block is old', async () => {
     let nowMs = 1_800_000_000_000;
     await withCounter(
       async ({ contract, provider }) => {
@@ -190,7 +190,7 @@ describe('ethers over HTTP', () => {
 });
 
 describe('ethers over WebSocket', () => {
-  it('subscribes to blocks and logs, and leaves', async () => {
+  it('subscribes to blocks and logs, and unsubscribes', async () => {
     await withCounter(async ({ validator, contract, address }) => {
       const socket = new WebSocketProvider(validator.webSocketUrl);
       const heads: number[] = [];
@@ -204,7 +204,7 @@ describe('ethers over WebSocket', () => {
       await contract
         .getFunction('count')(2)
         .then((sent) => sent.wait());
-      // Notifications and answers share the connection in order: after this answer both blocks were told.
+      // Notifications and answers arrive in order, so both block notifications precede this answer.
       expect(await socket.send('eth_blockNumber', [])).toBe('0x3');
       expect(heads).toEqual([2, 3]);
       expect(logs.map(({ blockNumber, index }) => [blockNumber, index])).toEqual([

@@ -1,4 +1,4 @@
-/** The JSON-RPC server: every method beside what its clients expect, its limits, and bad input; and `cast`, unmodified. */
+/** Tests the JSON-RPC server: its methods, its limits, bad input, and unmodified `cast` as a client. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
@@ -77,7 +77,7 @@ describe('cast', () => {
 });
 
 describe('methods', () => {
-  it('answer with what Ethereum clients expect', async () => {
+  it('answer in the format that Ethereum clients expect', async () => {
     expect(await rpc('eth_chainId')).toMatchObject({ result: '0x1ca3', id: 7 });
     expect(await rpc('net_version')).toMatchObject({ result: '7331' });
     expect(await rpc('web3_clientVersion')).toMatchObject({ result: expect.stringContaining('Vouchsafe') });
@@ -107,7 +107,7 @@ describe('methods', () => {
     });
   });
 
-  it('refuse the state of an earlier block instead of answering with another', async () => {
+  it('refuse queries for the state of an earlier block', async () => {
     await cast('send', '--private-key', testWallet(5).privateKey, testWallet(6).address, '--value', '1');
     expect(await rpc('eth_getBalance', testWallet(5).address, '0x0')).toMatchObject({
       error: { code: -32_000, message: expect.stringContaining('latest block') },
@@ -116,7 +116,7 @@ describe('methods', () => {
     expect(await rpc('eth_getBalance', testWallet(5).address, '0xffffff')).toMatchObject({ error: { message: 'unknown block' } });
   });
 
-  it('keep filters until they are uninstalled, and no more than the limit', async () => {
+  it('keep a limited number of filters until they are uninstalled', async () => {
     const { result: id } = await rpc('eth_newBlockFilter');
     await cast('send', '--private-key', testWallet(6).privateKey, testWallet(7).address);
     expect((await rpc('eth_getFilterChanges', id)).result).toHaveLength(1);
@@ -209,7 +209,7 @@ describe('bad input', () => {
     expect(await rpc('eth_chainId')).toMatchObject({ result: '0x1ca3' });
   });
 
-  it('of an account without coins is bounded in gas, and the refusal says so', async () => {
+  it('from an unfunded account is refused above its gas limit, with the reason', async () => {
     const fields = { to: testWallet(1).address, nonce: 0, gasPrice: 0n, type: 0, chainId: 7331 };
     const heavy = await testWallet(13).signTransaction({ ...fields, gasLimit: unfundedTransactionGasMax + 1n });
     expect(await rpc('eth_sendRawTransaction', heavy)).toMatchObject({
@@ -219,7 +219,7 @@ describe('bad input', () => {
     expect(await rpc('eth_sendRawTransaction', light)).toMatchObject({ result: expect.stringMatching(/^0x/) });
   });
 
-  it('is bounded in size and in calls a batch', async () => {
+  it('is limited in size and in calls per batch', async () => {
     const one = { jsonrpc: '2.0', id: 1, method: 'eth_chainId' };
     expect((await post(JSON.stringify(new Array(batchCallsMax).fill(one)))).json).toHaveLength(batchCallsMax);
     expect((await post(JSON.stringify(new Array(batchCallsMax + 1).fill(one)))).json).toMatchObject({ error: { code: -32_005 } });
@@ -272,7 +272,7 @@ describe('bad input', () => {
 });
 
 describe('calls', () => {
-  it('are bounded in gas, also where the caller asks for more or for none', async () => {
+  it('have a gas cap, even if the caller asks for more or sets no limit', async () => {
     // JUMPDEST PUSH0 JUMP runs until its gas is used up.
     for (const gas of [undefined, '0xffffffffffff', '0x5208', '0x0']) {
       const answer = await rpc('eth_call', { data: '0x5b5f56', ...(gas === undefined ? {} : { gas }) });
@@ -282,7 +282,7 @@ describe('calls', () => {
     expect(await rpc('eth_call', { from: testWallet(14).address, to: testWallet(0).address, value: '0x1' })).toMatchObject({
       error: { message: expect.stringContaining('insufficient funds') },
     });
-    // The point evaluation precompile has no set-up here: it fails, and takes nothing down with it.
+    // The point evaluation precompile has no trusted set-up here. The call must fail without crashing the node.
     expect(await rpc('eth_call', { to: '0x000000000000000000000000000000000000000a', data: `0x${'00'.repeat(192)}` })).toMatchObject({
       error: { code: -32_000 },
     });

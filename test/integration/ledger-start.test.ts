@@ -1,4 +1,4 @@
-/** What a validator refuses to start on: taken ports, foreign, damaged or newer stores. Nothing in the folder changes. */
+/** A validator refuses to start on a port in use, or on a foreign, damaged or newer store. It must leave the folder unchanged. */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -57,7 +57,7 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('where others could reach it', async () => {
+  it('on a public address without a certificate', async () => {
     await withFolder(async (folder) => {
       await expect(start({ folder, genesis: testGenesis(), port: 0, order: alone, host: '0.0.0.0' })).rejects.toThrow(
         code('LEDGER_HOST_REFUSED'),
@@ -77,9 +77,9 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('on database files with other bytes in them; with the good ones it does', async () => {
+  it('on corrupt database files, until they are restored', async () => {
     await withLedger(async (config) => {
-      // A start puts what was written last from the journal into tables.
+      // Starting moves the latest writes from the journal into tables.
       await (await start(config)).stop();
       const tables = readdirSync(config.folder)
         .filter((name) => name.endsWith('.ldb'))

@@ -1,4 +1,4 @@
-/** The validators of a network change while it runs: twelve of them, and one more that joins, over real sockets. */
+/** Tests membership changes in a running network of twelve validators and one newcomer, over real sockets. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 const chainId = 76_403;
 const account: Hex = `0x${'ab'.repeat(20)}`;
 
-/** PKG, proxy, and two of each validator. */
+/** One port each for the PKG and the proxy, and two per validator. */
 const networkPorts = 26;
 
 let network: Network;
@@ -63,7 +63,7 @@ async function stop(...those: readonly string[]): Promise<void> {
   for (const home of those) running.delete(home);
 }
 
-/** A question to the validator in a home. */
+/** Sends a JSON-RPC request to the validator of a home. */
 async function ask<Answer>(home: string, method: string, ...params: unknown[]): Promise<Answer> {
   const provider = new ChainProvider([running.get(home)?.url as string], chainId);
   try {
@@ -79,7 +79,7 @@ async function reached(home: string, height: number): Promise<void> {
   while ((await heightOf(home)) < height) await delay(50);
 }
 
-/** A transfer that is final, by way of one validator; gives its height. */
+/** Sends a transfer through one validator, waits until it is final, and returns its height. */
 async function transfer(home: string): Promise<number> {
   const nonce = Number(await ask<Hex>(home, 'eth_getTransactionCount', treasury.address, 'pending'));
   const raw = await treasury.signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit: 21_000n, to: account, nonce, value: 1n });
@@ -106,7 +106,7 @@ async function makeValidator(name: string): Promise<{ home: string; listed: List
 }
 
 beforeAll(async () => {
-  // None that the system gives to others while a validator is stopped.
+  // Avoids ephemeral ports, which the system could reuse while a validator is stopped.
   nextPort = (await freePortsInARow(networkPorts + 3)) + networkPorts;
   network = await createNetwork({
     home: folder,
@@ -132,7 +132,7 @@ afterAll(async () => {
   expect(failures).toEqual([]);
 });
 
-describe('an order that changes nobody', () => {
+describe('an invalid membership order', () => {
   const order = (validators: ValidatorList, changes: object = {}): Hex =>
     toHex(encodeMembershipOrder({ genesisHash: network.chain.genesisHash as Hex, epoch: 0, validators, ...changes }));
   const send = async (data: Hex, wallet = treasury, value = 0n): Promise<string> => {
@@ -151,7 +151,7 @@ describe('an order that changes nobody', () => {
     return ask<string>(home, 'eth_sendRawTransaction', raw).catch((error: Error) => error.message);
   };
 
-  test('is refused at its submission, with why', async () => {
+  test('is refused at submission, with the reason', async () => {
     const { validators } = await operator.validators();
     const comer: ListedValidator = { key: `0x${'01'.repeat(32)}`, transportKey: `0x${'02'.repeat(32)}`, host: '127.0.0.1', port: 9 };
     const [[first, ...others], ...rest] = validators as [ListedValidator[], ...ListedValidator[][]];
@@ -192,7 +192,7 @@ describe('an order that changes nobody', () => {
   });
 });
 
-test('an operator of something else is refused by the chain, in the words of a sentence', async () => {
+test('the chain refuses an order from another operator, with a translatable reason', async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), 'vouchsafe-members-elsewhere-'));
   await (await HomeStore.create(join(elsewhere, 'operator'), lock)).close();
   const stranger = await openNetworkOperator(elsewhere, network, lock);
@@ -212,7 +212,7 @@ test('an operator of something else is refused by the chain, in the words of a s
 describe('a member that is replaced', () => {
   let joined: string;
 
-  test('gives its place to one that followed the chain before', async () => {
+  test('hands its place to a validator that already follows the chain', async () => {
     const { home, listed } = await makeValidator('joining');
     await start(home);
     joined = home;
@@ -240,18 +240,18 @@ describe('a member that is replaced', () => {
   test('follows the chain and answers, but its vote is not needed', async () => {
     const removed = homeOf(1, 0);
     await reached(removed, await transfer(homeOf(0, 0)));
-    // Through it, too, transactions get to those who order.
+    // The removed validator still forwards transactions to the members.
     const height = await transfer(removed);
     await stop(removed);
     expect(await transfer(homeOf(2, 0))).toBeGreaterThan(height);
   });
 
-  test('is not missed, and the one in its place votes: without it nothing would be final', async () => {
-    // One whole group, and of the group of the new member one of the other two: what is left needs its votes.
+  test('has a successor whose vote counts towards the quorum', async () => {
+    // Stop one whole group and one validator in the new member's group. A quorum now needs the new member.
     await stop(...(homes[3] as string[]), homeOf(1, 1));
     const height = await transfer(homeOf(0, 0));
     await reached(joined, height);
-    // One that does not run, in the place of another that is needed, would end the chain, and no order could bring that one back.
+    // Replacing a needed validator with a stopped one would halt the chain. No later order could undo that.
     const { validators } = await operator.validators();
     const { listed } = await makeValidator('not started');
     await expect(operator.changeValidators({ kind: 'replace', key: validators[1]?.[2]?.key as Hex, by: listed })).rejects.toMatchObject({
@@ -260,7 +260,7 @@ describe('a member that is replaced', () => {
     });
   });
 
-  test('stays replaced when all have been started again', async () => {
+  test('stays replaced after all validators restart', async () => {
     const known = await heightOf(homeOf(0, 0));
     const all = [...homes.flat(), joined];
     await stop(...running.keys());
@@ -274,7 +274,7 @@ describe('a member that is replaced', () => {
     expect(await ask(homeOf(1, 0), 'vouchsafe_validators')).toEqual(await ask(joined, 'vouchsafe_validators'));
   });
 
-  test('can come back, and one more be added and removed', async () => {
+  test('can rejoin, and another member can be added and removed', async () => {
     const { home, listed } = await makeValidator('fourth of its group');
     await start(home);
     expect((await operator.changeValidators({ kind: 'add', group: 0, validator: listed })).number).toBe(2);
@@ -293,8 +293,8 @@ describe('a member that is replaced', () => {
   });
 });
 
-describe('a member that signs what it must not', () => {
-  test('is found out by the others, who have the proof recorded once, each from an account without coins', async () => {
+describe('a member that votes twice', () => {
+  test('is reported by the others from unfunded accounts, and the proof is recorded once', async () => {
     const home = homeOf(3, 0);
     await stop(home);
     const store = await HomeStore.open(home, lock);

@@ -1,4 +1,4 @@
-/** The metrics of the command line and the example alerts, checked by promtool. On Debian: apt-get install prometheus. */
+/** Checks the metrics page and the example alerts with promtool. On Debian: apt-get install prometheus. */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
@@ -16,7 +16,7 @@ function promtool(words: readonly string[], input = ''): void {
   expect(status, stderr).toBe(0);
 }
 
-test('promtool accepts the alerts and the page, which has each metric that alerts and docs name', () =>
+test('promtool accepts the alerts and the metrics page, and every referenced metric exists', () =>
   withFolder(async (home) => {
     promtool(['check', 'rules', alerts]);
     const passphrase = 'a passphrase of this test';

@@ -1,4 +1,4 @@
-/** Other companies' proxies replace most of the operator's while trades are in every state: nobody loses money or data. */
+/** Replaces most of the operator's proxies with other companies' proxies while trades are in every state. Nobody may lose money or data. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -83,7 +83,7 @@ beforeAll(async () => {
 });
 afterAll(() => net.end());
 
-test('running services and members learn of the new market by themselves', async () => {
+test('running services and members discover the new market automatically', async () => {
   const [first, second] = await freePorts(2);
   expect(await init('acme', '--port', String(first))).toMatchObject({ code: 0 });
   expect(await init('globex', '--port', String(second), '--host', '127.0.0.1')).toMatchObject({ code: 0 });
@@ -131,14 +131,14 @@ test('old data is sold on the new market without the retired proxies, and its re
   for (const proxy of net.services.proxies) await net.start(proxy);
 });
 
-test('an exclusive offer of the old market binds on the new one until it is taken back', async () => {
+test('an exclusive offer on the old market blocks offers on the new one until it is taken back', async () => {
   await expect(offered(newRequest, promised)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
   await expect(offered(newRequest, promised, true)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));
   await takeBack(owner, String(await offered(newRequest, promised)));
 });
 
-test('a draft is published on the old market, where offers run out and the judge decides', async () => {
+test('the old market still publishes a draft, expires offers and accepts verdicts', async () => {
   const offerId = await offered(before.draft, shared);
   expect((await buyer.trade.offer(offerId))?.market).toBe(net.network.contracts.tradeMarket);
   await net.wait(6 * DAY);
@@ -149,7 +149,7 @@ test('a draft is published on the old market, where offers run out and the judge
   expect(await advanceSale(owner, String(before.sold))).toMatchObject(paid);
 });
 
-test('a recovery phrase and the first network file bring back the trades of both markets', async () => {
+test('a recovery phrase and the first network file restore the trades of both markets', async () => {
   const config = { home: at('restored'), lock: net.lock, artifactFolder: at('network', 'artifacts') };
   await (await createParticipant({ ...config, networkFile: firstFile, phrase: buyer.phrase })).participant.close();
   const { participant } = await restoreHome(config);

@@ -1,6 +1,6 @@
 /**
- * A lost home and its 24 words: owner and buyer of running trades come back on an empty machine, from the chain, the proxies and the PKG alone, and go
- * on. And the same home saved to a file and restored through the command line.
+ * Restores an owner and a buyer with running trades from their recovery phrases, using only the chain, proxies and PKG. Also restores a
+ * home from a backup file on the command line.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,18 +32,18 @@ const warm: Requirement = {
   keywords: [],
 };
 
-describe('a home that was lost', () => {
+describe('a lost home', () => {
   const lock = { key: new Uint8Array(32).fill(5) };
   let net: TradeNetwork;
   let networkFile: string;
   let [adasWords, carlsWords] = ['', ''];
   let datasetId: Hex;
   let requestId: Hex;
-  /** One that was paid, one that was bought and not received, two that nobody has bought. */
+  /** Four offers: one paid, one bought but not received, and two unsold. */
   let [paid, sold, open, left] = ['', '', '', ''];
   const at = (...names: string[]) => join(net.folder, ...names);
 
-  /** A request of the buyer, and the offer for it. */
+  /** Publishes a request and makes an offer for it. */
   async function offered(owner: Participant, buyer: Participant): Promise<string> {
     const deadline = Number(await buyer.trade.timeSeconds()) + 7 * 24 * 3600;
     const terms = { price: ETHER.toString(), deadline, exclusiveUntil: 0, everyReading: false };
@@ -80,11 +80,11 @@ describe('a home that was lost', () => {
   });
   afterAll(() => net.end());
 
-  /** An empty machine: the network file and the words. */
+  /** Creates a home from only the network file and the recovery phrase. */
   async function fromWords(name: string, phrase: string): Promise<void> {
     await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
   }
-  /** Restores, cut off in each of the steps in turn, until nothing cuts it off any more. */
+  /** Interrupts the restore at each of `steps` in turn, then lets it finish. */
   async function restored(name: string, steps: readonly string[]): Promise<{ participant: Participant; report: RestoreReport }> {
     for (const step of steps) {
       const stop = new AbortController();
@@ -97,7 +97,7 @@ describe('a home that was lost', () => {
   }
   const linesOf = (report: RestoreReport) => report.restored.map(({ kind, id, state }) => `${kind} ${id} ${state}`).sort();
 
-  test('of the owner comes back with its data and its offers, and can take one back', async () => {
+  test('of an owner is restored with data and offers, and can take an offer back', async () => {
     await fromWords('ada-again', adasWords);
     spoilCiphertext(at('network', 'proxy-1'));
     const { participant, report } = await restored('ada-again', ['pseudonyms', 'datasets', 'offers']);
@@ -117,7 +117,7 @@ describe('a home that was lost', () => {
       const lost = await openParticipant({ home: at('owner'), lock: net.lock });
       const [before] = await datasets(lost);
       await lost.close();
-      // Keys of one identity differ and open the same; the name was nowhere but in the lost home.
+      // A reissued identity key differs but opens the same data. The name was stored only in the lost home.
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('readings.csv');
@@ -133,7 +133,7 @@ describe('a home that was lost', () => {
     } finally {
       await participant.close();
     }
-    // Ended before its document was saved, and before its folder had its place.
+    // Simulates a crash before the dataset's document was saved and its folder was renamed.
     const opened = await openParticipant({ home: at('ada-again'), lock });
     await opened.removeDocument(`dataset-${datasetId.slice(2)}`);
     await opened.close();
@@ -148,7 +148,7 @@ describe('a home that was lost', () => {
     expect(again.report.restored.every(({ known }) => known)).toBe(true);
   });
 
-  test('of the buyer comes back with its requests and what it bought, without paying twice', async () => {
+  test('of a buyer is restored with requests and purchases, without paying twice', async () => {
     await fromWords('carl-again', carlsWords);
     const { participant, report } = await restored('carl-again', ['requirements', 'purchases']);
     try {
@@ -169,7 +169,7 @@ describe('a home that was lost', () => {
     }
   });
 
-  test('that was saved to a file comes back through the command line, under a passphrase of its own', async () => {
+  test('is restored from a backup file on the command line, under a new passphrase', async () => {
     const backup = at('ada.backup');
     const { passphrase } = net.lock;
     const saved = await command(['backup', 'save', backup, '--home', at('owner')], passphrase, 'another passphrase');
@@ -188,7 +188,7 @@ describe('a home that was lost', () => {
     await participant.close();
   });
 
-  test('of words that nobody used comes back empty, and one whose ciphertext no proxy has says so', async () => {
+  test('is empty for an unused phrase, and reports a ciphertext that no proxy has', async () => {
     const unused = await createParticipant({ home: at('nobody'), lock, networkFile });
     await unused.participant.close();
     const empty = await restoreHome({ home: at('nobody'), lock });
@@ -225,7 +225,7 @@ describe('a home that was lost', () => {
       [4, backup],
     ] as const) {
       const pipe = child.stdio[fd] as NodeJS.WritableStream;
-      // A command that ends before it has read leaves a broken pipe; its exit says so.
+      // The pipe breaks if the command exits before reading. Its exit status reports the failure.
       pipe.on('error', () => undefined);
       pipe.end(`${text}\n`);
     }
@@ -233,7 +233,7 @@ describe('a home that was lost', () => {
     return { code, output, errors };
   }
 
-  /** A proxy whose disk has gone bad: it hands out other bytes than it was given. */
+  /** Corrupts the ciphertext on a proxy's disk. */
   function spoilCiphertext(home: string): void {
     const ciphertexts = join(home, 'ciphertexts');
     for (const name of readdirSync(ciphertexts).filter((entry) => /^[0-9a-f]{64}$/.test(entry))) {

@@ -1,4 +1,4 @@
-/** JSON-RPC with a certificate, for whoever reaches it: under the name that clients are told, and each network only so much. */
+/** Tests public JSON-RPC over HTTPS: the host name check, and the limits per client network. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ interface Answer {
   readonly error?: { readonly code: number; readonly message: string };
 }
 
-/** Asks from an address of its own: every one of 127.0.0.0/8 is another network. */
+/** Sends a request from a chosen local address. Each address in 127.0.0.0/8 counts as a separate network. */
 function ask(
   method: string,
   params: unknown[] = [],
@@ -50,25 +50,25 @@ function ask(
   });
 }
 
-it('answers under the name that clients are told, and no web page', async () => {
+it('answers under its public host name, and refuses web pages', async () => {
   expect(await ask('eth_chainId')).toMatchObject({ status: 200, result: '0x1ca3' });
   expect(await ask('eth_chainId', [], { host: 'rebound.example.org:8545' })).toMatchObject({ status: 403 });
   expect(await ask('eth_chainId', [], { host: name, origin: 'https://validator.example.org' })).toMatchObject({ status: 403 });
 });
 
-it('keeps nothing for those on other machines: no filter, and no subscription', async () => {
+it('refuses filters and subscriptions from other machines', async () => {
   expect(await ask('eth_newBlockFilter')).toMatchObject({ error: { message: expect.stringContaining('eth_getLogs') } });
   expect(await ask('eth_newFilter', [{}])).toMatchObject({ error: { message: expect.stringContaining('eth_getLogs') } });
   const socket = new WebSocket(`wss://127.0.0.1:${new URL(validator.rpcUrl).port}`, [], { ca: certificate });
   expect(await new Promise((resolve) => socket.once('close', resolve))).toBe(1008);
 });
 
-it('answers one network after its turn, and lets others and blocks pass meanwhile', { timeout: 120_000 }, async () => {
+it('queues the calls of a busy client network without blocking other clients or blocks', { timeout: 120_000 }, async () => {
   const { address } = testWallet(1);
   const endless = { from: address, data: '0x5b600056', gas: '0x1c9c380' };
   const outcomes: string[] = [];
   const note = ({ error }: Answer) => void outcomes.push(error?.message ?? '');
-  // Those that still wait are cut off when the validator stops.
+  // Calls that are still queued fail when the validator stops.
   for (let call = 0; call < 100; call++) ask('eth_call', [endless], { host: name }, '127.0.0.66').then(note, () => undefined);
   await vi.waitFor(() => expect(outcomes).toContain('out of gas'), 60_000);
 

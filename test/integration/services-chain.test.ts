@@ -1,4 +1,4 @@
-/** The PKG beside a real chain: anvil with the real contracts, from an application to the key of a recorded dataset. */
+/** Tests the PKG against the real contracts on anvil, from an application to the key of a recorded dataset. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -29,7 +29,7 @@ import { codeOf, freshKeySigner, freshPseudonym, MemoryDocuments, sharedEngine }
 const chainId = 31337n;
 const mnemonic = 'test test test test test test test test test test test junk';
 
-describe('the PKG beside a real chain', () => {
+describe('the PKG on a real chain', () => {
   let anvil: ChildProcess;
   let provider: ChainProvider;
   let folder: string;

@@ -1,4 +1,4 @@
-/** Proxy and PKG killed at any moment: what they acknowledged is there, and what was begun goes on. */
+/** Kills a proxy and the PKG. Acknowledged data must survive, and interrupted work must resume. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -20,7 +20,7 @@ import { signEntry, wordsOfListing } from '../../core/sharing/trade/catalogue.ts
 import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { freshKeySigner, freshPseudonym, network, sharedEngine } from '../kit/services-scene.ts';
 
-describe('a service that is killed', () => {
+describe('after a kill', () => {
   let folder: string;
   let child: ChildProcess | undefined;
   const owner = freshPseudonym(1);
@@ -63,7 +63,7 @@ describe('a service that is killed', () => {
   const proxyClient = (url: string, signingKey: Hex) =>
     new ProxyClient({ url, index: 1, signingKey, signer: pseudonymSigner(owner), clock: systemClock, random: systemRandom });
 
-  it('as a proxy during an upload goes on with it until the file is there', async () => {
+  it('a proxy resumes an upload and completes it', async () => {
     const content = randomBytes(40 * 2 ** 20 + 17);
     const sha256 = `0x${createHash('sha256').update(content).digest('hex')}` as Hex;
     const path = join(folder, 'source');
@@ -106,7 +106,7 @@ describe('a service that is killed', () => {
     expect(Buffer.compare(readFileSync(destination), content)).toBe(0);
   });
 
-  it('as a proxy keeps terms of use, and refuses a catalogue entry that was taken back', async () => {
+  it('a proxy keeps terms of use, and refuses a catalogue entry that was taken back', async () => {
     const terms = termsHash('Do not pass on.');
     const words = wordsOfListing({
       title: 'Pump',
@@ -129,7 +129,7 @@ describe('a service that is killed', () => {
     await expect(after.putEntry(listed)).rejects.toMatchObject({ code: 'PROXY_ENTRY_OUTDATED' });
   });
 
-  it('as the PKG keeps every application, decision and enrolment that it acknowledged', async () => {
+  it('the PKG keeps every acknowledged application, decision and enrolment', async () => {
     const applicants = Array.from({ length: 6 }, () => freshKeySigner());
     const acknowledged: { applicationId: Hex; position: number }[] = [];
     let url = await start('pkg');
@@ -147,7 +147,7 @@ describe('a service that is killed', () => {
       const { applicationId } = await client(enrolmentAddress).apply(applicant, { name: `Person ${position}`, contact: 'x', roles: 3 });
       acknowledged.push({ applicationId, position });
       const deciding = client(enrolmentAddress).decide(operator, applicationId, { outcome: 'approve', roles: 3, reason: '' });
-      // Killed while the decision is on its way: either it was taken or it can be repeated.
+      // The PKG is killed during the request. The decision is either stored or can be repeated.
       if (position % 2 === 0) child?.kill('SIGKILL');
       await deciding.catch((error: unknown) => {
         if (!isAppError(error, 'SERVICE_UNREACHABLE')) throw error;

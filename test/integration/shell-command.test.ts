@@ -1,4 +1,4 @@
-/** The command in a POSIX shell: completion in bash, and the script that the Linux packages install as `vouchsafe`. */
+/** Tests bash completion, and the script that the Linux packages install as `vouchsafe`. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

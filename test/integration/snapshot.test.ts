@@ -1,4 +1,4 @@
-/** Nodes that are far behind: they copy the others' ledger over real sockets, check it, and take part. */
+/** Nodes that are far behind copy the ledger over real sockets, verify it and join consensus. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ let blocks: ProposedBlocks | undefined;
 let network: ValidatorNetwork;
 let members: readonly string[];
 
-/** What is far in this test. */
+/** A node that lags this many blocks copies the ledger. */
 const farBehindBlocks = 12;
 
 async function start(home: string): Promise<void> {
@@ -85,7 +85,7 @@ const transfer = (home: string): Promise<number> =>
     return (await sendAndWait(provider, wallet, { to: testWallet(1).address, value: 1n }, 0)).blockNumber;
   });
 
-/** Makes the chain so long that whoever follows it block by block takes longer than a copy. */
+/** Extends the chain until copying is faster than following it block by block. */
 const makeBlocks = (home: string, length: number): Promise<void> =>
   asking(home, async (provider) => {
     const wallet = testWallet(0);
@@ -115,7 +115,7 @@ afterAll(async () => {
   expect(failures).toEqual([]);
 });
 
-test('a member that was away and a node that comes copy the ledger, equal the others and take part', async () => {
+test('a returning member and a new node copy the ledger, reach the same state and take part', async () => {
   const [first, second] = members as [string, string];
   const away = members[11] as string;
   await reached(away, await transfer(first));
@@ -150,7 +150,7 @@ test('a member that was away and a node that comes copy the ledger, equal the ot
   await start(comer);
   await vi.waitFor(() => expect(new Set(copied)).toEqual(new Set([away, comer])), { timeout: 60_000, interval: 100 });
 
-  // One whole group, and of the group of the one that was away another: without its vote nothing would be final.
+  // Stop one whole group and one validator in the returning member's group. A quorum now needs the returning member.
   for (const home of [...members.slice(3, 6), members[10] as string]) await stop(home);
   const height = await transfer(second);
   for (const home of [away, comer]) {
@@ -163,7 +163,7 @@ test('a member that was away and a node that comes copy the ledger, equal the ot
   for (const home of [away, comer]) {
     await stop(home);
     expect(existsSync(join(home, 'ledger-copy'))).toBe(false);
-    // Executed again from genesis on it gives the same in every entry, so nothing of the copy was made up.
+    // A replay from genesis must match the copy in every entry.
     const replayed = await replayLedger(join(home, 'ledger'), network.genesis);
     await reached(second, replayed.height);
     const block = await asking(second, (provider) => provider.send('eth_getBlockByNumber', [`0x${replayed.height.toString(16)}`, false]));

@@ -1,8 +1,8 @@
-/** Ten minutes of `npm run soak`: after the short one in soak.test.ts, more disturbances, and no process that grows. */
+/** Runs `npm run soak` for ten minutes. Unlike soak.test.ts, it also checks memory growth. */
 import { expect, it } from 'vitest';
 import { soak } from '../soak/soak-run.ts';
 
-it('twelve validators lose nothing and need no more memory in ten minutes under load', async () => {
+it('twelve validators lose no data and keep their memory bounded for ten minutes under load', async () => {
   const notes: string[] = [];
   const report = await soak({ minutes: 10, seed: 2, onNote: (note) => notes.push(note) });
   expect(report.violations, notes.join('\n')).toEqual([]);

@@ -1,8 +1,8 @@
-/** A short soak: twelve validators under load, disturbed once in each way, and everything true of them afterwards. */
+/** A short soak run. Twelve validators under load get each kind of disturbance once. */
 import { expect, it } from 'vitest';
 import { soak } from '../soak/soak-run.ts';
 
-it('twelve validators lose nothing and agree on everything, whatever happens to their processes and disks', async () => {
+it('twelve validators agree and lose no data despite process and disk faults', async () => {
   const notes: string[] = [];
   const report = await soak({ seed: 1, onNote: (note) => notes.push(note) });
   expect(report.violations, notes.join('\n')).toEqual([]);

@@ -1,13 +1,10 @@
-/**
- * All readings of the sample go from an owner to a consumer through the ten stages, by the command that a user types. `npm test`
- * tells the same story with fewer readings: in the app (newcomer.test.ts), by this command (story-short.test.ts), and under kills.
- */
+/** Runs `vouchsafe demo` on the full sample. story-short.test.ts and crash.test.ts run the same trade with fewer readings. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { vouchsafe } from '../kit/command-line.ts';
 
-test('the demo tells the whole story on the sample: 22,695 readings, every stage, every check', async () => {
+test('the demo passes every stage and check with all 22,695 readings', async () => {
   const { code, output, errors } = await vouchsafe(['demo'], { msMax: 3_500_000 });
   expect(errors).toBe('');
   const stages = [...output.matchAll(/^Stage (\d+): /gm)].map(([, number]) => Number(number));
@@ -17,7 +14,7 @@ test('the demo tells the whole story on the sample: 22,695 readings, every stage
   expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
   const sample = readFileSync(new URL('../../resources/sample/machine-temperature.csv', import.meta.url));
   expect(output).toContain(`checked: the received file equals the sent one: SHA-256 ${createHash('sha256').update(sample).digest('hex')}`);
-  // The count that is announced is that of the checks that were printed, and none was left out.
+  // The announced count must equal the number of printed checks.
   const [, announced] = /^All (\d+) checks hold\./m.exec(output) ?? [];
   expect(output.match(/^ {2}checked: /gm)).toHaveLength(Number(announced));
   expect(code).toBe(0);

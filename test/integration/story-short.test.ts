@@ -1,4 +1,4 @@
-/** Short stories by the demo command: on a chain that exists, on data that does not meet the requirement, and with arguments that cannot be. */
+/** Tests `vouchsafe demo` with small files: an existing chain, data that fails the requirement, signals and invalid arguments. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ describe('the demo', () => {
   });
   afterEach(() => rmSync(temporary, { recursive: true, force: true }));
 
-  test('tells the same story on an existing EVM chain, with a bound below zero, and leaves nothing behind', async () => {
+  test('completes on an existing EVM chain with a negative bound, and leaves no files', async () => {
     const { code, output, errors } = await demo('--chain', anvil.url, '--rows', '600', '--between', '-5', '110');
     expect(errors).toBe('');
     expect(output).toContain('5 services run: PKG, 4 proxies');
@@ -49,7 +49,7 @@ describe('the demo', () => {
     expect(code).toBe(1);
   });
 
-  test.each(['SIGTERM', 'SIGKILL'] as const)('leaves no service running when it is ended by %s', async (signal) => {
+  test.each(['SIGTERM', 'SIGKILL'] as const)('leaves no service running after %s', async (signal) => {
     const story = begin(['demo', '--rows', '600'], { environment: { TMPDIR: temporary } });
     await story.says('9 services run');
     const [home] = readdirSync(temporary).filter((name) => name.startsWith('vouchsafe-demo-'));
@@ -57,7 +57,7 @@ describe('the demo', () => {
     await story.end(signal);
     for (const url of [...network.chain.rpcUrls, network.pkg.url, ...network.proxies.map((proxy) => proxy.url)])
       await vi.waitFor(() => expect(fetch(url)).rejects.toThrow('fetch failed'), { timeout: 60_000, interval: 100 });
-    // What may put things away has put them away; after a kill they stay for whoever looks.
+    // SIGTERM lets the demo remove its temporary files. After SIGKILL they remain.
     if (signal === 'SIGTERM') expect(readdirSync(temporary)).toEqual([]);
   });
 
@@ -67,7 +67,7 @@ describe('the demo', () => {
     [['--rows', '-1'], 'ARGUMENT_INVALID', '--rows takes a whole number'],
     [['--data', 'no-such-file.csv'], 'ARGUMENT_INVALID', 'no-such-file.csv cannot be read'],
     [['--chain', 'http://127.0.0.1:1'], 'CHAIN_UNREACHABLE', 'The chain does not answer'],
-  ])('refuses %j before it makes anything', async (words, code, text) => {
+  ])('refuses %j before creating anything', async (words, code, text) => {
     const ended = await demo(...words);
     expect(ended.errors).toContain(code);
     expect(ended.errors).toContain(text);

@@ -1,6 +1,6 @@
 /**
- * Trade of version 2 with real services: who is away after the offer or after the sale loses nothing, proxies and PKG stand in for each other, the
- * judge finds each way to cheat, and nobody gets data that was not sold.
+ * Tests version 2 trades with real services. Owner and buyer can go offline without loss, and either the proxies or the PKG can
+ * deliver. The judge detects cheating, and only a buyer who paid gets the data.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -88,7 +88,7 @@ afterAll(async () => {
   await net.end();
 });
 
-/** A published request. */
+/** Publishes a request. */
 async function asked({ everyReading = true, days = 7, exclusiveDays = 0, requirement = warm } = {}): Promise<Hex> {
   const now = Number(await buyer.trade.timeSeconds());
   const deadline = now + days * DAY;
@@ -104,7 +104,7 @@ async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
   return BigInt(offerId);
 }
 
-/** What an account has gained at the market by the end of `work`. */
+/** Returns how much the market balances of owner and buyer grow during `work`. */
 async function gains(work: () => Promise<unknown>): Promise<{ owner: bigint; buyer: bigint }> {
   const held = async (person: Participant) => person.trade.balanceOf(person.keysOf(0).account.address);
   const before = { owner: await held(owner), buyer: await held(buyer) };
@@ -137,7 +137,7 @@ async function imported(rows = 50): Promise<Hex> {
   return (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
 }
 
-/** An imported dataset whose commitment names the most frequent text for every row. No proof finds that. */
+/** Imports a dataset whose commitment falsely claims that every row has the most frequent text. No proof detects this. */
 async function withFalseFact(): Promise<Hex> {
   const [id, tables, hash] = [await imported(), await owner.tables, await loadPoseidon()];
   const honest = await tables.commitment(await datasetNamed(owner, id));
@@ -151,7 +151,7 @@ async function withFalseFact(): Promise<Hex> {
   return id;
 }
 
-/** The payload with the last of 50 cells in its first column one step higher. */
+/** Returns the payload with the last of the first column's 50 cells increased by one. */
 function withOtherCell(own: Uint8Array): Uint8Array {
   const bytes = Buffer.from(own);
   const begin = 22 + bytes.readUInt32BE(18);
@@ -161,7 +161,7 @@ function withOtherCell(own: Uint8Array): Uint8Array {
   return Buffer.concat([own.subarray(0, begin), new Encoder().bytes(zstdCompressSync(planes)).finish(), own.subarray(end)]);
 }
 
-/** A dataset whose encrypted payload is another one than was committed to. */
+/** Records a dataset whose encrypted payload differs from its commitment. */
 async function recorded(
   payload: (own: Uint8Array) => Uint8Array,
   keyOf = (key: Uint8Array) => key,
@@ -215,14 +215,14 @@ function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
   const changed = Buffer.concat([own.subarray(0, at), utf8(to), own.subarray(at + from.length)]);
   const grown = to.length - from.length;
   if (grown === 0) return new Uint8Array(changed);
-  // The manifest's length stands before it.
+  // The manifest has a length prefix.
   const view = new DataView(changed.buffer, changed.byteOffset);
   view.setUint32(18, view.getUint32(18) + grown);
   return new Uint8Array(changed);
 }
 
 describe('a sale', () => {
-  test('needs the owner only until the offer, and gives the buyer the file as it was', async () => {
+  test('needs the owner only until the offer, and delivers the original file', async () => {
     const offerId = await offered(await asked());
     const gained = await gains(async () => {
       expect((await advanceBuying(buyer, offerId, all)).state).toBe('ended');
@@ -234,7 +234,7 @@ describe('a sale', () => {
     expect((await advanceSale(owner, String(offerId))).state).toBe('ended');
   });
 
-  test('ends by the judge when the buyer is never seen again: good data is paid, for bad data the money comes back', async () => {
+  test('is judged if the buyer disappears: good data is paid for and bad data is refunded', async () => {
     const requestId = await asked({ everyReading: false });
     const good = await offered(requestId);
     const bad = await offered(requestId, await recorded((own) => replaced(own, '"unit":""', '"unit":"K"')));
@@ -243,7 +243,7 @@ describe('a sale', () => {
     expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
     const gained = await gains(async () => {
       await net.wait(DAY + 3600);
-      // The judge looks when it starts, and every ten minutes.
+      // The judge scans at start-up and then every ten minutes.
       await net.stop(net.services.pkg);
       await net.start(net.services.pkg);
       const states = async () => Promise.all([good, bad].map(async (offerId) => (await owner.trade.offer(offerId))?.state));
@@ -258,7 +258,7 @@ describe('a sale', () => {
     expect((await advanceBuying(buyer, good, all)).state).toBe('ended');
   });
 
-  test('is delivered by two proxies, and by the PKG where only one is left', async () => {
+  test('is delivered by two proxies, or by the PKG if only one proxy is left', async () => {
     const [first, second] = [await offered(await asked()), await offered(await asked())];
     const [, , third = '', fourth = ''] = net.services.proxies;
     await net.stop(third);
@@ -267,7 +267,7 @@ describe('a sale', () => {
     expect(await codeOf(advanceBuying(buyer, first, all))).toBe('SERVICE_UNREACHABLE');
     expect((await owner.trade.offer(first))?.state).toBe('sold');
     await net.start(net.services.pkg);
-    // The owner could have offered it again with false words, just before the sale.
+    // The owner could have repeated the offer with a false description just before the sale.
     const falseWords = vi.spyOn(buyer.trade, 'offerWords').mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
     expect((await advanceBuying(buyer, first, all)).state).toBe('ended');
     falseWords.mockRestore();
@@ -276,7 +276,7 @@ describe('a sale', () => {
     events.length = 0;
     expect((await advanceBuying(buyer, second, all)).state).toBe('ended');
     expect(events).toContain('header-opened');
-    // With one proxy of four there are no receipts, and so no new offers; this costs nobody money.
+    // One proxy of four cannot supply enough receipts. New offers fail, but nobody loses money.
     const requestId = await asked();
     const { offerId } = await draftSale(owner, requestId, datasetId);
     const gained = await gains(async () => expect(await codeOf(advanceSale(owner, offerId))).toBe('SERVICE_UNREACHABLE'));
@@ -285,7 +285,7 @@ describe('a sale', () => {
     expect((await advanceSale(owner, offerId)).state).toBe('offered');
   });
 
-  test('gives nothing before it is final: no key, no fragment, no opening', async () => {
+  test('releases no key, fragment or opening before it is final', async () => {
     const offerId = await offered(await asked());
     const keys = buyer.keysOf(0);
     const { chain, contracts } = net.network;
@@ -305,7 +305,7 @@ describe('a sale', () => {
     expect(await codeOf(buyer.pkg.opening(keys, offerId, header.header, header.context))).toBe('PKG_OFFER_NOT_YOURS');
   });
 
-  test('that nobody makes gives the deposit back, by hand or by time, and can be offered again', async () => {
+  test('that is taken back or expires returns the deposit, and can be offered again', async () => {
     const requestId = await asked({ days: 3 });
     const offerId = await offered(requestId);
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
@@ -314,15 +314,15 @@ describe('a sale', () => {
       await net.wait(4 * DAY);
       expect(await advanceSale(owner, String(offerId))).toMatchObject({ state: 'ended', outcome: 'unsold' });
     });
-    // The balance from before paid for the second deposit.
+    // The second deposit was paid from the existing balance.
     expect(gained.owner).toBe(DEPOSIT);
   });
 
-  test('to one buyer alone keeps others out, and needs a dataset that nobody has bought', async () => {
+  test('that is exclusive blocks other buyers, and needs a dataset that was never sold', async () => {
     expect(await codeOf(draftSale(owner, await asked({ exclusiveDays: 30 }), datasetId))).toBe('OFFER_EXCLUSIVE');
   });
 
-  test('to one buyer alone that has run out is settled before the next offer', async () => {
+  test('that is exclusive and has expired is settled before the next offer', async () => {
     const id = await imported(60);
     await advanceTable(owner, id);
     const first = await offered(await asked({ days: 1, exclusiveDays: 30, everyReading: false }), id);
@@ -333,7 +333,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('counts in final blocks only; the judge reads its data once, and warns of few coins', async () => {
+  test('counts only when final, and the judge reads its data once and warns of a low balance', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const careful = createEthersTrade(provider, net.network.contracts, 1);
@@ -355,7 +355,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(offerId))?.state).toBe('paid');
   });
 
-  test('of the same file under another id is warned about, and the operator sees that it is the same', async () => {
+  test('of the same file under another id gives a warning, and the operator can confirm the match', async () => {
     const file = join(net.folder, 'readings.csv');
     const { datasetId: copy } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map([['temperature', 'K']]) });
     await advanceTable(owner, copy);
@@ -381,7 +381,7 @@ test("an owner's program records no data that the judge would refuse", async () 
   expect(await owner.chain.dataRecord(id)).toBeNull();
 });
 
-test('a market whose code differs in one byte is unknown', async () => {
+test('a market whose code differs in one byte is not recognized', async () => {
   const market = net.network.contracts.tradeMarket as Hex;
   const copy: Hex = `0x${'77'.repeat(20)}`;
   await provider.send('anvil_setCode', [copy, `0x00${(await provider.getCode(market)).slice(4)}`]);
@@ -392,7 +392,7 @@ test('a market whose code differs in one byte is unknown', async () => {
 describe('terms of use', () => {
   afterAll(() => attachTerms(owner, datasetId, null));
 
-  test('that change after the buyer agreed stop the sale, also during the payment; false rows are reported', async () => {
+  test('stop the sale if they change after the buyer agreed, and a false row count is reported', async () => {
     const requestId = await asked();
     await attachTerms(owner, datasetId, 'Use freely.');
     const offerId = await offered(requestId);
@@ -454,7 +454,7 @@ describe('terms of use', () => {
 });
 
 describe('an owner who cheats', () => {
-  /** One request for all of them. */
+  /** All cases share one request. */
   let requestId: Hex | undefined;
   const ways: readonly [string, number, () => Promise<Hex>][] = [
     [
@@ -495,7 +495,7 @@ describe('an owner who cheats', () => {
     ['another unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
     ['another original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
   ];
-  test.each(ways)('with %s is found at step %i, by buyer and judge, and pays for it', async (_, step, cheat) => {
+  test.each(ways)('with %s is caught at step %i by buyer and judge, and loses the deposit', async (_, step, cheat) => {
     const id = await cheat();
     requestId ??= await asked({ everyReading: false });
     const offerId = await offered(requestId, id);

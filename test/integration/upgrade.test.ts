@@ -1,4 +1,7 @@
-/** A network of version 1 with a trade in every state is upgraded: what had begun ends as it was promised, and the same data is sold by the rules of today. */
+/**
+ * Upgrades a version 1 network with a trade in every state. Running trades must finish under the old rules, and the old data must be
+ * sellable under version 2.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -28,21 +31,21 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => net.end());
 
-/** The home, opened again with the network file of the upgrade. */
+/** Reopens a home with the upgraded network file. */
 async function renewed(name: string, participant: Participant): Promise<Participant> {
   expect(await participant.renewNetwork()).toBe(true);
   await participant.close();
   return net.open(name);
 }
 
-test('before the upgrade, received data can be read and nothing new begins', async () => {
+test('before the upgrade, received data is readable but no new trade can start', async () => {
   const copy = join(net.folder, 'first-copy.csv');
   await saveReceivedFile(buyer, net.contents.offers.paid, copy);
   expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'readings.csv'), 'utf8'));
   expect(() => requireUpgraded(owner)).toThrow('no market for new requests');
 });
 
-test('trades that had begun end, and the old market pays out', async () => {
+test('running trades finish, and the old market pays out', async () => {
   await net.upgrade();
   const { none, proving, verified, accepted, granted } = net.contents.offers;
   const end = async (offerId: string): Promise<void> => {
@@ -59,10 +62,10 @@ test('trades that had begun end, and the old market pays out', async () => {
   await end(verified);
   buyer = await renewed('buyer', buyer);
   for (const offerId of [accepted, granted]) await end(offerId);
-  // Nobody proves by version 1 any more: the bond comes back.
+  // The program cannot make version 1 proofs, so the bond is returned.
   for (const offerId of [none, proving]) expect(await advanceOffer(owner, offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
   const { account } = owner.keysOf(0);
-  // Those three, the one that was paid before, and the bond of the unproved one.
+  // The three sales above, one earlier sale, and the bond of the unproved offer.
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
   await owner.withdraw(account, account.address);
   expect(await owner.credit(account.address)).toBe(0n);
@@ -71,7 +74,7 @@ test('trades that had begun end, and the old market pays out', async () => {
   expect(payments).toMatchObject(new Array(4).fill({ from: buyer.keysOf(0).account.address, to: account.address, wei: PRICE }));
 });
 
-test('data of version 1 is sold by the rules of today', async () => {
+test('version 1 data can be sold on the new market', async () => {
   const { datasetId } = await tableOfDataset(owner, net.contents.unpublished);
   expect(datasetId).not.toBe(net.contents.unpublished);
   await advanceTable(owner, datasetId);
@@ -88,7 +91,7 @@ test('data of version 1 is sold by the rules of today', async () => {
   expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'unpublished.csv'), 'utf8'));
 });
 
-test('money that was locked for offers that never came is taken back', async () => {
+test('the buyer reclaims the money locked for a requirement without offers', async () => {
   await net.wait(8 * DAY);
   const { address } = buyer.keysOf(0).account;
   const before = await buyer.credit(address);

@@ -1,4 +1,4 @@
-/** Twelve validators with sockets and disks of their own, in one process: what they make final, through stops, and what proves it. */
+/** Tests finality, restarts and certificates with twelve validators in one process. Each has its own sockets and files. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,7 +49,7 @@ const providerAt = (...positions: number[]) =>
     7331,
   );
 
-/** A transfer that is final when this resolves; gives its height. */
+/** Sends a transfer, waits until it is final, and returns its height. */
 async function transfer(...positions: number[]): Promise<number> {
   const provider = providerAt(...positions);
   try {
@@ -60,7 +60,7 @@ async function transfer(...positions: number[]): Promise<number> {
   }
 }
 
-/** What every running validator says of a block, once it has it. */
+/** Waits until every running validator has the block, and returns each one's copy. */
 function blocksAt(height: number): Promise<{ hash: Hex; stateRoot: Hex; receiptsRoot: Hex }[]> {
   const homes = network.homes.flat();
   return Promise.all(
@@ -94,7 +94,7 @@ afterAll(async () => {
 });
 
 describe('twelve validators', () => {
-  test('make the same block of a transaction that any of them was given', async () => {
+  test('agree on the block for a transaction sent to any of them', async () => {
     for (const position of [0, 5, 11]) {
       const blocks = await blocksAt(await transfer(position));
       expect(blocks).toHaveLength(12);
@@ -103,7 +103,7 @@ describe('twelve validators', () => {
     expect(transitions).toContainEqual(expect.stringMatching(/^member \d+ became leader at term \d+$/));
   });
 
-  test('go on without a group and a member of every other, and those who were away catch up', async () => {
+  test('continue without one group and one member of each other group, and these catch up later', async () => {
     const away = [...(network.homes[0] as readonly string[]), ...[1, 2, 3].map((group) => network.homes[group]?.[2] as string)];
     for (const home of away) await stop(home);
     const height = await transfer(3);
@@ -113,7 +113,7 @@ describe('twelve validators', () => {
     expect(new Set(blocks.map((block) => JSON.stringify(block))).size).toBe(1);
   });
 
-  test('answer no client with what is not final: without two groups nothing is, and it comes when they are back', async () => {
+  test('show clients only final data while two groups are down, and resume when they return', async () => {
     const away = [...(network.homes[1] as readonly string[]), ...(network.homes[2] as readonly string[])];
     for (const home of away) await stop(home);
     const provider = providerAt(0);
@@ -148,7 +148,7 @@ describe('twelve validators', () => {
     metrics.close();
   });
 
-  test('keep everything over a stop of all', async () => {
+  test('keep all data when all of them restart', async () => {
     const height = await transfer(0);
     const before = await blocksAt(height);
     for (const home of network.homes.flat()) await stop(home);
@@ -166,7 +166,7 @@ describe('a validator with a damaged ledger', () => {
     await plain.close();
   }
 
-  /** Leaves the vote log without old blocks, as it is after some days. */
+  /** Removes old blocks from the vote log, as compaction does after a few days. */
   async function compactLog(home: string, height: number): Promise<void> {
     const store = await HomeStore.open(home, lock);
     const { logId } = await openValidatorKeys(homeDocuments(store), home);
@@ -183,7 +183,7 @@ describe('a validator with a damaged ledger', () => {
     await log.close();
   }
 
-  test('fills a new one from its vote log, and refuses to start after more damage', async () => {
+  test('rebuilds it from the vote log, and refuses to start after further damage', async () => {
     const home = network.homes[1]?.[0] as string;
     const height = await transfer(3);
     await damage(home);
@@ -205,7 +205,7 @@ describe('a validator with a damaged ledger', () => {
     await compactLog(home, height);
     await start(home);
     expect((await fetch(network.rpcUrls[0] as string, { method: 'POST' })).status).toBe(503);
-    // These make no block without its vote.
+    // These validators need the repaired validator's vote for a quorum.
     for (const other of [neighbour, ...network.homes.slice(1, 3).flat()]) await start(other);
     const blocks = await blocksAt(await transfer(1));
     expect(new Set(blocks.map(({ stateRoot }) => stateRoot)).size).toBe(1);
@@ -229,13 +229,13 @@ describe('a certificate', () => {
     }
   };
 
-  test('shows with the genesis document alone that a block is final', async () => {
+  test('proves finality using only the genesis document', async () => {
     const found = verifyBlock(network.genesis, 2, await certified(2));
     expect(found.block.transactions).toHaveLength(1);
     expect(found.signers.map(({ keys }) => keys.length)).toEqual([2, 2, 2]);
   });
 
-  test('holds for no other height, network, block or set of signatures', async () => {
+  test('is invalid for any other height, network, block or set of signatures', async () => {
     const given = await certified(2);
     expect(thrown(() => verifyBlock(network.genesis, 3, given))).toEqual(notVerified);
     expect(thrown(() => verifyBlock(network.genesis, 2, { ...given, certificate: { ...given.certificate, kind: 'local' } }))).toEqual(
@@ -245,7 +245,7 @@ describe('a certificate', () => {
     expect(thrown(() => verifyBlock(network.genesis, 2, { ...given, certificate: later.certificate }))).toEqual(notVerified);
     const other = { ...network.genesis, timestamp: network.genesis.timestamp + 1 };
     expect(thrown(() => verifyBlock(other, 2, given))).toEqual(notVerified);
-    // Every byte of both counts.
+    // Changing any byte of the block or the votes must invalidate it.
     for (const field of ['block', 'votes'] as const) {
       const bytes = field === 'block' ? given.block : given.certificate.votes;
       for (let at = 0; at < bytes.length; at += 7) {

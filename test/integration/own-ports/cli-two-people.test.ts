@@ -1,6 +1,6 @@
 /**
- * Two people with two homes share a file by hand, through the command line alone. The second knows nothing but the network file: circuits and
- * proving keys come from the proxies. On the way two proxies change what they hold, and the services go away and come back.
+ * Two people trade a file using only the command line. They start with just the network file, and download circuits and proving keys
+ * from the proxies. During the trade, two proxies corrupt their data and all services restart.
  */
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -26,14 +26,14 @@ describe('two people with two homes', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** A person's computer: its own cache, and a passphrase. */
+  /** Simulates a person's computer, with its own cache and passphrase. */
   function person(name: string, passphrase: string) {
     const environment = { XDG_CACHE_HOME: at(`${name}-cache`) };
     const run = (words: string, phrase?: string) =>
       vouchsafe([...words.split(' '), '--home', at(name)], { passphrase, environment, ...(phrase === undefined ? {} : { phrase }) });
     return {
       run,
-      /** Runs a command that must succeed; gives what it printed. */
+      /** Runs a command that must succeed, and returns its standard output. */
       async does(words: string): Promise<string> {
         const { code, output, errors } = await run(words);
         expect(errors, words).toBe('');
@@ -50,7 +50,7 @@ describe('two people with two homes', () => {
     };
   }
 
-  test('share a file by hand: every step names the next one, changed headers and ciphertexts name their proxy, and a pause loses nothing', async () => {
+  test('trade a file on the command line despite two corrupt proxies and a restart', async () => {
     const operator = { passphrase: 'the operator of the network' };
     const network = (words: string) => vouchsafe(words.split(' '), operator);
     const startServices = () => serve(['network', 'start', '--home', at('network')], SERVICES, operator);
@@ -79,7 +79,7 @@ describe('two people with two homes', () => {
       addresses.push(address);
     }
 
-    // What the released version's README shows, as it stands there.
+    // This command is copied from the README of the released version.
     const published = await carl.does('requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5');
     const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
     expect(published).toContain('--scale');
@@ -98,7 +98,7 @@ describe('two people with two homes', () => {
     const made = await ada.does(`offer make ${requirement} ${dataset}`);
     const offer = /^offer (\d+)$/m.exec(made)?.[1] as string;
     expect(made).toContain('You may be offline');
-    // Neither has shared a cache with the operator: what proved these statements came from the proxies, by its hash.
+    // Neither shares the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
     await services.stop();
@@ -138,18 +138,17 @@ describe('two people with two homes', () => {
     expect(await again.does('identity enrol --count 1')).toContain(addresses[0] as string);
   });
 
-  /** A proxy that hands out another header than it was given. */
+  /** Flips one bit of the header that a proxy stores. */
   function changeHeader(home: string): void {
     const database = new DatabaseSync(join(home, 'proxy.sqlite'));
     const [row] = database.prepare('SELECT header FROM header').all() as { header: Uint8Array }[];
     const header = Uint8Array.from(row?.header ?? []);
-    // Another element of the group in C1: its inverse, the conjugate.
     header[header.length - 1] = (header.at(-1) ?? 0) ^ 1;
     database.prepare('UPDATE header SET header = ?').run(header);
     database.close();
   }
 
-  /** A proxy that hands out a ciphertext with one bit of a chunk flipped. */
+  /** Flips one bit of the ciphertext that a proxy stores. */
   function changeCiphertext(home: string): void {
     const [name] = readdirSync(join(home, 'ciphertexts')).filter((entry) => /^[0-9a-f]{64}$/.test(entry));
     const path = join(home, 'ciphertexts', name as string);

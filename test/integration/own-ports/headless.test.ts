@@ -1,4 +1,4 @@
-/** The app without windows: the command line in Electron itself, with no display to be found. */
+/** Tests `--headless`, which runs the command line inside Electron without a display. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ describe('the app without windows', () => {
   /** Starts `vouchsafe --headless ...`; `secret` comes through file descriptor 3. */
   function start(words: readonly string[], secret = '') {
     const { DISPLAY: _, WAYLAND_DISPLAY: __, ELECTRON_RUN_AS_NODE: ___, ...inherited } = process.env;
-    // Chromium has no sandbox for root, and starts for it only when told so.
+    // Chromium has no sandbox for root, and refuses to start as root without this flag.
     const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const child: ChildProcess = spawn(process.execPath, [...sandbox, project, '--headless', ...words], {
       env: { ...inherited, XDG_CONFIG_HOME: join(folder, 'config') },
@@ -26,7 +26,7 @@ describe('the app without windows', () => {
     child.stdout?.setEncoding('utf8').on('data', (text) => (output += text));
     child.stderr?.setEncoding('utf8').on('data', (text) => (errors += text));
     const pipe = child.stdio[3] as NodeJS.WritableStream;
-    // A command that needs no secret ends before it has read one.
+    // A command that needs no secret exits without reading the pipe.
     pipe.on('error', () => undefined);
     pipe.end(secret);
     const ended = new Promise<{ code: number | null; output: string; errors: string }>((resolve) =>
@@ -41,14 +41,14 @@ describe('the app without windows', () => {
     expect(code).toBe(0);
   });
 
-  test('says in words what is wrong, and ends with an error', async () => {
+  test('prints the error and exits with a failure status', async () => {
     const { code, output, errors } = await start(['validator', '--home', join(folder, 'nowhere')]).ended;
     expect(errors).toContain('HOME_NOT_A_SERVICE');
     expect(output).toBe('');
     expect(code).toBe(1);
   });
 
-  test('makes a network, runs a validator of it, and ends when it is told to', async () => {
+  test('creates a network, runs one of its validators, and stops on a signal', async () => {
     const home = join(folder, 'network');
     const made = await start(['network', 'create', '--home', home, '--first-port', '0', '--passphrase-fd', '3'], 'a passphrase\n').ended;
     expect(made.output).toContain('made: signed network file');

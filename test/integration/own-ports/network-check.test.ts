@@ -1,4 +1,4 @@
-/** A network file that is not of the chain it leads to is found before anything is signed: each difference is named. */
+/** A network file that does not match its chain must be refused before anything is signed. The error names the difference. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,13 +45,13 @@ afterAll(async () => {
 
 const other = (hex: Hex): Hex => `${hex.slice(0, -1)}${hex.endsWith('0') ? '1' : '0'}` as Hex;
 
-/** The network with a change to the market that takes new trades. */
+/** Returns the network with its current market changed. */
 const withMarket = (network: Network, change: (market: TradeMarket) => Partial<TradeMarket>): Network => ({
   ...network,
   markets: network.markets.map((market) => ({ ...market, ...change(market) })),
 });
 
-/** The same key with its points in another order: another statement under the same name. */
+/** Reorders the points of a verifying key, so the same name stands for a different statement. */
 function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
   const { requirement, ...rest } = circuits;
   if (requirement === undefined) throw new TypeError('every network has the requirement circuit');
@@ -59,8 +59,8 @@ function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
   return { ...rest, requirement: { ...requirement, verifyingKey: { ...requirement.verifyingKey, IC: [...IC].reverse() } } };
 }
 
-describe('a network file beside its chain', () => {
-  test('the file that was made with the chain fits', async () => {
+describe('checking a network file against its chain', () => {
+  test('accepts the file that was created with the chain', async () => {
     await expect(checkNetworkOnChain(provider, network)).resolves.toBeUndefined();
   });
 
@@ -84,7 +84,7 @@ describe('a network file beside its chain', () => {
     expect(refusal).toContain(what);
   });
 
-  test('a chain that does not answer is not taken for another chain', async () => {
+  test('does not mistake an unreachable chain for a different chain', async () => {
     const nobody = new ChainProvider(['http://127.0.0.1:9'], network.chain.chainId);
     await expect(checkNetworkOnChain(nobody, network)).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
     nobody.destroy();

@@ -1,4 +1,4 @@
-/** A network that other machines reach: by a name and with a certificate, for people and for validators. */
+/** Tests a network that members and validators on other machines reach by host name, with a certificate. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -46,7 +46,7 @@ const codeOf = (reach: { readonly host: string; readonly tls: CertificateFiles }
     (error: { code: string }) => error.code,
   );
 
-test('is not made under a name that leads elsewhere, or with a certificate that nobody trusts', async () => {
+test('is not created with an unreachable host name or an untrusted certificate', async () => {
   expect(await codeOf({ host: 'localhost', tls })).toBe('HOST_NOT_REACHED');
   trustCertificate();
   expect(await codeOf({ host: 'nobody.invalid', tls })).toBe('HOST_NOT_REACHED');
@@ -55,7 +55,7 @@ test('is not made under a name that leads elsewhere, or with a certificate that 
   expect(existsSync(home)).toBe(false);
 });
 
-test('is reached by everybody over HTTPS, and by validators under the same name', { timeout: 600_000 }, async () => {
+test('serves clients over HTTPS, and validators under the same host name', { timeout: 600_000 }, async () => {
   const network = await createNetwork({ ...plan, reach: { host: 'localhost', tls } });
   const addresses = [...network.chain.rpcUrls, network.pkg.url, ...network.proxies.map(({ url }) => url)];
   for (const address of addresses) expect(address).toMatch(/^https:\/\/localhost:\d+$/);
@@ -95,7 +95,7 @@ test('is reached by everybody over HTTPS, and by validators under the same name'
   expect(await createNetwork({ ...plan, name: 'Another' }), 'lost and made again').toEqual(network);
   expect(readFileSync(folders.networkFile, 'utf8')).toBe(text);
 
-  // As if its creation had been interrupted before the last steps.
+  // Simulates a creation that was interrupted before its last steps.
   for (const file of [folders.networkFile, join(folders.pkg, 'network.json')]) rmSync(file);
   expect(await codeOf({ host: '127.0.0.1', tls })).toBe('NETWORK_PLAN_INVALID');
   for (const changes of [{ chainId: plan.chainId + 1 }, { groups: [3, 3, 3, 3, 3] }, { firstPort: 18_600 }])

@@ -1,7 +1,4 @@
-/**
- * An own network as the app makes and runs it: the operator's and the network's services, joined by links as main joins
- * them, from the creation to the revocation of a person.
- */
+/** Tests a network hosted in the app, from its creation to its restore from a backup. The services are linked as main links them. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,7 +44,7 @@ class Supervised {
   async start(start: (surroundings: Surroundings) => Promise<StartedService>, peers: ReadonlyMap<string, Supervised> = new Map()) {
     this.#service = await start({
       main: this.#inside,
-      // One that does not run is never connected.
+      // A service that is not running never connects.
       peer: (kind) => (peers.has(kind) ? Promise.resolve((peers.get(kind) as Supervised).link) : new Promise(() => undefined)),
       log: () => undefined,
     });
@@ -55,7 +52,7 @@ class Supervised {
     return this;
   }
 
-  /** Asks as a window does; the answer is held to the contract. */
+  /** Calls a channel like a window does, and validates the answer against the IPC contract. */
   async ask<Name extends ChannelName>(name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
     return contract[name].response.parse(await this.link.call(name, request)) as ResponseOf<Name>;
   }
@@ -65,7 +62,7 @@ class Supervised {
   }
 }
 
-describe('an own network', () => {
+describe('a network hosted in the app', () => {
   const folder = mkdtempSync(join(tmpdir(), 'own-network-'));
   const home = join(folder, 'network');
   const backup = join(folder, 'ours.vouchsafe-backup');
@@ -95,11 +92,11 @@ describe('an own network', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test('is not there before it was made', async () => {
+  test('does not exist before it is created', async () => {
     await expect(operator.ask('ownNetwork.blocks', { networkId, before: null })).rejects.toMatchObject({ code: 'NETWORK_NOT_MADE' });
   });
 
-  test('leaves nothing that counts when its creation is cancelled, and is made when it is asked for again', async () => {
+  test('can be created after a cancelled attempt', async () => {
     const plan = { name: 'Ours', proxies: proxyCount, threshold: 2 };
     const cancelling = new AbortController();
     const cancelled = operator.link.call('create', plan, {
@@ -126,10 +123,10 @@ describe('an own network', () => {
     await expect(operator.link.call('create', plan)).rejects.toMatchObject({ code: 'NETWORK_EXISTS' });
   });
 
-  test('runs its services from their homes, each only as what it is', async () => {
+  test('runs each service only from a home of the right kind', async () => {
     for (const group of [1, 2, 3, 4]) await serve('validator', ...[1, 2, 3].map((member) => `validator-${group}-${member}`));
     pkg = await serve('pkg', 'pkg');
-    // The third one stays off.
+    // The third proxy stays stopped.
     for (const index of [1, 2]) proxies.set(`proxy-${index}`, await serve('proxy', `proxy-${index}`));
     for (const service of services) expect(await service.link.call('status', {})).toMatchObject({ url: expect.stringMatching(/^http:/) });
     await expect(serve('validator', 'pkg')).rejects.toMatchObject({ code: 'HOME_NOT_A_SERVICE' });
@@ -146,7 +143,7 @@ describe('an own network', () => {
     expect(await operator.ask('ownNetwork.blocks', { networkId, before: 0 })).toEqual([]);
   });
 
-  test('shows its validators by group, and what it can bear', async () => {
+  test('shows its validators by group, and its fault tolerance', async () => {
     const { groups, resilience, epoch, height } = await vi.waitFor(
       async () => {
         const seen = await operator.ask('ownNetwork.validators', { networkId });
@@ -161,7 +158,7 @@ describe('an own network', () => {
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 1, membersToSpare: 3, lyingGroupsMax: 1, liarsThatFork: 2 });
   });
 
-  test('shows what is in a block, and why it is final with nothing but the genesis document', async () => {
+  test('shows the contents of a block, and verifies its finality from the genesis document', async () => {
     const [newest] = await operator.ask('ownNetwork.blocks', { networkId, before: null });
     const calls: (string | null)[] = [];
     for (let number = newest!.number; number > 0; number--) {
@@ -172,7 +169,7 @@ describe('an own network', () => {
         calls.push(kind === 'call' ? `${contract}.${method}` : kind);
       }
     }
-    // The network's making: its contracts, and the keys that proofs are checked with.
+    // Creating the network deployed its contracts and registered the verifying keys.
     expect(calls).toEqual(expect.arrayContaining(['creation', 'groth16Verifier.register', 'groth16Verifier.seal']));
     const proof = await operator.ask('ownNetwork.checkBlock', { networkId, number: newest!.number });
     expect(proof).toMatchObject({ hash: newest!.hash, epoch: 0, groups: 4 });
@@ -184,7 +181,7 @@ describe('an own network', () => {
     await expect(operator.ask('ownNetwork.checkBlock', beyond)).rejects.toMatchObject({ code: 'BLOCK_UNKNOWN' });
   });
 
-  test('shows what lies at each proxy, and which one does not answer', async () => {
+  test('shows the storage of each proxy, and which proxy does not answer', async () => {
     const views = await operator.ask('ownNetwork.proxies', { networkId });
     expect(views.map(({ index, reachable }) => [index, reachable])).toEqual([
       [1, true],
@@ -194,7 +191,7 @@ describe('an own network', () => {
     expect(views[0]).toMatchObject({ ciphertexts: 0, uploads: 0, headers: 0, grants: [], freeBytes: expect.any(Number) });
   });
 
-  test('takes a person in: application, approval, coins, enrolment', async () => {
+  test('approves, funds and enrols a new member', async () => {
     const opened = await createParticipant({
       home: join(folder, 'person'),
       lock: { key },
@@ -211,14 +208,14 @@ describe('an own network', () => {
     expect(approved).toMatchObject({ state: 'approved', roles: ['owner'] });
     const { address } = person.keysOf(0).account;
     const amount = 10n ** 18n;
-    // Two at once: the treasury sends one after the other.
+    // The treasury must send two concurrent transfers in sequence.
     await Promise.all([1, 2].map(() => operator.ask('ownNetwork.fund', { networkId, address, amount: amount.toString() })));
     expect(await person.market.balance(address)).toBe(2n * amount);
     await person.enrol(1);
     expect(await person.chain.entity(address)).toMatchObject({ revoked: false });
   });
 
-  test('lets a revocation count on the chain, and a repeated one change nothing', async () => {
+  test('records a revocation on the chain, and ignores a repeated one', async () => {
     const [application] = await operator.ask('ownNetwork.applications', { networkId });
     const request = { networkId, applicationId: application!.applicationId, outcome: 'revoke', reason: 'left the company' } as const;
     expect(await operator.ask('ownNetwork.decide', request)).toMatchObject({ state: 'revoked', pseudonyms: 1 });
@@ -228,16 +225,16 @@ describe('an own network', () => {
 
   test('shows how fast blocks became final', async () => {
     const pace = await operator.ask('ownNetwork.pace', { networkId, minutes: 60 });
-    // Coins twice, enrolment, revocation: each was handed in at a validator that is asked.
+    // Two transfers, an enrolment and a revocation were submitted to the surveyed validators.
     expect(pace).toMatchObject({ blocks: expect.any(Number), at: expect.any(Array), waits: { count: 4 } });
-    // A validator may have got the last block of the network's making after its start.
+    // The count can be higher if a validator received the last set-up block after it started.
     expect(pace!.transactions).toBeGreaterThanOrEqual(4);
     expect(pace!.perSecond.some((rate) => rate !== null && rate > 0)).toBe(true);
     expect(pace!.perSecond[0]).toBeNull();
     expect(pace!.greatestMs.some((wait) => wait !== null && wait > 0)).toBe(true);
   });
 
-  test('takes in a validator that joined it in the place of one that was found out, and lets it go again', async () => {
+  test('replaces a misbehaving validator with a new one, and removes that one again', async () => {
     const networkFile = readFileSync(join(home, 'network.json'), 'utf8');
     const { network } = readNetworkFile(networkFile);
     const joining = { networkFile, host: '127.0.0.1' };
@@ -251,7 +248,7 @@ describe('an own network', () => {
     await vi.waitFor(async () => expect(await standing()).toMatchObject({ height, group: null, others: 12 }), { timeout: 60_000 });
     const by = JSON.parse(readFileSync(join(joinedHome, 'validator.json'), 'utf8')) as ListedValidator;
 
-    // Nobody runs this one: its keys alone sign.
+    // This validator never runs. The test only signs with its keys.
     const place = { home: join(folder, 'double-voter'), lock: { key } };
     const liar = await createValidator({ ...place, genesis: await genesisAt(home), host: '127.0.0.1', port: 0, rpcPort: 0 });
     const change = (what: RequestOf<'ownNetwork.changeValidators'>['change']) =>
@@ -282,7 +279,7 @@ describe('an own network', () => {
     await expect(change({ kind: 'remove', key: groups[3]![0]!.key })).rejects.toMatchObject({ code: 'MEMBERSHIP_CHANGE_REFUSED' });
   });
 
-  test('is saved whole while it runs, and only an earlier backup of it is replaced', async () => {
+  test('is backed up while it runs, and overwrites only its own earlier backup', async () => {
     const [validators] = services;
     const network = await openForBackup(home, { key }, async (target) => {
       await validators!.link.call('copyLedger', { folder: target });
@@ -294,13 +291,13 @@ describe('an own network', () => {
     writeFileSync(other, 'something else');
     await expect(saveBackup(network, other, passphrase)).rejects.toMatchObject({ code: 'BACKUP_PLACE_OCCUPIED' });
     expect(readFileSync(other, 'utf8')).toBe('something else');
-    // Nobody can ask the processes of another program for their ledger.
+    // Another program cannot get the ledger from the running validators.
     await expect(saveBackup(await openForBackup(home, { key }), join(folder, 'b'), passphrase)).rejects.toMatchObject({
       code: 'BACKUP_OF_RUNNING_NETWORK',
     });
   });
 
-  test('goes on without one group, says so, and not without two', async () => {
+  test('reports one stopped group and continues, but halts without two', async () => {
     const [first, second] = services;
     await first!.stop();
     const without = await operator.ask('ownNetwork.validators', { networkId });
@@ -320,7 +317,7 @@ describe('an own network', () => {
     await expect(operator.ask('ownNetwork.decide', request)).rejects.toMatchObject({ code: 'PKG_APPLICATION_UNKNOWN' });
   });
 
-  test('goes on from its backup on an empty machine, when all of it is lost', async () => {
+  test('resumes from its backup on an empty machine', async () => {
     const before = await person.chain.entity(person.keysOf(0).account.address);
     await operator.stop();
     for (const service of services) await service.stop();
@@ -344,7 +341,7 @@ describe('an own network', () => {
     expect(await person.chain.entity(address)).toEqual(before);
     const [application] = await again.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'revoked', name: 'Ada Beispiel', pseudonyms: 1 });
-    // Each was asked what it had signed, and votes again.
+    // Each validator has recovered its earlier votes and votes again.
     const { groups } = await again.ask('ownNetwork.validators', { networkId });
     expect(groups.flat().map(({ state }) => state)).toEqual(new Array(12).fill('running'));
   });

@@ -1,6 +1,6 @@
 /**
- * What people meet when a disk is full, the chain is down or a machine is lost. First the network does not run, then it does, and then the
- * machine of its PKG and operator is lost.
+ * Tests commands with a full disk, a stopped chain and a lost machine. The order matters: the network is first stopped, then runs, and
+ * then loses the machine of its PKG and operator.
  */
 import { chmodSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,11 +18,11 @@ import { smallDisk } from '../../soak/small-disk.ts';
 
 const passphrase = 'the passphrase of a person';
 let folder: string;
-/** A home that has joined, and has applied and traded as far as its documents say. */
+/** A joined home with prepared documents for an application and trades. */
 let home: string;
 
 const hex = (digits: string, bytes: number): Hex => `0x${digits.repeat(bytes)}`;
-/** What every document of a trade names. */
+/** The fields common to all trade documents. */
 const facts = { version: 1, requestId: hex('11', 32), datasetId: hex('22', 32), pseudonymIndex: 0 } as const;
 const run = (words: readonly string[]) => vouchsafe(words, { passphrase });
 
@@ -30,7 +30,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'slips-backups-'));
   expect(await run(['network', 'create', '--home', join(folder, 'net'), '--first-port', '0'])).toMatchObject({ code: 0, errors: '' });
   home = join(folder, 'ada');
-  // The PKG does not run: the home is made, and applying can follow.
+  // The PKG is down, so `join` creates the home but cannot apply.
   const joined = await run(['join', '--home', home, '--network', join(folder, 'net', 'network.json'), '--name', 'Ada']);
   expect(joined.errors).toContain('SERVICE_UNREACHABLE');
   const store = await HomeStore.open(home, { passphrase });
@@ -49,7 +49,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('while the chain is down', () => {
-  test.each(['purchase', 'offer'])('%s list shows each entry, and what could not be asked', async (kind) => {
+  test.each(['purchase', 'offer'])('%s list shows each entry and says which details are unavailable', async (kind) => {
     const { code, output, errors } = await run([kind, 'list', '--home', home]);
     for (const offerId of ['7', '8'])
       expect(output).toMatch(new RegExp(`^${offerId}  .*\n  Whose turn it is is not known. The chain`, 'm'));
@@ -76,7 +76,7 @@ test('a home can be read when its disk is full or read-only', async () => {
   cpSync(join(folder, 'net', 'pkg'), pkg, { recursive: true });
   openServiceDatabase(pkg, 'pkg.sqlite', ['CREATE TABLE a (b)']).close();
   try {
-    // Without a disk of its own to fill, a folder in which no file can be made stands for it.
+    // If no disk can be filled, a read-only folder simulates a full one.
     if (disk?.kind === 'full') await disk.fill(process.pid);
     else for (const full of [copy, pkg]) chmodSync(full, 0o500);
     for (const words of [
@@ -86,7 +86,7 @@ test('a home can be read when its disk is full or read-only', async () => {
     ])
       expect(await run([...words, '--home', copy])).toMatchObject({ code: 0, errors: '' });
     expect((await run(['purchase', 'list', '--home', copy])).output).toContain('Whose turn it is is not known');
-    // Opens the folders of datasets, which are not there yet.
+    // This command opens the dataset folders, which do not exist yet.
     expect((await run(['purchase', 'save', '7', join(folder, 'saved.csv'), '--home', copy])).errors).toContain('PURCHASE_NOT_RECEIVED');
     for (const full of [copy, pkg]) {
       const words = ['backup', 'save', join(folder, `${basename(full)}.backup`), '--home', full, '--backup-passphrase-fd', '3'];
@@ -111,7 +111,7 @@ describe('a backup', () => {
     expect(code).toBe(0);
     return output;
   }
-  /** One descriptor gives both secrets, a line each, in the order in which the command asks. */
+  /** One descriptor supplies both secrets, one per line, in the order of the prompts. */
   const withBackup = (words: readonly string[], secrets: readonly string[]) =>
     vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: secrets.join('\n') });
   const ofBackup = 'the passphrase of the backup';
@@ -138,7 +138,7 @@ describe('a backup', () => {
     for (const service of running.values()) await service.stop();
   });
 
-  test('of PKG, operator and proxy is saved while they run, and brings them back on an empty machine', async () => {
+  test('of a running PKG, operator and proxy restores them on an empty machine', async () => {
     const bea = join(folder, 'bea');
     const joined = await does(['join', '--home', bea, '--network', join(net(), 'network.json'), '--name', 'Bea']);
     const application = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
@@ -161,7 +161,7 @@ describe('a backup', () => {
     expect(await does(['pkg', 'list', '--network-home', other()])).toContain(`${application}  approved`);
     await does(['network', 'fund', address, '2', '--home', other()]);
     expect(await does(['identity', 'show', '--home', bea])).toMatch(/pseudonym 0 .* 7 coins/);
-    // The key that the PKG issues is checked against the parameters of the network; the proxy has its ciphertexts and proving keys.
+    // Publishing checks the restored PKG's key against the network's parameters. It also needs the restored proxy's files.
     expect(await publishes(bea)).toContain('ready');
     expect(readdirSync(join(other(), 'proxy-1', 'ciphertexts'))).toHaveLength(2);
     expect(readdirSync(join(other(), 'proxy-1', 'artifacts')).length).toBeGreaterThan(0);
@@ -176,13 +176,13 @@ describe('a backup', () => {
     }
   });
 
-  test('of a validator is refused with a way that works', async () => {
+  test('of a single validator is refused, with a working alternative', async () => {
     const validator = await save('validator-1-1');
     expect(validator.errors).toContain('BACKUP_OF_VALIDATOR');
     expect(validator.errors).toContain('vouchsafe validator init');
   });
 
-  test("of a network's folder holds all of its homes, and brings them back under one passphrase", async () => {
+  test("of a network's folder restores all its homes under one passphrase", async () => {
     expect(await save('net', other())).toMatchObject({ code: 0, errors: '' });
     const third = join(folder, 'third');
     const restored = await withBackup(['backup', 'restore', backupOf('net'), '--home', third], [ofBackup, passphrase]);

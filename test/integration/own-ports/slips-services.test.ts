@@ -1,4 +1,4 @@
-/** Slips around a network and its services, and what comes after them: nothing that somebody does once may stop a network or hide why it is slow. */
+/** Tests operator mistakes and hung services. No single mistake may stop a network or hide why it is slow. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
@@ -33,7 +33,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe('a clock that was an hour ahead', () => {
   afterEach(() => void vi.useRealTimers());
 
-  test('does not stop the chain when it is put right, and is named', async () => {
+  test('is reported, and does not stop the chain after it is corrected', async () => {
     const lock = { key: new Uint8Array(32).fill(7) };
     const network = await makeValidators({ folder, groups: [3, 3, 3, 3], lock, wallets: [testWallet(0)] });
     const running: Running[] = [];
@@ -98,10 +98,10 @@ describe('a service of the command line', () => {
       { timeout: 60_000, interval: 100 },
     );
 
-  test('goes on when the disk of its log is full, and stops in order when its terminal is closed', async () => {
+  test('keeps running if its log disk is full, and stops cleanly when its terminal closes', async () => {
     const validator = start(process.execPath, ['core/cli/main.ts', 'validator', '--home', home], openSync('/dev/full', 'w'));
     await answers();
-    // The line that says so was written after it answered.
+    // The service writes its ready line after it starts answering, so wait for that write.
     await new Promise((resolve) => setTimeout(resolve, 500));
     await answers();
     validator.kill('SIGHUP');
@@ -109,7 +109,7 @@ describe('a service of the command line', () => {
     expect(await once(validator, 'exit')).toEqual([0, null]);
   });
 
-  test('is named to who starts it again, and stops when npm is told to', async () => {
+  test('is named in the error of a second start, and stops when npm is stopped', async () => {
     const npm = start('npm', ['run', '--silent', 'vouchsafe', '--', 'validator', '--home', home], 'ignore');
     await answers();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });
@@ -120,7 +120,7 @@ describe('a service of the command line', () => {
     await vi.waitFor(() => expect(() => process.kill(holder, 0)).toThrow('ESRCH'), { timeout: 30_000, interval: 100 });
   });
 
-  test('and a command that ends by itself differ: its exit status tells that its output was lost', async () => {
+  test('differs from `validator init`, which exits with 1 if its output is lost', async () => {
     const made = join(folder, 'new-validator');
     const words = ['core/cli/main.ts', 'validator', 'init', '--home', made, '--network', network.genesisFile, '--port', '32001'];
     expect(await once(start(process.execPath, words, openSync('/dev/full', 'w')), 'exit')).toEqual([1, null]);
@@ -135,7 +135,7 @@ describe('a proxy that hangs', () => {
     for (const child of processes) child.kill('SIGKILL');
   });
 
-  test('keeps nobody from the others, and is named to who waits for it', async () => {
+  test('is reported to the user and does not block the other proxies', async () => {
     const home = join(folder, 'network');
     expect(await vouchsafe(['network', 'create', '--home', home, '--first-port', '0'], { passphrase })).toMatchObject({ code: 0 });
     const { network } = readNetworkFile(readFileSync(join(home, 'network.json'), 'utf8'));
@@ -165,7 +165,7 @@ describe('a proxy that hangs', () => {
   });
 });
 
-test('a validator that hangs is named and left, and its connection keeps no command from ending', async () => {
+test('a command reports a hung validator, uses another and still exits', async () => {
   const notices: string[] = [];
   onSlowService((notice) => notices.push(english(notice)));
   const closed = Promise.withResolvers<void>();
