@@ -52,9 +52,13 @@ describe('two people with two homes', () => {
 
   test('trade a file on the command line despite two corrupt proxies and a restart', async () => {
     const operator = { passphrase: 'the operator of the network' };
-    const network = (words: string) => vouchsafe(words.split(' '), operator);
+    const network = async (words: string): Promise<string> => {
+      const { code, output, errors } = await vouchsafe(words.split(' '), operator);
+      expect(code, `${words}: ${errors}`).toBe(0);
+      return output;
+    };
     const startServices = () => serve(['network', 'start', '--home', at('network')], SERVICES, operator);
-    expect((await network(`network create --home ${at('network')} --host 127.0.0.1 --first-port 0`)).code).toBe(0);
+    await network(`network create --home ${at('network')} --host 127.0.0.1 --first-port 0`);
     services = await startServices();
     mkdirSync(at('elsewhere'));
     cpSync(at('network', 'network.json'), at('elsewhere', 'network.json'));
@@ -67,15 +71,15 @@ describe('two people with two homes', () => {
     expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
     await carl.does(`join ${file} --name Carl --roles consumer`);
     await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
-    const applications = (await network(`pkg list --network-home ${at('network')}`)).output;
+    const applications = await network(`pkg list --network-home ${at('network')}`);
     for (const name of ['Ada', 'Carl']) {
       const id = new RegExp(`^(0x[0-9a-f]{32})  pending .*${name}`, 'm').exec(applications)?.[1];
-      expect((await network(`pkg approve ${id} --network-home ${at('network')}`)).output).toContain('is approved');
+      expect(await network(`pkg approve ${id} --network-home ${at('network')}`)).toContain(`${id} is approved\n`);
     }
     const addresses: string[] = [];
     for (const someone of [ada, carl]) {
       const address = /pseudonym 0 {2}(0x[0-9a-f]{40})/.exec(await someone.does('identity enrol --count 1'))?.[1] as string;
-      expect((await network(`network fund ${address} 20 --home ${at('network')}`)).code).toBe(0);
+      await network(`network fund ${address} 20 --home ${at('network')}`);
       addresses.push(address);
     }
 
@@ -83,9 +87,11 @@ describe('two people with two homes', () => {
     const published = await carl.does('requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5');
     const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
     expect(published).toContain('--scale');
+    expect(await carl.does(`requirement continue ${requirement}`)).toMatch(/^Open since block \d+\./m);
+    expect(await carl.does('requirement list')).toMatch(new RegExp(`^${requirement}  published`));
     const seen = await ada.does('requirement open');
     expect(seen).toContain('value');
-    expect(seen).toContain(requirement);
+    expect(seen).toMatch(new RegExp(`^${requirement}  5 coins, until `));
     await ada.isRefused('requirement publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
     expect(await carl.does(`requirement fund ${requirement} 1`)).toContain('not needed');
     expect(await carl.does(`requirement reclaim ${requirement}`)).toContain('not needed');
@@ -114,6 +120,9 @@ describe('two people with two homes', () => {
 
     expect(await carl.does(`purchase accept ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
     expect(await ada.does(`offer continue ${offer}`)).toContain('Sold');
+    expect(await ada.does(`offer post ${offer}`)).toMatch(/not needed/i);
+    for (const step of ['acknowledge', 'not-delivered']) expect(await carl.does(`purchase ${step} ${offer}`)).toMatch(/not needed/i);
+    expect(await carl.does(`purchase receive ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
     expect(await carl.does(`purchase confirm ${offer}`)).toContain('The trade is over: paid.');
     const saved = await carl.does(`purchase save ${offer} ${at('received.csv')}`);
     expect(saved).toContain(createHash('sha256').update(data).digest('hex'));
@@ -121,15 +130,16 @@ describe('two people with two homes', () => {
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'FILE_EXISTS');
 
     expect(await ada.does(`offer continue ${offer}`)).toContain('The trade is over');
+    expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}\n`);
+    expect(await carl.does('purchase list')).toContain(`${offer}  ended  dataset ${dataset}\n`);
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('5.5 coins paid');
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('The market holds nothing');
     const activity = await carl.does(`activity ${offer}`);
     for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
 
     const settlement = `network settlement --home ${at('network')}`;
-    const [, month, debtor] =
-      /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec((await network(settlement)).output) ?? [];
-    expect((await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).output).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
+    const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];
+    expect(await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
 
     // The phrase alone restores the pseudonym on another computer; enrolling it again changes nothing.
     const words = (await ada.does('identity phrase')).trim();
