@@ -1,9 +1,6 @@
 /**
- * Builds what must be there before a window is: the pages with Vite, the sandboxed preload scripts as CommonJS, the icons, and main as one
- * file (docs/decisions/main-is-one-file.md). The services need no build: Electron's Node runs their TypeScript as it is.
- *
- * An app that runs meanwhile goes on: each folder is replaced when it is complete, and the parts that the running app may still load stay
- * in it for a day. With `--package` they do not.
+ * Builds the pages, the sandboxed preload scripts, the icons and main. Services run from source (docs/building.md).
+ * A running app keeps working: each folder is replaced only when it is complete. Old chunks stay for a day, except with `--package`.
  */
 import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +11,7 @@ import { build, type Plugin } from 'vite';
 import { contract, events, secretContract } from './ipc-contract.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-/** `main` is as deep below the root as electron/main is, so that main finds the root from either (places.ts). */
+/** build/main has the same depth as electron/main, so places.ts finds the project root from both. */
 const folders = {
   main: join(root, 'build', 'main'),
   icons: join(root, 'build', 'app', 'icons'),
@@ -22,7 +19,7 @@ const folders = {
   pages: join(root, 'build', 'app', 'renderer'),
 } as const;
 const dayMs = 86_400_000;
-/** What main loads later and from its source: the command line, which has main's place when there is no window, and the prover. */
+/** Main loads the command line and the prover from source, on demand. */
 const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|adapters[\\/]proving[\\/]prover-process)\.ts$/;
 
 if (import.meta.main) {
@@ -33,7 +30,7 @@ if (import.meta.main) {
   writeFileSync(join(root, 'build', 'window-modules.json'), JSON.stringify(await buildPages()));
 }
 
-/** Bundles main. Gives the files that it is made of. With `debugging` a debugger shows their lines. */
+/** Bundles main and returns its source files. `debugging` adds source maps. */
 export async function buildMain({ debugging = false } = {}): Promise<string[]> {
   const dir = begin(folders.main);
   const bundle = await rolldown({
@@ -53,7 +50,7 @@ export async function buildMain({ debugging = false } = {}): Promise<string[]> {
   return modulesOf(output);
 }
 
-/** The tray's icon in two densities, by the names that Electron looks for, and the windows' own on Linux. */
+/** Builds the Linux window icon and the tray icon. Electron finds the tray icon's two densities by their file names. */
 function buildIcons(): void {
   const dir = begin(folders.icons);
   for (const [size, name] of Object.entries({ 24: 'tray', 48: 'tray@2x', 256: 'window' }))
@@ -61,10 +58,9 @@ function buildIcons(): void {
   settle(folders.icons);
 }
 
-/** Bundles the preload scripts. */
 export async function buildPreloadScripts(): Promise<void> {
   const dir = begin(folders.preload);
-  /** A bridge asks the contract for its names alone, and a page's first frame waits for the bridge: it gets no schemas, which take long to make. */
+  /** Gives the bridge only the channel names. Building the schemas would delay the page's first frame. */
   const namesOfContract = {
     name: 'names-of-contract',
     load: (id: string) =>
@@ -86,7 +82,7 @@ export async function buildPreloadScripts(): Promise<void> {
   settle(folders.preload);
 }
 
-/** Builds the pages, with further plugins of Vite. Gives the files that they are made of. */
+/** Builds the pages with additional Vite `plugins` and returns their source files. */
 export async function buildPages(plugins: readonly Plugin[] = []): Promise<string[]> {
   const built = await build({
     root: join(root, 'renderer'),
@@ -98,13 +94,13 @@ export async function buildPages(plugins: readonly Plugin[] = []): Promise<strin
       outDir: begin(folders.pages),
       emptyOutDir: true,
       target: 'chrome148',
-      // Everything comes from app://, where a data: URL of the build would need its own permission.
+      // Inlined assets would need a content policy that allows data: URLs.
       assetsInlineLimit: 0,
       // Chunks come from the disk, so their number and size matter less than over a network.
       chunkSizeWarningLimit: 2048,
       rolldownOptions: {
         input: { main: join(root, 'renderer', 'index.html'), secret: join(root, 'renderer', 'secret.html') },
-        // An icon is a few lines; a request for each would be most of what a window waits for.
+        // Icons are tiny, so one request for each would dominate the load time.
         output: { codeSplitting: { groups: [{ name: 'icons', test: /lucide-react/ }] } },
       },
     },
@@ -117,13 +113,13 @@ function modulesOf(output: RolldownOutput['output']): string[] {
   return output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
 }
 
-/** The folder in which the new version of another is made: empty. */
+/** Returns an empty staging folder for the next version of `folder`. */
 function begin(folder: string): string {
   rmSync(`${folder}.new`, { recursive: true, force: true });
   return `${folder}.new`;
 }
 
-/** Replaces a folder by its new version. The files in `parts` have names that no other version uses for something else. */
+/** Replaces `folder` with its staged version. File names in `parts` must be unique to their content, because old files are kept. */
 function settle(folder: string, parts?: string): void {
   const earlier = parts === undefined ? undefined : join(folder, parts);
   const kept = earlier !== undefined && existsSync(earlier) && !process.argv.includes('--package') ? readdirSync(earlier) : [];
@@ -137,7 +133,7 @@ function settle(folder: string, parts?: string): void {
   rmSync(`${folder}.old`, { recursive: true, force: true });
 }
 
-/** The set-up runs this program when one of the files that it knows has changed: it must know all that main is made of. */
+/** The set-up rebuilds only when a known input changes, so it must know every source file of main. */
 async function requireKnownInputs(modules: readonly string[]): Promise<void> {
   const steps = (await import(new URL('../scripts/setup/build-steps.mjs', import.meta.url).href)) as { inputsOf(step: string): string[] };
   const known = new Set(steps.inputsOf('windows').map((file) => join(root, file)));

@@ -1,12 +1,12 @@
 /**
- * The languages of the app, and how each says what core and the shell have to say (core/base/sentence.ts). English is written
- * where it is said; `texts/de.json` has the German of every template (test/tidy/sentences.test.ts).
+ * Translates the sentences of core and main (core/base/sentence.ts). The English is in the source, and `texts/de.json` has the German
+ * for every template.
  */
 import { type Said, type Speech, spoken } from '../core/base/sentence.ts';
 import german from './texts/de.json' with { type: 'json' };
 import { type Language, languageName } from './views.ts';
 
-/** What the renderer needs to say and to hand on sentences. */
+/** Re-exported for the renderer. */
 export { english, type Said, say } from '../core/base/sentence.ts';
 
 /** How each language writes numbers and times. */
@@ -14,13 +14,13 @@ export const localeOf: Readonly<Record<Language, string>> = { en: 'en-GB', de: '
 
 const catalogues: Readonly<Record<Language, Readonly<Record<string, string>>>> = { en: {}, de: german };
 
-/** The user's choice, or the first of the system's preferred languages that the app speaks. */
+/** The user's choice, or the first preferred language of the system that the app supports. */
 export function chosenLanguage(wish: 'system' | Language, preferred: readonly string[]): Language {
   if (wish !== 'system') return wish;
   return preferred.flatMap((tag) => languageName.safeParse(tag.toLowerCase().split(/[-_]/)[0]).data ?? [])[0] ?? 'en';
 }
 
-/** What was said, in the language. */
+/** Translates a sentence and fills in its values. */
 export function inLanguage(said: Said, language: Language): string {
   return spoken(said, speech[language]);
 }

@@ -1,9 +1,7 @@
 /**
- * Calls over a message port: between main and a service, and between two services that main has connected. Both sides
- * call and answer. A call can be cancelled, tells its progress, and fails with the error of whoever answered.
- *
- * Invariant: everything that arrives is checked before it is used; a message of another shape is dropped, since only our
- * own processes hold an end of a port and one that is broken must not break the others.
+ * Two-way calls over a message port, between main and a service or between two services. Calls support cancellation and progress, and
+ * fail with the handler's error.
+ * Invariant: every message is validated. A malformed one is dropped, so a broken process cannot break the others.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../core/base/app-error.ts';
@@ -11,13 +9,13 @@ import { english, plainly, type Said, type Sentence } from '../core/base/sentenc
 import type { Answer } from './ipc-contract.ts';
 import { type ErrorView, errorView, sentenceLengthMax } from './views.ts';
 
-/** What Electron's ports have in common: `process.parentPort`, `UtilityProcess` and `MessagePortMain`. */
+/** The common interface of `process.parentPort`, `UtilityProcess` and `MessagePortMain`. */
 export interface Port {
   postMessage(message: unknown, transfer?: unknown[]): void;
   on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
-/** What an answerer hears beside the value. */
+/** Cancellation and progress for one call to a handler. */
 export interface CallContext {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: unknown) => void;
@@ -61,33 +59,33 @@ export class Link {
   #next = 0;
   #closed: AppError | undefined;
 
-  /** `onFault` hears, for a log, where a handler failed by a fault of the program. */
+  /** `onFault` receives a log line when a handler fails because of a bug. */
   constructor(port: Port, handlers: Handlers = {}, onFault: (fault: string) => void = () => undefined) {
     this.#port = port;
     this.#handlers = handlers;
     this.#onFault = onFault;
-    // Electron gives the data itself on a UtilityProcess, and an event around it elsewhere.
+    // A UtilityProcess emits the data itself. Other ports wrap it in an event.
     port.on('message', (event) => this.#hear(messageShape.safeParse(isEvent(event) ? event.data : event).data));
   }
 
-  /** Replaces what this end answers. */
+  /** Replaces the handlers. */
   answer(handlers: Handlers): void {
     this.#handlers = handlers;
   }
 
-  /** Hears events of the other end. */
+  /** Subscribes to an event from the other end. */
   listen(event: string, listener: (value: unknown) => void): void {
     this.#listeners.set(event, listener);
   }
 
-  /** Tells the other end something. */
+  /** Sends an event to the other end. */
   tell(event: string, value: unknown): void {
     this.#send({ kind: 'event', name: event, value });
   }
 
   /**
-   * Asks the other end. The caller knows the type, or checks it.
-   * @throws AppError of the answerer, `SERVICE_ENDED` when it dies before it has answered, the signal's reason when aborted
+   * Calls the other end. The result's type is not checked.
+   * @throws the handler's AppError, `SERVICE_ENDED` if its process exits first, or the signal's reason on abort
    */
   call<Result>(
     method: string,
@@ -109,7 +107,7 @@ export class Link {
       };
       this.#waiting.set(call, {
         resolve: settle((result) => resolve(result as Result)),
-        // A cancelled call ends with the caller's own reason, as an aborted one does everywhere.
+        // A cancelled call rejects with the signal's reason, like any aborted operation.
         reject: settle((error) => reject(signal?.aborted ? signal.reason : error)),
         onProgress,
       });
@@ -118,7 +116,7 @@ export class Link {
     });
   }
 
-  /** The other end is gone: every open call fails with this. */
+  /** Rejects every pending call with `error`. Call it when the other end is gone. */
   close(error: AppError): void {
     this.#closed = error;
     for (const { reject } of [...this.#waiting.values()]) reject(error);
@@ -155,7 +153,7 @@ export class Link {
   }
 }
 
-/** Runs `work` and puts its result, or its error in words, into an answer. `onFault` hears of faults of the program. */
+/** Runs `work` and wraps its result or error in an answer. Bugs are reported to `onFault`. */
 export async function answerOf<Value>(
   work: () => Promise<Value>,
   onFault: (fault: string) => void = () => undefined,
@@ -172,11 +170,11 @@ export async function answerOf<Value>(
 const programFault = 'PROGRAM_FAULT';
 const faultFramesMax = 8;
 
-/** Where a fault of the program happened. Its message is left out: it may quote what was secret. */
+/** Describes where a bug occurred. The message is omitted, because it may contain a secret. */
 export function faultText(error: unknown): string {
   if (error instanceof z.ZodError)
     return `fault: unexpected shape at ${error.issues.map(({ code, path }) => `${path.join('.')} (${code})`).join(', ')}`;
-  if (!(error instanceof Error)) return 'fault: something was thrown that is no error';
+  if (!(error instanceof Error)) return 'fault: the thrown value is not an Error';
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   return `fault: ${error.name}${frames
     .slice(0, faultFramesMax)
@@ -184,18 +182,18 @@ export function faultText(error: unknown): string {
     .join('')}`;
 }
 
-/** An error as windows get it. What is no operating error is a fault of the program: its message may hold anything, so it stays in this process. */
+/** Converts an error for the window. The message of an unexpected error may contain secrets, so it is replaced. */
 export function viewOfError(error: unknown): ErrorView {
   if (error instanceof Error && error.name === 'AbortError')
     return {
       code: 'CANCELLED',
       what: 'This was cancelled.',
-      consequence: 'What was finished before is kept.',
-      remedy: 'Start it again whenever you like; it goes on where it stopped.',
+      consequence: 'Finished steps are kept.',
+      remedy: 'Start it again at any time. It continues where it stopped.',
       data: {},
     };
   if (isAppError(error)) {
-    // Some quote what others wrote, such as a contract's reason. An answer whose error is too long would be dropped, and whoever asked would wait for ever.
+    // An error can quote long text, such as a contract's reason. The receiver would drop an oversized answer, and the call would hang.
     const bounded = (sentence: Sentence): Said => {
       const text = english(sentence);
       return text.length > sentenceLengthMax ? text.slice(0, sentenceLengthMax) : plainly(sentence);
@@ -212,13 +210,13 @@ export function viewOfError(error: unknown): ErrorView {
   return {
     code: programFault,
     what: 'Something went wrong inside Vouchsafe.',
-    consequence: 'This step was not done. What was saved before is safe.',
+    consequence: 'This step was not done. Your saved data is safe.',
     remedy: 'Try again. If it happens again, save the diagnostics in Settings and report it.',
     data: {},
   };
 }
 
-/** The error behind a view. */
+/** The inverse of {@link viewOfError}. */
 export function errorOf({ code, data, ...sentences }: ErrorView): AppError | DOMException {
   return code === 'CANCELLED' ? new DOMException('cancelled', 'AbortError') : new AppError(code, sentences, { data });
 }

@@ -1,4 +1,4 @@
-/** What sentences call the parts of the program that run in processes of their own. */
+/** The names of the services in messages to the user. */
 import { type Sentence, say, verbatim } from '../core/base/sentence.ts';
 
 const words: Readonly<Record<string, Sentence>> = {
@@ -12,7 +12,6 @@ const words: Readonly<Record<string, Sentence>> = {
   backup: say`backup`,
 };
 
-/** The words for a kind of service. */
 export function serviceWords(kind: string): Sentence {
   return words[kind] ?? verbatim(kind);
 }

@@ -1,8 +1,6 @@
 /**
- * The protocol of the windows: app://vouchsafe/ serves the built pages and nothing else, under a policy that lets a page
- * load its own files only.
- *
- * Invariant: no request reads outside the folder of the pages, whatever its path says.
+ * Serves the built pages at app://vouchsafe/, with a policy that lets a page load only its own files.
+ * Invariant: no request path can read outside the folder of the pages.
  */
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -12,12 +10,11 @@ import { type Protocol, protocol } from 'electron';
 const SCHEME = 'app';
 const HOST = 'vouchsafe';
 
-/** Address of a page. */
 export function pageUrl(page: 'index' | 'secret'): string {
   return `${SCHEME}://${HOST}/${page}.html`;
 }
 
-/** Whether an address is one of the program's pages: the test of every sender and every navigation. */
+/** Whether `address` is the given page of the app. Every IPC sender and every navigation is checked with it. */
 export function isOwnPage(address: string, page: 'index' | 'secret'): boolean {
   if (!URL.canParse(address)) return false;
   const { protocol: scheme, host, pathname } = new URL(address);
@@ -25,8 +22,8 @@ export function isOwnPage(address: string, page: 'index' | 'secret'): boolean {
 }
 
 /**
- * What a page may load. Style attributes alone may be inline, with which React Aria places its overlays, and style elements
- * that carry the nonce of this very page. No page may be framed, embed anything, send a form or change its base address.
+ * The content security policy. It allows inline style attributes, because React Aria positions overlays with them. Style elements need
+ * this page's nonce.
  */
 function contentPolicy(nonce: string | undefined): string {
   return [
@@ -54,7 +51,7 @@ const types: Readonly<Record<string, string>> = {
   '.json': 'application/json',
 };
 
-/** Declares the scheme; before the app is ready. */
+/** Must be called before the app is ready. */
 export function declareAppScheme(): void {
   // With a code cache Chromium compiles the pages' scripts once, not at every start.
   const privileges = { standard: true, secure: true, supportFetchAPI: true, codeCache: true };
@@ -79,7 +76,7 @@ export function serveApp(session: { readonly protocol: Protocol }, folder: strin
   });
 }
 
-/** The file behind an address, or undefined for any that is not within the folder. */
+/** Maps an address to its file. Returns undefined for an address outside `folder`. */
 export function fileOf(address: string, folder: string): string | undefined {
   const { host, pathname } = new URL(address);
   if (host !== HOST) return undefined;
@@ -87,7 +84,7 @@ export function fileOf(address: string, folder: string): string | undefined {
   try {
     path = decodeURIComponent(pathname);
   } catch {
-    return undefined; // not an address of ours: those decode
+    return undefined; // the app's own addresses always decode
   }
   const file = join(folder, path);
   return file.startsWith(folder + sep) && !path.includes('\0') ? file : undefined;

@@ -1,4 +1,4 @@
-/** The app, put together: which part of main gives what to which, and nothing else. */
+/** Creates the parts of main and connects them. */
 import { setTimeout } from 'node:timers/promises';
 import { app, dialog, nativeTheme, powerMonitor } from 'electron';
 import { assert } from '../../core/base/assert.ts';
@@ -39,14 +39,14 @@ import { watchForUpdates } from './updates.ts';
 import type { WindowFrame } from './window-frame.ts';
 import { MainWindow } from './windows.ts';
 
-/** What the program's start passes on to the app. */
+/** The calls that main.ts makes to the running app. */
 export interface RunningApp {
   readonly calls: WindowCalls;
   followLink(link: string): void;
   showWindow(): void;
 }
 
-/** Puts the app together and shows its window, whose frame was opened before. */
+/** Assembles the app and shows it in the already open `frame`. */
 export function startApp(frame: WindowFrame): RunningApp {
   const parts = openParts(frame);
   const { window, words, installation, lock, log, services, show } = parts;
@@ -92,7 +92,6 @@ export function startApp(frame: WindowFrame): RunningApp {
   };
 }
 
-/** The parts of the app, each with what it needs of the others. */
 function openParts(frame: WindowFrame) {
   const userData = app.getPath('userData');
   const places = userPlaces(userData);
@@ -135,7 +134,7 @@ function openParts(frame: WindowFrame) {
   const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked });
   const key = () => lock.key();
   const networks = new Networks({
-    ...{ services, installation, places, key, onEvent },
+    ...{ services, installation, places, key, onEvent, log },
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });
   const validators = new JoinedValidators({ services, installation, places, key, onEvent, networks, networkText });
@@ -150,11 +149,11 @@ function openParts(frame: WindowFrame) {
 }
 type Parts = ReturnType<typeof openParts>;
 
-/** What the window may ask for, answered by main or passed on to a service. */
+/** Routes the window's calls to main or to a service. */
 function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
   const answers = mainAnswers({ ...parts, languageChanged });
-  assert(unanswered(answers).length === 0, 'main answers every channel that is its own');
+  assert(unanswered(answers).length === 0, 'main has a handler for each of its channels');
   const ports: RoutingPorts = {
     ask: (service, method, value, context) => services.call(service, method, value, context),
     requireUnlocked: () => void lock.key(),
@@ -170,7 +169,7 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   return { page: 'index', window: () => window.window, perform: (channel, value, id) => routing.perform(id, channel, value) };
 }
 
-/** The services, what they and main write down, and the tasks that the user sees. */
+/** Creates the supervisor, the logs and the task list. */
 function openServices(window: MainWindow) {
   const logs = new ServiceLogs();
   const services = new Services(utilityProcesses, logs, () => {
@@ -185,7 +184,7 @@ function openServices(window: MainWindow) {
   return { logs, log: (line: string) => logs.add('main', line), services, tasks };
 }
 
-/** The lock, with what ends and begins by it. */
+/** Creates the lock, with the hooks that stop and resume services. */
 function newLock(parts: {
   readonly installation: Installation;
   readonly services: Services;
@@ -222,11 +221,11 @@ function newLock(parts: {
   return lock;
 }
 
-/** Removes what was half made when the program was ended. */
+/** Removes partial work that the last run left behind. */
 function clearInterruptedWork({ installation, places, backups, log, setAside }: Parts): void {
-  const stillThere = (error: unknown) => log(`what was interrupted has left something: ${english(viewOfError(error).what)}`);
+  const stillThere = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
   backups.clearInterrupted().catch(stillThere);
-  // What this installation knows must be known to tell what it does not know.
+  // Without the installation file, leftovers cannot be distinguished from folders in use.
   if (setAside !== null) return;
   forgetUnfinishedSample({ installation, places });
   for (const folder of ['profiles', 'networks', 'validators'] as const)
@@ -238,7 +237,7 @@ function clearInterruptedWork({ installation, places, backups, log, setAside }: 
 
 let isTellingOfLink = false;
 
-/** A link that leads nowhere is answered for, since whoever opened it waits for something to happen; many at once, once. */
+/** Explains why a link cannot be opened. Only one such dialog is open at a time. */
 function tellOfLink({ code, what, consequence, remedy }: ErrorView, words: (said: Said) => string): void {
   if (isTellingOfLink) return;
   isTellingOfLink = true;

@@ -1,17 +1,16 @@
-/** Locks when nobody is there: after a time without input, when the machine sleeps, when the desktop is locked. */
+/** Locks the app after a time without input, when the machine sleeps, and when the desktop is locked. */
 import { execFile } from 'node:child_process';
 
-/** What auto-lock asks of the rest. */
 export interface AutoLockPorts {
   idleSeconds(): number;
-  /** Linux has no event for it. */
+  /** Polled, because Linux has no event for it. */
   isScreenLocked(): Promise<boolean>;
-  /** 0 never locks on idleness. */
+  /** The idle time before locking. 0 means never. */
   minutes(): number;
   lock(): void;
 }
 
-/** Where the machine's sleep is heard: Electron's powerMonitor. */
+/** The part of Electron's powerMonitor that is used here. */
 export interface PowerEvents {
   on(event: 'suspend', listener: () => void): unknown;
   on(event: 'lock-screen', listener: () => void): unknown;
@@ -19,7 +18,7 @@ export interface PowerEvents {
 
 const lookEveryMs = 15_000;
 
-/** Watches, for as long as the program runs. */
+/** Runs until the app exits. */
 export class AutoLock {
   readonly #ports: AutoLockPorts;
   #isScreenLocked = false;
@@ -44,7 +43,7 @@ export class AutoLock {
     if (this.#isScreenLocked && !wasLocked) this.#ports.lock();
   }
 
-  /** Locks if the time has come. */
+  /** Locks if the user has been idle for long enough. */
   look(): void {
     const minutes = this.#ports.minutes();
     if (minutes > 0 && this.#ports.idleSeconds() >= minutes * 60) this.#ports.lock();

@@ -1,4 +1,4 @@
-/** Backups of a profile or an own network: all of it in one file under a passphrase of its own. Its services go on working while it is saved. */
+/** Saves and restores a profile or a local network as one file with its own passphrase. Services keep running during a backup. */
 import { rm } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import type { ResponseOf, SecretPurpose } from '../ipc-contract.ts';
@@ -15,7 +15,6 @@ import { askOnce } from './short-lived-service.ts';
 import type { Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
 
-/** What backups ask of the rest of main. */
 export interface BackupPorts {
   readonly services: Services;
   readonly installation: Installation;
@@ -28,7 +27,6 @@ export interface BackupPorts {
   readonly log: (line: string) => void;
 }
 
-/** Saves and restores. */
 export class Backups {
   readonly #ports: BackupPorts;
 
@@ -36,7 +34,7 @@ export class Backups {
     this.#ports = ports;
   }
 
-  /** `backup.save`, of the active profile. */
+  /** Saves the active profile. */
   async save(context: CallContext): Promise<ResponseOf<'backup.save'>> {
     const { installation, profiles, places } = this.#ports;
     const id = profiles.activeId();
@@ -45,7 +43,6 @@ export class Backups {
     return saved;
   }
 
-  /** `ownNetwork.saveBackup`. */
   async saveNetwork(id: string, context: CallContext): Promise<ResponseOf<'ownNetwork.saveBackup'>> {
     const { installation, networks, places } = this.#ports;
     const copyLedger = ({ folder }: { readonly folder: string }) => networks.copyLedger(id, folder);
@@ -63,7 +60,7 @@ export class Backups {
     return { saved: true, bytes };
   }
 
-  /** `backup.restore`: a new profile or an own network, whichever a backup holds. */
+  /** Restores the backup as a new profile or a local network, depending on its content. */
   async restore(file: string, context: CallContext): Promise<ResponseOf<'backup.restore'>> {
     const { networks, places, log } = this.#ports;
     this.#ports.key();
@@ -83,7 +80,7 @@ export class Backups {
     return { networkId: id };
   }
 
-  /** Makes a profile of a home that was restored to its folder. */
+  /** Registers a restored home as a profile. */
   async #takeIn(profileId: string, file: string): Promise<{ readonly profileId: string }> {
     const { services, installation, networks, profiles, places } = this.#ports;
     try {
@@ -115,7 +112,7 @@ export class Backups {
     return { profileId };
   }
 
-  /** Removes what was restored of a backup when the program was ended. Once, at the start. */
+  /** Removes the leftovers of an interrupted restore. Call it once at startup. */
   async clearInterrupted(): Promise<void> {
     const { clearInterruptedRestores } = await import('../../core/services/backup.ts');
     const { profiles, networks } = this.#ports.places;

@@ -1,7 +1,6 @@
 /**
- * Takes a window's call to whoever answers it: checks the request by the contract, adds what only main knows (the path
- * behind a file's token, the home of the profile), makes a task of what takes a while, and checks the answer before the
- * window gets it. It computes nothing.
+ * Routes a window's call to main or a service, and validates request and answer against the contract. It resolves file tokens, adds the
+ * profile's home, and runs slow calls as tasks.
  */
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
@@ -14,58 +13,60 @@ import { answerOf } from '../link.ts';
 import type { AboutView, FileView } from '../views.ts';
 import type { TaskRun, Tasks } from './tasks.ts';
 
-/** What an answerer in main gets beside the request. */
+/** Cancellation and progress for a handler in main. */
 export interface CallContext {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: unknown) => void;
 }
 
-/** Main's own answers. */
+/** Handlers for the channels that main answers itself. */
 export type MainAnswers = Partial<{
   readonly [Name in ChannelName]: (request: RequestOf<Name>, context: CallContext) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 }>;
 
-/** Channels that main is to answer and does not. */
+/** Returns the channels of main that have no handler. */
 export function unanswered(answers: MainAnswers): ChannelName[] {
   const names = Object.keys(contract) as ChannelName[];
   return names.filter((name) => contract[name].answeredBy === 'main' && answers[name] === undefined);
 }
 
-/** What the routing asks of the rest of main. */
 export interface RoutingPorts {
-  /** Asks a service. */
+  /** Calls a service. */
   ask(service: string, method: string, value: unknown, context: CallContext): Promise<unknown>;
   /** @throws AppError `LOCKED` */
   requireUnlocked(): void;
-  /** Id of the service of this kind that belongs to the active profile, or to nobody; started if need be. @throws AppError `LOCKED`, `NO_PROFILE` */
+  /**
+   * Returns the id of the active profile's vault or of the shared data service, and starts it if needed. @throws AppError `LOCKED`,
+   * `NO_PROFILE`
+   */
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
-  /** Id of the service that operates a network, started if need be. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
+  /** Returns the id of a network's operator service, and starts it if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
   operatorOf(networkId: string): Promise<string>;
   /** Folder of the active profile. @throws AppError `NO_PROFILE` */
   activeHome(): string;
-  /** What a token stands for. @throws AppError `FILE_TOKEN_UNKNOWN` */
+  /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
-  /** Asks where to save; null when the user thought better of it. */
+  /** Null if the user cancels. */
   askWhereToSave(suggestion: string): Promise<string | null>;
   /** Null if the user cancels. */
   askForFolder(): Promise<string | null>;
   log(line: string): void;
 }
 
-/** A call as JSON is no longer than this: the longest, an import, has a thousand columns. */
+/** Size limit of a call as JSON. The largest call is an import with a thousand columns. */
 const callBytesMax = 1 << 20;
-/** Calls of one window that may be open at the same time. */
+/** Limit of concurrent calls from one window. */
 const openCallsMax = 200;
 const rate = { burst: 600, perSecond: 200 } as const;
 
-/** Saving is asked about before the vault is: the suggestion is the file's name. */
+/** Channels that show a save dialog before the vault is called, with their suggested file names. */
 const savedAs: Partial<Record<ChannelName, string>> = {
   'received.save': 'received.csv',
   'received.export': 'received',
   'activity.export': 'activity.csv',
 };
 
-/** What a task is about: by the beginning of its channel, and by the field that names the thing. */
+/** Maps a channel prefix and a request field to the subject of a task. */
 const subjects = [
   ['offer.', 'offerId', 'offer', 'owner'],
   ['offer.', 'requestId', 'requirement', 'owner'],
@@ -75,7 +76,7 @@ const subjects = [
   ['dataset.', 'datasetId', 'dataset', 'owner'],
 ] as const;
 
-/** The routing of all ordinary windows. */
+/** Routes the calls of all windows except the secret window. */
 export class CallRouting {
   readonly #answers: MainAnswers;
   readonly #ports: RoutingPorts;
@@ -112,7 +113,7 @@ export class CallRouting {
     const work = async (context: CallContext) => {
       const answer = contract[name].response.safeParse(await this.#answer(name, request, context));
       if (answer.success) return answer.data;
-      this.#ports.log(`the answer to ${name} is not of the contract's shape: ${answer.error.issues.map(placeOf).join('; ')}`);
+      this.#ports.log(`the answer to ${name} does not match the contract: ${answer.error.issues.map(placeOf).join('; ')}`);
       throw new TypeError(`the answer to ${name} is malformed`);
     };
     if (task === undefined) return work({ signal: new AbortController().signal, onProgress: () => undefined });
@@ -153,7 +154,7 @@ export class CallRouting {
       },
       context,
     );
-    // The data process knows a path; which token the window holds for it is known here.
+    // The data process knows only the path, so main adds the window's token.
     return name === 'file.inspect' && chosen !== undefined ? { ...(answer as object), file: chosen } : answer;
   }
 
@@ -179,7 +180,7 @@ export class CallRouting {
     return `${(fileName ?? fallback).replace(/^\.+/, '').replace(/\.\w{1,8}$/, '') || fallback}.${ending}`;
   }
 
-  /** For a reader: a name or a file; an id where there is nothing better. */
+  /** The task's label: a name or file name if there is one, otherwise an id. */
   #subjectOf(request: Record<string, unknown>): string {
     if (typeof request.name === 'string') return request.name;
     return typeof request.file === 'string' ? this.#ports.fileOf(request.file).name : '';
@@ -190,18 +191,18 @@ function aboutOf(channel: ChannelName, request: Record<string, unknown>): AboutV
   const found = subjects.find(([beginning, field]) => channel.startsWith(beginning) && typeof request[field] === 'string');
   if (found === undefined) return null;
   const [, field, kind, side] = found;
-  // Either side may take a step of its own.
+  // Both owners and buyers use `offer.step`.
   return { kind, id: request[field] as string, side: channel === 'offer.step' ? sideOfStep(request.step as TradeStep) : side };
 }
 
-/** The installation and its lock answer always; everything else is somebody's. */
+/** While locked, only calls about the installation and its lock are allowed. All others involve user data. */
 function answeredWhileLocked(name: ChannelName): boolean {
   return name.startsWith('app.') || name.startsWith('lock.');
 }
 
 /**
- * The name that is proposed for a received file. Its owner has chosen it, and what it begins with: so that it is opened as
- * data, whatever it says, it is no hidden file and ends as one of data.
+ * Suggests a safe name for a received file. The owner controls its name and content, so the name must have a data extension and no
+ * leading dot.
  */
 function savedName(name: string): string {
   const shown = name.replace(/^\.+/, '');
@@ -214,7 +215,7 @@ function nameOf(channel: unknown): ChannelName {
 }
 
 function requestOf(name: ChannelName, value: unknown): Record<string, unknown> {
-  if (jsonLength(value) > callBytesMax) throw refused(say`What a window sent for ${name} is larger than any such call.`);
+  if (jsonLength(value) > callBytesMax) throw refused(say`The window sent too much data for ${name}.`);
   const request = contract[name].request.safeParse(value);
   if (request.success) return request.data as Record<string, unknown>;
   throw new AppError(
@@ -228,7 +229,7 @@ function requestOf(name: ChannelName, value: unknown): Record<string, unknown> {
   );
 }
 
-/** What a structured clone may hold that JSON cannot is not of any request. */
+/** A structured clone can hold values that JSON cannot. No valid request has them, so they count as too long. */
 function jsonLength(value: unknown): number {
   try {
     return (JSON.stringify(value) ?? '').length;
@@ -247,8 +248,8 @@ function refused(what: Sentence): AppError {
 
 function tooMany(): AppError {
   return new AppError('REQUESTS_TOO_MANY', {
-    what: 'The window asked for more at once than Vouchsafe answers.',
-    consequence: 'This request was not done; what was begun before goes on.',
+    what: 'The window sent too many calls at once.',
+    consequence: 'This step was not done. Earlier steps continue.',
     remedy: 'Wait a moment and try again.',
   });
 }

@@ -1,10 +1,10 @@
 /**
- * What any web contents of this program may not do: navigate, open windows, embed a webview, get a permission, or load
- * anything from elsewhere. Electron's security checklist, in one place for every window there will ever be.
+ * Applies Electron's security checklist to all web contents. No page may navigate, open windows, embed a webview, get a permission or
+ * load remote content.
  */
 import { app, type Session, shell } from 'electron';
 
-/** Sites that a page may have opened in the user's browser. */
+/** Sites that a page may open in the user's browser. */
 const openableHosts: readonly string[] = ['github.com'];
 
 /** Whether an address may be opened in the user's browser. */
@@ -14,7 +14,7 @@ export function isOpenable(address: string): boolean {
   return protocol === 'https:' && port === '' && username === '' && password === '' && openableHosts.includes(hostname);
 }
 
-/** Rules for all contents, from now on. */
+/** Restricts all web contents that are created afterwards. */
 export function applyContentRules(): void {
   app.on('web-contents-created', (_, contents) => {
     contents.on('will-navigate', (event) => event.preventDefault());
@@ -28,7 +28,7 @@ export function applyContentRules(): void {
   });
 }
 
-/** Rules for a session: no permission, no device, no download, no request that is not for the program's own pages. */
+/** Denies permissions, devices, downloads and all requests except those for the app's own pages. */
 export function applySessionRules(session: Session): void {
   session.setPermissionRequestHandler((_contents, _permission, decide) => decide(false));
   session.setPermissionCheckHandler(() => false);

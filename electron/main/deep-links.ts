@@ -1,21 +1,18 @@
-/**
- * Links of the scheme vouchsafe: from a page or a mail. Each names a thing by its id and leads to a question whether to
- * look at it; none can do anything by itself.
- */
+/** Parses `vouchsafe:` links. A link only names an item, and the window asks before showing it. No link triggers an action. */
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { type AboutView, type InvitationView, id32, line, offerIdText, type RoleName } from '../views.ts';
 import { linkLengthMax, linkScheme } from './link-scheme.ts';
 
 const network = z.strictObject({
-  /** Whose signature the network file must have: the user gets the file itself by another way. */
+  /** The expected signer of the network file, which the user gets separately. */
   signer: id32,
   name: line(80).trim().min(1).optional(),
 });
 
 /**
- * What a link is about, for a profile with these roles; null where there is none yet.
- * @throws AppError `LINK_INVALID`, `LINK_NEEDS_PROFILE`
+ * Parses a link for a profile with these roles. `roles` is null if there is no profile. @throws AppError `LINK_INVALID`,
+ * `LINK_NEEDS_PROFILE`
  */
 export function readLink(
   link: string,
@@ -43,7 +40,7 @@ export function readLink(
 
 function needsProfile(): AppError {
   return new AppError('LINK_NEEDS_PROFILE', {
-    what: 'The link shows something of a network, and there is no profile here yet that takes part in one.',
+    what: 'This link needs a profile in a network, and you have none yet.',
     consequence: 'It was not followed, and nothing was changed.',
     remedy: 'Join the network that it is about, then open the link again.',
   });
@@ -51,8 +48,8 @@ function needsProfile(): AppError {
 
 function invalid(): AppError {
   return new AppError('LINK_INVALID', {
-    what: 'The link that was opened is none that Vouchsafe knows.',
+    what: 'Vouchsafe does not recognise this link.',
     consequence: 'It was not followed, and nothing was changed.',
-    remedy: 'Ask whoever sent it for a new one; it may have been cut short or changed on its way.',
+    remedy: 'Ask the sender for a new link. This one may be incomplete or changed.',
   });
 }

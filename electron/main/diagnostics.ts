@@ -1,14 +1,11 @@
 /**
- * The bundle that a user may send with a report: versions, states, settings and log lines, without what tells who the user
- * is or what the data is.
- *
- * Invariant: no address, id, hash, phrase or path of the home folder is in it; each is replaced by a mark of its kind.
+ * Builds the diagnostics bundle for bug reports: versions, states, settings and log lines.
+ * Invariant: placeholders replace all addresses, ids, hashes, phrases and the path of the user's home folder.
  */
 import { homedir, release, totalmem } from 'node:os';
 import type { ServiceView, SettingsView } from '../views.ts';
 import type { LogLine } from './service-logs.ts';
 
-/** What goes into a bundle. */
 export interface DiagnosticsInput {
   readonly versions: Readonly<Record<string, string>>;
   readonly packaged: boolean;
@@ -20,7 +17,7 @@ export interface DiagnosticsInput {
   readonly logs: readonly LogLine[];
 }
 
-/** The bundle's text. `home` is the folder whose name tells who the user is. */
+/** The path `home` is redacted, because it usually contains the user's name. */
 export function diagnosticsText(input: DiagnosticsInput, home = homedir()): string {
   const bundle = {
     format: 'vouchsafe-diagnostics',
@@ -32,7 +29,7 @@ export function diagnosticsText(input: DiagnosticsInput, home = homedir()): stri
   return `${redact(JSON.stringify(bundle, null, 2), home)}\n`;
 }
 
-/** Log lines as a text to pass on, redacted like a bundle. */
+/** Formats log lines for sharing, redacted like a bundle. */
 export function logsText(lines: readonly LogLine[], home = homedir()): string {
   return redact(lines.map((line) => `${written(line)}\n`).join(''), home);
 }
@@ -41,7 +38,7 @@ function written({ atMs, service, text }: LogLine): string {
   return `${new Date(atMs).toISOString()} ${service}: ${text}`;
 }
 
-/** Replaces what could tell who someone is. */
+/** Replaces text that could identify a person. */
 export function redact(text: string, home: string): string {
   const userName = home.split(/[\\/]/).at(-1) ?? '';
   const inJson = JSON.stringify(home).slice(1, -1);

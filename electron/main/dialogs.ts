@@ -1,11 +1,10 @@
-/** The system's questions for a file, over the main window. */
+/** The system's file dialogs, shown over the main window. */
 
 import { existsSync } from 'node:fs';
 import { type BaseWindow, dialog, type FileFilter, shell } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import type { MainWindow } from './windows.ts';
 
-/** Asks for files. */
 export class Dialogs {
   readonly #window: MainWindow;
   readonly #savedTo = new Set<string>();
@@ -14,7 +13,7 @@ export class Dialogs {
     this.#window = window;
   }
 
-  /** Where to save, or null if the user cancels; `defaultPath` is the name that is proposed. */
+  /** Returns the chosen path, or null if the user cancels. */
   async askWhereToSave(defaultPath: string): Promise<string | null> {
     const { canceled, filePath } = await dialog.showSaveDialog(this.#parent(), { defaultPath });
     if (canceled || filePath === '') return null;
@@ -22,7 +21,7 @@ export class Dialogs {
     return filePath;
   }
 
-  /** A window can only point at a path that the user chose for saving. @throws AppError `FILE_MISSING` */
+  /** Shows only paths that the user chose in a save dialog. @throws AppError `FILE_MISSING` */
   showInFolder(path: string): void {
     if (!this.#savedTo.has(path) || !existsSync(path))
       throw new AppError('FILE_MISSING', {
@@ -33,7 +32,7 @@ export class Dialogs {
     shell.showItemInFolder(path);
   }
 
-  /** None if the user cancels. */
+  /** Empty if the user cancels. */
   async chooseFiles(filters: FileFilter[], several: boolean): Promise<readonly string[]> {
     const properties = ['openFile' as const, ...(several ? ['multiSelections' as const] : [])];
     const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties, filters });

@@ -1,4 +1,4 @@
-/** Writing to the folder that the program keeps its things in, with the disk's refusals in words. */
+/** Turns failed writes to the app's data folder into errors for the user. */
 import { mkdtempSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { AppError } from '../../core/base/app-error.ts';
@@ -14,7 +14,7 @@ export function writingTo<Result>(folder: string, write: () => Result): Result {
       reason === 'ENOSPC' || reason === 'EDQUOT' ? 'DISK_FULL' : 'DISK_NOT_WRITABLE',
       {
         what: say`Vouchsafe cannot write to its folder ${folder} (${reason}).`,
-        consequence: 'What was to be remembered is not; what was remembered before is unchanged.',
+        consequence: 'The change was not saved. Earlier data is unchanged.',
         remedy: 'Make room on the disk, or check that the folder may be written to, and repeat the step.',
       },
       { data: { reason }, cause },
@@ -22,7 +22,7 @@ export function writingTo<Result>(folder: string, write: () => Result): Result {
   }
 }
 
-/** Refuses a folder in which nothing new can be made. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Checks that files can be created in `folder`. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export function requireWritable(folder: string): void {
   writingTo(folder, () => rmdirSync(mkdtempSync(join(folder, 'try-'))));
 }

@@ -1,7 +1,4 @@
-/**
- * Files that the user chose or dropped. A window gets a token; the path stays here, so that a page can never name a file
- * that nobody has pointed at.
- */
+/** Tracks the files that the user chose or dropped. A window refers to them by token, so its calls cannot name other files. */
 import { open, stat } from 'node:fs/promises';
 import { basename, isAbsolute } from 'node:path';
 import { AppError } from '../../core/base/app-error.ts';
@@ -9,14 +6,17 @@ import { type Sentence, say } from '../../core/base/sentence.ts';
 import type { FileView } from '../views.ts';
 import { newLocalId } from './tasks.ts';
 
-/** Tokens that are good at a time; the oldest ends first. */
+/** Above this limit the oldest token expires. */
 const tokensMax = 1000;
 
 /** Chosen files by token. */
 export class ChosenFiles {
   readonly #files = new Map<string, { readonly view: FileView; text?: Promise<string> }>();
 
-  /** Takes a file in. @throws AppError `FILE_MISSING`, `FILE_IS_FOLDER`, `FILE_NOT_PLAIN`, `FILE_UNREADABLE`, `FILE_EMPTY` */
+  /**
+   * Checks a file and gives it a token. @throws AppError `FILE_MISSING`, `FILE_IS_FOLDER`, `FILE_NOT_PLAIN`, `FILE_UNREADABLE`,
+   * `FILE_EMPTY`
+   */
   async add(path: string): Promise<FileView> {
     const bytes = await checkedSize(path);
     const file = await open(path).catch((error: NodeJS.ErrnoException) => {
@@ -32,29 +32,29 @@ export class ChosenFiles {
     return view;
   }
 
-  /** What a token stands for. @throws AppError `FILE_TOKEN_UNKNOWN` */
+  /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   get(token: string): FileView {
     return this.#chosen(token).view;
   }
 
   /**
-   * The text of a file by `read`, which is asked once: what a window was shown of it is what is used, whatever becomes of the
-   * file meanwhile. @throws AppError `FILE_TOKEN_UNKNOWN`, what `read` throws
+   * Reads the file once and caches its text. The app then uses the text that the user saw, even if the file changes.
+   * @throws AppError `FILE_TOKEN_UNKNOWN`, or the error of `read`
    */
   text(token: string, read: (path: string) => Promise<string>): Promise<string> {
     const file = this.#chosen(token);
     file.text ??= read(file.view.path);
-    file.text.catch(() => delete file.text); // whoever asked has the error; the next who asks reads anew
+    file.text.catch(() => delete file.text); // the caller gets the error, and the next call retries
     return file.text;
   }
 
   #chosen(token: string) {
     const file = this.#files.get(token);
     if (file !== undefined) return file;
-    throw refusal('FILE_TOKEN_UNKNOWN', say`The file is no longer at hand.`, say`Choose it again.`);
+    throw refusal('FILE_TOKEN_UNKNOWN', say`The file is no longer selected.`, say`Choose it again.`);
   }
 
-  /** Forgets all, when the installation is locked. */
+  /** Invalidates all tokens when the app locks. */
   clear(): void {
     this.#files.clear();
   }
@@ -63,7 +63,7 @@ export class ChosenFiles {
 async function checkedSize(path: string): Promise<number> {
   const name = basename(path);
   if (!isAbsolute(path))
-    throw refusal('FILE_MISSING', say`What was dropped is no file of this computer.`, say`Choose a file from a folder.`);
+    throw refusal('FILE_MISSING', say`The dropped item is not a file on this computer.`, say`Choose a file from a folder.`);
   const status = await stat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT')
       throw refusal('FILE_MISSING', say`The file ${name} is not there any more.`, say`Choose it where it is now.`);
@@ -81,12 +81,11 @@ async function checkedSize(path: string): Promise<number> {
   return status.size;
 }
 
-/** A file that the system does not give. */
 export function unreadable(name: string, error: NodeJS.ErrnoException): AppError {
   return refusal(
     'FILE_UNREADABLE',
     say`The file ${name} cannot be read (${error.code ?? say`unknown reason`}).`,
-    say`Check that it is yours to read and that its disk is connected.`,
+    say`Check that you have permission to read it and that its disk is connected.`,
   );
 }
 

@@ -1,14 +1,14 @@
-/** The installation's file: electron-store, whose errors of the disk are put in words. */
+/** Stores the installation's state with electron-store, and turns disk failures into errors for the user. */
 import { join } from 'node:path';
 import Store from 'electron-store';
 import { writingTo } from './disk.ts';
 import { type InstallationState, type InstallationStore, setAside, setAsideIfUnreadable } from './installation.ts';
 
-/** Opens it. `unreadable` is the new name of a file that could not be read, or null. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** If the file was unreadable, it is renamed and `unreadable` is its new name. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export function openInstallationFile(userData: string): { readonly store: InstallationStore; readonly unreadable: string | null } {
   const path = join(userData, 'installation.json');
   const unreadable = writingTo(userData, () => setAsideIfUnreadable(path, Date.now()));
-  // Only this user reads it: the sealed key of everything lies in it.
+  // Only this user may read the file, because it holds the encrypted sealing key.
   const file = writingTo(
     userData,
     () => new Store<{ state?: InstallationState }>({ name: 'installation', cwd: userData, configFileMode: 0o600 }),

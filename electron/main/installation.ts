@@ -1,8 +1,7 @@
 /**
- * What this installation remembers between starts: profiles, networks that it made, validators that joined others, settings, and the sealed key. One small
- * file under the user's data, checked whenever it is read.
- *
- * Invariant: nothing in it is a secret by itself; the key is sealed (sealing-key.ts).
+ * The installation's saved state: profiles, local networks, joined validators, settings and the sealing key. It is one small file,
+ * validated on every read.
+ * Invariant: the file holds no secret in clear (sealing-key.ts).
  */
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { z } from 'zod';
@@ -20,19 +19,19 @@ export type KeychainRecord = z.infer<typeof keychainRecord>;
 
 const profileRecord = profileView.extend({
   lastBackupAtMs: z.int().nullable(),
-  /** Installations from before folders were watched do not say so. */
+  /** Older files lack this field. */
   watchesFolder: z.boolean().default(false),
 });
 export type ProfileRecord = z.infer<typeof profileRecord>;
 const networkRecord = ownNetworkView.omit({ state: true }).extend({
-  /** Whether it ran when the program last ended. */
+  /** Whether the network was running when the app last quit. */
   wanted: z.boolean(),
-  /** Installations from before networks had backups do not say so. */
+  /** Older files lack this field. */
   lastBackupAtMs: z.int().nullable().default(null),
 });
 export type NetworkRecord = z.infer<typeof networkRecord>;
 const validatorRecord = joinedValidatorView.omit({ state: true, error: true, standing: true }).extend({
-  /** Whether it is to run. */
+  /** Whether the validator should run. */
   wanted: z.boolean(),
 });
 export type ValidatorRecord = z.infer<typeof validatorRecord>;
@@ -43,16 +42,15 @@ const installationSchema = z.strictObject({
   profiles: z.array(profileRecord).max(100),
   activeProfile: localId.nullable(),
   networks: z.array(networkRecord).max(100),
-  /** Those that joined networks; installations from before there were any do not say so. */
+  /** Validators that joined existing networks. Older files lack this field. */
   validators: z.array(validatorRecord).max(100).default([]),
   /** The network of a sample that is being set up. */
   unfinishedSample: localId.nullable().default(null),
-  /** Installations from before proofs went on while locked do not say so. */
+  /** Older files lack `proveWhileLocked`. */
   settings: settingsView.extend({ proveWhileLocked: z.boolean().default(true) }),
 });
 export type InstallationState = z.infer<typeof installationSchema>;
 
-/** A new installation. */
 export const emptyInstallation: InstallationState = {
   version: 1,
   keychain: { mode: 'none' },
@@ -72,24 +70,23 @@ export const emptyInstallation: InstallationState = {
   },
 };
 
-/** The file around it. */
 const fileSchema = z.strictObject({ state: installationSchema.optional() });
 
-/** Where the state is kept as a whole: written atomically. */
+/** Writes the whole state atomically. */
 export interface InstallationStore {
   read(): unknown;
   write(state: InstallationState): void;
-  /** Renames what is kept, so that nothing is; the answer is its new name. */
+  /** Renames the file, which leaves the store empty. Returns the new name. */
   setAside(): string;
 }
 
-/** The remembered state. Every change is on disk when the call returns. */
+/** Every change is on disk when the call returns. */
 export class Installation {
   readonly #store: InstallationStore;
   readonly #changed: () => void;
   #state: InstallationState;
 
-  /** The store must hold nothing, or what {@link setAsideIfUnreadable} has accepted. */
+  /** The store must be empty or have passed {@link setAsideIfUnreadable}. */
   constructor(store: InstallationStore, changed: () => void) {
     this.#store = store;
     this.#changed = changed;
@@ -97,12 +94,10 @@ export class Installation {
     this.#state = kept.success ? kept.data : emptyInstallation;
   }
 
-  /** The state now. */
   get state(): Readonly<InstallationState> {
     return this.#state;
   }
 
-  /** Changes some of it. */
   update(change: Partial<Omit<InstallationState, 'version'>>): void {
     const next = installationSchema.parse({ ...this.#state, ...change });
     this.#store.write(next);
@@ -110,7 +105,7 @@ export class Installation {
     this.#changed();
   }
 
-  /** Sets all that is remembered aside, and remembers the settings alone. The answer is the old file's new name. */
+  /** Renames the file and starts a new one with only the settings. Returns the old file's new name. */
   beginAnew(): string {
     const { settings } = this.#state;
     const aside = this.#store.setAside();
@@ -119,39 +114,33 @@ export class Installation {
     return aside;
   }
 
-  /** One profile. @throws assertion when there is none of that id */
+  /** Asserts that the profile exists. */
   profile(id: string): ProfileRecord {
     const profile = this.#state.profiles.find((known) => known.id === id);
     assert(profile !== undefined, 'the profile exists');
     return profile;
   }
 
-  /** Changes a profile. */
   updateProfile(id: string, change: Partial<Omit<ProfileRecord, 'id'>>): void {
     this.update({ profiles: this.#state.profiles.map((profile) => (profile.id === id ? { ...profile, ...change } : profile)) });
   }
 
-  /** Changes a network. */
   updateNetwork(id: string, change: Partial<Omit<NetworkRecord, 'id'>>): void {
     this.update({ networks: this.#state.networks.map((network) => (network.id === id ? { ...network, ...change } : network)) });
   }
 
-  /** Changes a validator that joined a network. */
   updateValidator(id: string, change: Partial<Omit<ValidatorRecord, 'id'>>): void {
     this.update({ validators: this.#state.validators.map((known) => (known.id === id ? { ...known, ...change } : known)) });
   }
 }
 
-/**
- * Renames a file of the store that cannot be used, so that a new one can be begun and nothing is lost. The answer is its
- * new name, or null when the file is good or absent.
- */
+/** Renames an unusable file, so a new one does not overwrite it. Returns the new name, or null if the file is valid or absent. */
 export function setAsideIfUnreadable(file: string, nowMs: number): string | null {
   if (!existsSync(file) || isInstallation(readFileSync(file, 'utf8'))) return null;
   return setAside(file, 'unreadable', nowMs);
 }
 
-/** Renames a file of the store. The answer is its new name, which tells why and when. */
+/** Adds the reason and the time to the file's name, and returns the new name. */
 export function setAside(file: string, why: 'unreadable' | 'locked', nowMs: number): string {
   const aside = file.replace(/\.json$/, `.${why}-${nowMs}.json`);
   renameSync(file, aside);
@@ -162,6 +151,6 @@ function isInstallation(text: string): boolean {
   try {
     return fileSchema.safeParse(JSON.parse(text)).success;
   } catch {
-    return false; // not JSON, so no installation either
+    return false; // not JSON
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Validators that this installation runs in networks that were there before them: each a utility process with a home and keys of its own.
- * One follows the chain from the start; it votes once the operator of its network has taken it in. They start with the unlock.
+ * Validators that this installation adds to existing networks. Each has its own process, home and keys, and starts on unlock. It
+ * follows the chain at once, and votes after the network's operator has added it.
  */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -17,23 +17,21 @@ import type { ServicePlan } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
 import { whileForgetting, whileMaking } from './unfinished.ts';
 
-/** How often a validator is asked how far it is. */
+/** Interval for polling a validator's height. */
 const followMs = 500;
 
-/** What these validators ask of the rest of main. */
-export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded'> {
+export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 'log'> {
   readonly networks: Networks;
-  /** The text behind a file's token. */
+  /** Reads the network file that a token refers to. */
   networkText(token: string): Promise<string>;
 }
 
-/** What a new one is made from, in its own process. */
+/** The input from which a new validator's process creates its home. */
 interface Joining {
   readonly networkFile: string;
   readonly host: string;
 }
 
-/** All of them. */
 export class JoinedValidators {
   readonly #ports: JoinedValidatorPorts;
 
@@ -41,7 +39,7 @@ export class JoinedValidators {
     this.#ports = ports;
   }
 
-  /** What windows see, with what each says of itself. */
+  /** Lists the validators, with the status that each one reports. */
   views(): Promise<JoinedValidatorView[]> {
     const { installation, services } = this.#ports;
     return Promise.all(
@@ -49,13 +47,13 @@ export class JoinedValidators {
         const service = services.views().find(({ id }) => id === serviceId(validator.id));
         const state = service?.state ?? 'stopped';
         const asked = state === 'running' ? services.call<JoinedValidatorView['standing']>(serviceId(validator.id), 'standing', {}) : null;
-        const standing = await asked?.catch(() => null); // one that ends meanwhile does not answer
+        const standing = await asked?.catch(() => null); // the validator may have stopped meanwhile
         return { ...validator, state, error: service?.error ?? null, standing: standing ?? null };
       }),
     );
   }
 
-  /** Makes one and starts it. What failed leaves nothing. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
+  /** Creates and starts a validator. A failure leaves no files. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
   async join({ network, host }: RequestOf<'validator.join'>, { onProgress }: CallContext): Promise<ResponseOf<'validator.join'>> {
     const { services, installation, places, networks, networkText } = this.#ports;
     const networkFile = 'own' in network ? await networks.networkFile(network.own) : await networkText(network.file);
@@ -84,7 +82,7 @@ export class JoinedValidators {
     }
   }
 
-  /** @throws AppError `VALIDATOR_UNKNOWN`, and of why it does not run */
+  /** @throws AppError `VALIDATOR_UNKNOWN`, or the service's startup error */
   async start(id: string): Promise<void> {
     this.#record(id);
     this.#ports.installation.updateValidator(id, { wanted: true });
@@ -98,7 +96,7 @@ export class JoinedValidators {
     await this.#ports.services.stop(serviceId(id));
   }
 
-  /** Stops it and removes its folder, and with it its keys. @throws AppError `VALIDATOR_UNKNOWN` */
+  /** Stops a validator and deletes its folder, including its keys. @throws AppError `VALIDATOR_UNKNOWN` */
   async remove(id: string): Promise<void> {
     await this.stop(id);
     const { installation, places } = this.#ports;
@@ -107,16 +105,16 @@ export class JoinedValidators {
     );
   }
 
-  /** What the operator of the network needs to take it in. */
+  /** Returns the text of the file that the operator needs to add this validator. */
   file(id: string): Promise<string> {
     return textFile(join(this.#ports.places.validator(id), 'validator.json'), say`the file of a validator`);
   }
 
-  /** After an unlock: starts those that ran before. What fails shows in the state of its service. */
+  /** Starts the validators that should run, after an unlock. */
   startWanted(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) return;
-    for (const { id, wanted } of installation.state.validators) if (wanted) this.start(id).catch(() => undefined); // its service says itself why it does not run
+    for (const { id, wanted } of installation.state.validators) if (wanted) this.start(id).catch(() => undefined); // the service's state shows the error
   }
 
   #record(id: string): ValidatorRecord {

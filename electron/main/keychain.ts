@@ -1,11 +1,11 @@
-/** Electron's safeStorage as a {@link SystemKeychain}, and the sealing under a passphrase in a process of its own. */
+/** Adapts Electron's safeStorage to {@link SystemKeychain}, and seals under a passphrase in a separate process. */
 import { safeStorage } from 'electron';
 import type { PassphraseSealing, SystemKeychain } from './sealing-key.ts';
 import { askOnce } from './short-lived-service.ts';
 
 const backends: Partial<Record<NodeJS.Platform, string>> = { darwin: 'keychain', win32: 'dpapi' };
 
-/** What the system offers at this moment. */
+/** Returns the keychain with its current availability. */
 export function systemKeychain(): SystemKeychain {
   const backend = process.platform === 'linux' ? safeStorage.getSelectedStorageBackend() : (backends[process.platform] ?? 'unknown');
   return {
@@ -17,7 +17,7 @@ export function systemKeychain(): SystemKeychain {
   };
 }
 
-/** Argon2id, away from main. */
+/** Runs Argon2id outside main, where it would block the event loop. */
 export const passphraseSealing: PassphraseSealing = {
   seal: (passphrase, key) => askOnce('unseal', 'seal', { passphrase, key }),
   open: (passphrase, sealed) => askOnce('unseal', 'open', { passphrase, sealed: new Uint8Array(sealed) }),

@@ -1,6 +1,6 @@
 /**
- * The lock of the installation. Unlocked, main holds the sealing key and hands it to the services that it starts; locked,
- * it holds none. docs/decisions/locking-leaves-networks-running.md says what goes on while locked.
+ * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). Main holds the sealing key only while unlocked, and passes it to
+ * the services that it starts.
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import type { SecretPurpose } from '../ipc-contract.ts';
@@ -17,33 +17,31 @@ import {
 } from './sealing-key.ts';
 import type { Acceptance } from './secret-window.ts';
 
-/** What the lock asks of the rest of main. */
 export interface LockPorts {
   readonly system: () => SystemKeychain;
   readonly sealing: PassphraseSealing;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
-  /** Runs when the key is there. */
+  /** Called once the key is available. */
   unlocked(): void;
-  /** Closes an open question unanswered. */
+  /** Closes the secret window without an answer. */
   dismiss(): void;
-  /** Ends whatever holds the user's keys. Runs when the key is forgotten, so that nothing can be started with it meanwhile. */
+  /** Stops all processes that hold the user's keys. The sealing key is already erased, so none can restart. */
   locking(): Promise<void>;
-  /** Ends what goes on while locked. Runs before the installation begins anew. */
+  /** Stops the services that run while locked. Called before the installation starts over. */
   leaving(): Promise<void>;
   changed(): void;
   wait(ms: number): Promise<void>;
 }
 
-/** Wrong passphrases in a row that are answered at once; each further one makes the next look take twice as long. */
+/** Consecutive wrong passphrases without a delay. Each further one doubles the delay. */
 const quickTries = 3;
 const slowTryMs = { first: 1000, max: 30_000 } as const;
 
-/** The lock. */
 export class Lock {
   readonly #installation: Installation;
   readonly #ports: LockPorts;
   #key: Uint8Array | undefined;
-  /** Wrong passphrases since the last right one, in however many windows. */
+  /** Wrong passphrases since the last correct one, across all windows. */
   #wrong = 0;
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -68,7 +66,7 @@ export class Lock {
     return new Uint8Array(this.#key);
   }
 
-  /** Chooses how the key is kept, and makes it. Without effect when that was done. */
+  /** Creates and seals the key. Does nothing if a key exists. */
   begin(withPassphrase: boolean): Promise<void> {
     return this.#inTurn(async () => {
       if (this.state !== 'first-start') return;
@@ -81,7 +79,7 @@ export class Lock {
     });
   }
 
-  /** Unlocks, asking for the passphrase where there is one. @throws AppError of openKey, and an AbortError when the user closed the question */
+  /** Asks for the passphrase if one is set. @throws the AppError of `openKey`, or an AbortError if the user cancels */
   unlock(): Promise<void> {
     return this.#inTurn(async () => {
       if (this.state !== 'locked') return;
@@ -89,10 +87,7 @@ export class Lock {
     });
   }
 
-  /**
-   * Forgets the key. An open question does not keep it waiting: it is closed, also that of an unlock, which would otherwise
-   * be undone by a lock from before it.
-   */
+  /** Erases the key. Closes any open passphrase prompt first, so locking never waits for the user and never undoes a later unlock. */
   async lock(): Promise<void> {
     if (this.state === 'first-start') return;
     this.#ports.dismiss();
@@ -106,8 +101,8 @@ export class Lock {
   }
 
   /**
-   * Begins anew where the system no longer opens the key. Nothing is deleted: the file with the sealed key is set aside,
-   * the answer is its new name, and homes stay where they are. @throws AppError `KEY_NOT_LOST`
+   * Starts an empty installation when the keychain cannot open the key. Deletes nothing: homes stay, and the installation file is
+   * renamed. Returns its new name. @throws AppError `KEY_NOT_LOST`
    */
   startOver(): Promise<string> {
     return this.#inTurn(async () => {
@@ -117,7 +112,7 @@ export class Lock {
     });
   }
 
-  /** Asks for the old passphrase, where there is one, and for a new one. The answer is false when the user thought better of it. */
+  /** Asks for the old passphrase, if any, and for a new one. Returns false if the user cancels. */
   changePassphrase(): Promise<boolean> {
     return this.#inTurn(async () => {
       const system = this.#ports.system();
@@ -130,7 +125,7 @@ export class Lock {
     });
   }
 
-  /** Leaves the key to the system's keychain alone. @throws AppError `KEYCHAIN_UNAVAILABLE` */
+  /** Afterwards only the system's keychain protects the key. @throws AppError `KEYCHAIN_UNAVAILABLE` */
   removePassphrase(): Promise<boolean> {
     return this.#inTurn(async () => {
       const system = this.#ports.system();
@@ -147,7 +142,7 @@ export class Lock {
     });
   }
 
-  /** Opens the key from where it rests: proof that whoever asks knows the passphrase. */
+  /** Opens the stored key, which proves that the user knows the passphrase. */
   async #openWithPassphrase(): Promise<{ readonly key: Uint8Array }> {
     const record = this.#installation.state.keychain;
     if (record.mode === 'none') throw new TypeError('there is no key yet');
@@ -176,7 +171,7 @@ export class Lock {
     return { key };
   }
 
-  /** Whether the system still gives what it keeps of the key: all of it, or what a passphrase then opens. */
+  /** Whether the keychain can still decrypt its layer of the sealed key. */
   async #systemOpens(): Promise<boolean> {
     const record = this.#installation.state.keychain;
     const system = this.#ports.system();
@@ -219,7 +214,7 @@ export class Lock {
 
   #inTurn<Result>(step: () => Promise<Result>): Promise<Result> {
     const turn = this.#turn.then(step);
-    this.#turn = turn.catch(() => undefined); // whoever asked hears of it; the next step starts afresh
+    this.#turn = turn.catch(() => undefined); // the caller gets the error, and the next step still runs
     return turn;
   }
 }
@@ -232,7 +227,7 @@ function notLost(): AppError {
   });
 }
 
-/** How long the next passphrase waits before it is looked at, after so many wrong ones. */
+/** The delay before the next passphrase is checked, after `wrong` failures. */
 export function tryDelayMs(wrong: number): number {
   return wrong < quickTries ? 0 : Math.min(slowTryMs.max, slowTryMs.first * 2 ** (wrong - quickTries));
 }

@@ -1,9 +1,9 @@
-/** Proofs that go on while Vouchsafe is locked: vaults leave them to the data process, which ends with the last one. */
+/** Keeps proofs running while the app is locked. Vaults hand them to the data process, which exits after the last one. */
 import { english } from '../../core/base/sentence.ts';
 import { viewOfError } from '../link.ts';
 import type { Services } from './supervisor.ts';
 
-/** How long locking waits for the vaults to say what is left. */
+/** How long locking waits for the vaults to hand over their proofs. */
 const ASK_MS = 3000;
 const dataId = 'data';
 
@@ -16,20 +16,20 @@ export class LockedProofs {
     this.#log = log;
   }
 
-  /** Has every vault that runs leave its proofs. Gives whether there are any. */
+  /** Asks every running vault to hand over its pending proofs. Returns whether there are any. */
   async leave(): Promise<boolean> {
     const vaults = this.#services.views().filter(({ kind, state }) => kind === 'vault' && state === 'running');
     const signal = AbortSignal.timeout(ASK_MS);
     const answers = await Promise.all(
       vaults.map(({ id }) =>
-        // A vault that does not answer ends all the same; its proofs wait for the unlock.
+        // A vault that does not answer is stopped anyway. Its proofs resume after the unlock.
         this.#services.call<{ readonly left: boolean }>(id, 'leaveReadings', {}, { signal }).catch(() => ({ left: false })),
       ),
     );
     return answers.some(({ left }) => left);
   }
 
-  /** Ends the processes that prove once nothing is left, unless somebody has unlocked meanwhile. */
+  /** Stops the data process and the prover after the last proof, unless the user has unlocked meanwhile. */
   async endWith(isLocked: () => boolean): Promise<void> {
     await this.#ask('readings.ended');
     if (isLocked()) await this.#services.stopKinds(['data', 'prover']);
@@ -40,7 +40,7 @@ export class LockedProofs {
     await this.#ask('readings.stop');
   }
 
-  /** A process that does not run proves nothing. Whatever else goes wrong keeps nobody from locking or unlocking. */
+  /** Never throws, because a failure here must not prevent locking or unlocking. */
   async #ask(method: 'readings.ended' | 'readings.stop'): Promise<void> {
     if (this.#services.stateOf(dataId) !== 'running') return;
     await this.#services.call(dataId, method, {}).catch((error: unknown) => this.#log(`${method}: ${english(viewOfError(error).what)}`));

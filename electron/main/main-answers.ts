@@ -1,4 +1,4 @@
-/** What main itself answers to windows, by the area of its channels. */
+/** Handlers for the channels that main answers itself, grouped by area. */
 
 import { app, clipboard, nativeTheme } from 'electron';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
@@ -28,7 +28,6 @@ import type { Tasks } from './tasks.ts';
 import { checkForUpdate, updatesItself } from './updates.ts';
 import type { MainWindow } from './windows.ts';
 
-/** The parts of main that answer. */
 interface AnsweringParts {
   readonly window: MainWindow;
   readonly installation: Installation;
@@ -43,14 +42,13 @@ interface AnsweringParts {
   readonly profiles: Profiles;
   readonly backups: Backups;
   readonly dialogs: Dialogs;
-  /** The text behind a file's token. */
+  /** Reads the network file that a token refers to. */
   readonly networkText: (token: string) => Promise<string>;
   readonly languageChanged: () => void;
-  /** Where the file with profiles and settings was put at this start because it could not be read. */
+  /** The new name of the installation file, if it was unreadable at startup. */
   readonly setAside: string | null;
 }
 
-/** Files that the dialog for each kind of choice shows. */
 const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]> = {
   data: [
     { name: 'CSV, Excel, Parquet, JSON', extensions: [...dataEndings] },
@@ -65,7 +63,6 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
   backup: [{ name: 'Vouchsafe', extensions: ['vouchsafe-backup'] }],
 };
 
-/** Main's own answers. */
 export function mainAnswers(parts: AnsweringParts): MainAnswers {
   return {
     ...appAnswers(parts),
@@ -98,7 +95,7 @@ function appAnswers(parts: AnsweringParts): MainAnswers {
       return {};
     },
     'app.logs': ({ service }) => logs.lines(service),
-    // What a task was about is locked away with the rest.
+    // Tasks name the user's data, so they are hidden while locked.
     'app.tasks': () => (lock.state === 'locked' ? [] : tasks.views()),
     'app.cancelTask': ({ id }) => {
       tasks.cancel(id);
@@ -293,7 +290,7 @@ function diagnosticsInput({ installation, services, logs }: AnsweringParts) {
   };
 }
 
-/** A change without the fields that it leaves as they are. */
+/** Drops the undefined fields. */
 function definedOf(change: RequestOf<'app.settings'>): Partial<SettingsView> {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

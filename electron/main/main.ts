@@ -1,6 +1,6 @@
 /**
- * The program's start: the command line where it is asked for; otherwise what must be said before Electron is ready, one
- * instance at a time, and then the app (app.ts).
+ * The entry point. With `--headless` it runs the command line. Otherwise it configures Electron, takes the single-instance lock and
+ * starts app.ts.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { app, dialog, session } from 'electron';
@@ -15,10 +15,10 @@ import { answerWindow } from './router.ts';
 import { openFrame } from './window-frame.ts';
 
 const started = Promise.withResolvers<RunningApp>();
-/** The app, once it runs, for `npm run dev` (scripts/dev/in-app.mjs). Nothing in a package imports this file. */
+/** Resolves to the running app. Only `npm run dev` uses it (scripts/dev/in-app.mjs). */
 export const running = started.promise;
 
-/** A page that paints nothing for so long has no display, or is broken: the app starts all the same. */
+/** If the page has not painted by then, it is broken or has no display. The app starts anyway. */
 const paintMsMax = 2_000;
 
 app.setName('Vouchsafe');
@@ -33,7 +33,10 @@ function startAgain([, ...words]: readonly string[]): void {
   app.exit(0);
 }
 
-/** Without the lock this is a second start, whose words the first has got; or the folder takes no lock. */
+/**
+ * Exits after failing to get the single-instance lock. Either another instance has received our arguments, or the folder is not
+ * writable.
+ */
 function leave(): void {
   app
     .whenReady()
@@ -48,9 +51,9 @@ async function failToStart(error: unknown): Promise<void> {
   const { code, what, consequence, remedy } = viewOfError(error);
   const textIn = (language: 'en' | 'de') =>
     [...[what, consequence, remedy].map((sentence) => inLanguage(sentence, language)), code].join('\n\n');
-  // Whoever started it in a terminal reads it there, also where there is no screen.
+  // Print the error too, because there may be no display.
   process.stderr.write(`${textIn('en')}\n`);
-  // The user's wish stands in a file that may be what cannot be read.
+  // Use the system's language, because the settings file may be unreadable.
   const language = chosenLanguage('system', app.getPreferredSystemLanguages());
   dialog.showErrorBox(inLanguage(say`Vouchsafe cannot start`, language), textIn(language));
   app.exit(1);
@@ -58,13 +61,13 @@ async function failToStart(error: unknown): Promise<void> {
 
 function openWindows(): void {
   keepMemoryOutOfCoreFiles();
-  // With --no-sandbox (root on Linux has no other way) Chromium refuses to start children that are to be sandboxed.
+  // Root on Linux needs --no-sandbox. With that switch, Chromium refuses to start sandboxed children.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
-  // The appId of electron-builder.yml: Windows joins the window and its shortcut by it.
+  // Must match appId in electron-builder.yml. Windows uses it to group the window with its shortcut.
   if (process.platform === 'win32') app.setAppUserModelId('org.vouchsafe.app');
   declareAppScheme();
   applyContentRules();
-  // On Linux the package's desktop file says it already; here it would be a program of the desktop for which the start waits.
+  // On Linux the package's desktop file registers the scheme. This call would run an external program and delay the start.
   if (app.isPackaged && process.platform !== 'linux') app.setAsDefaultProtocolClient(linkScheme);
   // A link may come before the app is ready to follow it.
   const links: string[] = [];
@@ -85,10 +88,10 @@ function openWindows(): void {
       applySessionRules(session.defaultSession);
       serveApp(session.defaultSession, rendererFolder);
       const frame = openFrame(app.getPath('userData'));
-      // The app's code takes longer to read than a page to come, and the page would wait: it comes first, and asks what is answered then.
+      // Loading the app's code would delay the first paint, so the page goes first. Its calls wait until the app is ready.
       const running = Promise.race([frame.painted, delay(paintMsMax)]).then(async () => {
         const { startApp } = await import('./app.ts');
-        // Whoever closed the window meanwhile has ended the program: Electron quits with its last window, and nothing is to begin.
+        // If the user closed the window meanwhile, Electron is quitting and the app must not start.
         return frame.window.isDestroyed() ? new Promise<never>(() => undefined) : startApp(frame);
       });
       started.resolve(running);

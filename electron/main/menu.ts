@@ -1,20 +1,19 @@
-/** The application menu: every command of it is in the window too, so the menu is for those who look there. */
+/** The application menu. Each of its commands is also available in the window. */
 import { app, Menu, type MenuItemConstructorOptions } from 'electron';
 import { type Said, say } from '../../core/base/sentence.ts';
 import type { EventOf } from '../ipc-contract.ts';
 
-/** What the menu asks of the rest. */
 export interface MenuPorts {
-  /** In the user's language. */
+  /** Translates into the user's language. */
   words(said: Said): string;
   command(command: EventOf<'app.command'>['command']): void;
   lock(): void;
 }
 
-/** Sets the menu. The answer sets it anew, in the language that is chosen then. */
+/** Sets the menu. Returns a function that rebuilds it in the current language. */
 export function setMenu({ words, command, lock }: MenuPorts): () => void {
   const isMac = process.platform === 'darwin';
-  // What the system does by itself, which Electron would call by its English name.
+  // A built-in item with a translated label. Electron's default labels are English.
   const own = (role: NonNullable<MenuItemConstructorOptions['role']>, label: Said): MenuItemConstructorOptions => ({
     role,
     label: words(label),

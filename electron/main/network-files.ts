@@ -1,4 +1,7 @@
-/** Files of networks, for whoever decides whether to join, and of validators that are to join one. A signature is checked first, by code that is loaded when there is a file to read. */
+/**
+ * Reads network files and validator files for the window. A network file's signature is checked first. The code for that check loads on
+ * first use.
+ */
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { AppError } from '../../core/base/app-error.ts';
@@ -10,20 +13,20 @@ import { unreadable } from './files.ts';
 
 const reader = () => import('../../core/sharing/network-file.ts');
 
-/** The network and its signer by a file's text. @throws AppError `NETWORK_FILE_*` */
+/** Verifies a network file and returns the network and its signer. @throws AppError `NETWORK_FILE_*` */
 export async function networkOf(text: string) {
   return (await reader()).readNetworkFile(text);
 }
 
-/** What stays the same in every file of a network: who signs it, and its chain. @throws AppError `NETWORK_FILE_*` */
+/** Identifies a network by its signer and chain, which are the same in every version of its file. @throws AppError `NETWORK_FILE_*` */
 export async function networkIdentity(text: string): Promise<string> {
   const { network, signer } = await networkOf(text);
   return JSON.stringify([signer, network.chain.chainId, network.chain.genesisHash]);
 }
 
 /**
- * The text of a file that ought to be a network file. Of a larger one only so much is read that it is refused.
- * @throws AppError `FILE_UNREADABLE`
+ * Reads a network file. Reading stops just past the size limit, so the parser refuses an oversized file. @throws AppError
+ * `FILE_UNREADABLE`
  */
 export async function readNetworkText(path: string): Promise<string> {
   const { NETWORK_FILE_BYTES_MAX } = await reader();
@@ -38,7 +41,7 @@ export async function readNetworkText(path: string): Promise<string> {
   }
 }
 
-/** What windows see of a file's text. @throws AppError `NETWORK_FILE_*` */
+/** @throws AppError `NETWORK_FILE_*` */
 export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.readNetwork'>> {
   const { network, signer } = await networkOf(text);
   return {
@@ -56,7 +59,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
   };
 }
 
-/** Where other computers reach the services; null where they serve their own computer only. */
+/** The address at which other computers reach the services, or null if they listen on loopback only. */
 function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
   const { protocol, hostname } = new URL(pkg.url);
   if (protocol !== 'https:') return null;
@@ -64,14 +67,14 @@ function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork
   return { host: hostname, firstPort: Math.min(...ports), lastPort: Math.max(...ports) };
 }
 
-/** What a validator that is to join says of itself in its file's text. @throws AppError `VALIDATOR_FILE_INVALID` */
+/** Parses the file of a validator that wants to join. @throws AppError `VALIDATOR_FILE_INVALID` */
 export function viewOfValidatorFile(text: string): ListedValidatorView {
   const listed = listedValidatorView.safeParse(jsonOf(text));
   if (listed.success) return listed.data;
   throw new AppError('VALIDATOR_FILE_INVALID', {
-    what: 'This is not the file of a validator: it does not say its keys and where it listens.',
+    what: 'This is not the file of a validator: its keys or its address are missing.',
     consequence: 'Nothing was changed.',
-    remedy: 'Ask whoever runs the validator for its validator.json. Vouchsafe saves it under Advanced, Run a validator.',
+    remedy: 'Ask the person who runs the validator for its validator.json. Vouchsafe saves it under Advanced, Run a validator.',
   });
 }
 
@@ -79,6 +82,6 @@ function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    return undefined; // refused as no file of a validator
+    return undefined; // the caller reports an invalid file
   }
 }

@@ -1,16 +1,17 @@
 /**
- * Networks that this installation made: groups of validators, a PKG and proxies, each a utility process, and the operator's powers
- * in another. They start with the unlock, and run until they are stopped or the program ends.
+ * Manages the networks that this installation runs. Each validator group, the PKG, each proxy and the operator has its own process. A
+ * network starts on unlock and runs until it is stopped or the app quits.
  */
 import { join } from 'node:path';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { textFile } from '../../core/adapters/system/text-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
-import { say } from '../../core/base/sentence.ts';
+import { english, say } from '../../core/base/sentence.ts';
 import { networkFolders } from '../../core/services/network-folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import type { RequestOf } from '../ipc-contract.ts';
+import { viewOfError } from '../link.ts';
 import { type OwnNetworkView, ownNetworkView, progressView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
@@ -20,21 +21,20 @@ import type { ServicePlan, Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
 import { whileForgetting, whileMaking } from './unfinished.ts';
 
-/** What networks ask of the rest of main. */
 export interface NetworkPorts {
   readonly services: Services;
   readonly installation: Installation;
   readonly places: UserPlaces;
   key(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
-  /** Told once the services of a network run by a new network file. */
+  /** Called once a network's services use its upgraded network file. */
   onUpgraded(id: string): void;
+  log(line: string): void;
 }
 
 const upgraded = ownNetworkView.pick({ proxies: true });
 const created = ownNetworkView.pick({ name: true, development: true, groups: true, proxies: true, threshold: true });
 
-/** All own networks. */
 export class Networks {
   readonly #ports: NetworkPorts;
 
@@ -42,7 +42,6 @@ export class Networks {
     this.#ports = ports;
   }
 
-  /** What windows see. */
   views(): OwnNetworkView[] {
     const { installation, services } = this.#ports;
     return installation.state.networks.map(({ wanted: _, ...network }) => {
@@ -55,7 +54,7 @@ export class Networks {
     });
   }
 
-  /** Makes a network and starts it. `plan.tls` names paths. A creation that failed leaves nothing. */
+  /** Creates and starts a network. `plan.tls` holds paths, not tokens. A failed creation leaves no files. */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, installation, places } = this.#ports;
     const id = newLocalId();
@@ -63,7 +62,7 @@ export class Networks {
     const make = async () => {
       await services.start(this.#operator(id, plan.proxies));
       const network = created.parse(await services.call(operatorId(id), 'create', plan, making));
-      // Whoever made the network held the keys of all its services for a moment; the operator that works on holds its own alone.
+      // This process has seen the keys of all services. The next operator process holds only its own.
       await services.stop(operatorId(id));
       const record: NetworkRecord = { id, ...network, wanted: true, lastBackupAtMs: null };
       installation.update({ networks: [...installation.state.networks, record] });
@@ -74,8 +73,8 @@ export class Networks {
   }
 
   /**
-   * Starts a network's services: the chain, and then all who read it. One that does not start keeps none of the others from it: the
-   * chain goes on without a group, and whoever lacks something else says so. @throws AppError of the first that did not start
+   * Starts the validators, then the PKG and the proxies. If one service fails, the others still start.
+   * @throws the AppError of the first service that failed
    */
   async start(id: string, { onProgress }: CallContext = silent): Promise<void> {
     const { services, installation } = this.#ports;
@@ -114,26 +113,26 @@ export class Networks {
   }
 
   #sendStartingCoins(id: string): void {
-    const { services } = this.#ports;
+    const { services, log } = this.#ports;
     if (services.stateOf(`pkg-${id}`) === 'stopped') return;
     this.operatorOf(id)
       .then((operator) => services.call(operator, 'sendStartingCoins', {}))
-      .catch(() => undefined); // the next unlock repeats it; the state of the service explains any other failure
+      .catch((error: unknown) => log(`starting coins wait for the next unlock: ${english(viewOfError(error).what)}`));
   }
 
-  /** Gives a network of version 1 a market of version 2, while its chain runs. Gives whether it did. */
+  /** Adds a market of version 2 to a network of version 1. The chain must be running. Returns whether it upgraded. */
   async #upgrade(id: string): Promise<boolean> {
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
     const { proxies } = upgraded.parse(await services.call(operator, 'upgrade', {}));
-    // It begins again with the new file, and with as many proxies.
+    // The operator must restart to see the new file and the new number of proxies.
     await services.stop(operator);
     installation.updateNetwork(id, { proxies });
     return true;
   }
 
-  /** Stops a network's services; the chain last. */
+  /** Stops a network's services, the validators last. */
   async stop(id: string): Promise<void> {
     const { services, installation } = this.#ports;
     const servers = this.#servers(this.#record(id));
@@ -142,7 +141,7 @@ export class Networks {
     for (const { id: server } of servers.reverse()) await services.stop(server);
   }
 
-  /** Stops a network and removes its folder, and with it its chain and the keys of its services. @throws AppError `NETWORK_UNKNOWN` */
+  /** Stops a network and deletes its folder, including its chain and keys. @throws AppError `NETWORK_UNKNOWN` */
   async remove(id: string): Promise<void> {
     await this.stop(id);
     const { installation, places } = this.#ports;
@@ -151,7 +150,7 @@ export class Networks {
     );
   }
 
-  /** Starts one group of validators. @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN`, and of why it does not run */
+  /** Starts one group of validators. @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN`, or the service's startup error */
   async startGroup(id: string, group: number): Promise<void> {
     await this.#ports.services.startAnew(this.#group(id, group));
   }
@@ -176,23 +175,23 @@ export class Networks {
     return [operatorId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
   }
 
-  /** After an unlock: starts what ran before. What fails shows in the state of its service. */
+  /** Starts the networks that should run, after an unlock. */
   startWanted(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) {
       for (const { id } of installation.state.networks) this.#sendStartingCoins(id);
       return;
     }
-    for (const { id, wanted } of installation.state.networks) if (wanted) this.start(id).catch(() => undefined); // each service says itself why it does not run
+    for (const { id, wanted } of installation.state.networks) if (wanted) this.start(id).catch(() => undefined); // each service's state shows its error
   }
 
-  /** Id of the service that operates a network, started if need be. */
+  /** Returns the id of a network's operator service, and starts it if needed. */
   async operatorOf(id: string): Promise<string> {
     await this.#ports.services.start(this.#operator(id, this.#record(id).proxies));
     return operatorId(id);
   }
 
-  /** Has a validator that runs write the chain to a new folder: one of the group that has most of it. False if none runs. */
+  /** Copies the ledger of the running group with the most blocks to a new folder. Returns false if no group runs. */
   async copyLedger(id: string, folder: string): Promise<boolean> {
     const { services } = this.#ports;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
@@ -206,7 +205,7 @@ export class Networks {
     return true;
   }
 
-  /** Takes in a network whose homes were restored to its folder. @throws AppError `NETWORK_HERE_ALREADY` */
+  /** Registers a network whose homes were restored to its folder. @throws AppError `NETWORK_HERE_ALREADY` */
   async takeIn(id: string, groups: readonly number[]): Promise<void> {
     const { installation, places } = this.#ports;
     const text = await readNetworkText(networkFileIn(places.network(id)));
@@ -219,11 +218,11 @@ export class Networks {
       ...{ id, name, development, threshold, proxies: proxies.length, groups: [...groups] },
       ...{ wanted: true, lastBackupAtMs: Date.now() },
     };
-    // Profiles that came back before their network.
+    // Link the profiles that were restored before their network.
     const identity = await networkIdentity(text);
     const onIt = new Set<string>();
     for (const profile of installation.state.profiles) {
-      const own = await readNetworkText(join(places.profile(profile.id), 'network.json')).then(networkIdentity, () => null); // a broken one keeps no network from coming back
+      const own = await readNetworkText(join(places.profile(profile.id), 'network.json')).then(networkIdentity, () => null); // a damaged profile must not block the restore
       if (own === identity) onIt.add(profile.id);
     }
     installation.update({
@@ -232,28 +231,27 @@ export class Networks {
     });
   }
 
-  /** The network's file, for those who join. */
+  /** Returns the text of the network file. */
   networkFile(id: string): Promise<string> {
     this.#record(id);
     return textFile(networkFileIn(this.#ports.places.network(id)), say`the file of this network`);
   }
 
-  /** Id of the own network that a file is of, or null. */
+  /** Returns the id of the local network that this file describes, or null. */
   async idOfFile(text: string): Promise<string | null> {
     const identity = await networkIdentity(text);
     for (const { id } of this.#ports.installation.state.networks) {
-      const own = await this.networkFile(id).then(networkIdentity, () => null); // one that cannot be read keeps nobody from another network
+      const own = await this.networkFile(id).then(networkIdentity, () => null); // an unreadable network must not block joining another
       if (own === identity) return id;
     }
     return null;
   }
 
-  /** Copies the network's file to where the user wants it. */
+  /** Copies the network file to `path`. */
   async saveFile(id: string, path: string): Promise<void> {
     await writeFileAtomically(path, utf8(await this.networkFile(id)), 0o644);
   }
 
-  /** Name of a network, for the suggestion of a file name. */
   nameOf(id: string): string {
     return this.#record(id).name;
   }
@@ -294,7 +292,7 @@ export class Networks {
       },
     });
     return [
-      // A process a group: its validators share what they verified.
+      // The validators of a group run in one process and share their verification results.
       ...folders.validators.map((homes, group) => server('validator', `validator-${id}-${group + 1}`, homes)),
       server('pkg', `pkg-${id}`, [folders.pkg]),
       ...folders.proxies.map((home, position) => server('proxy', `proxy-${id}-${position + 1}`, [home])),
@@ -304,7 +302,7 @@ export class Networks {
 
 const silent: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
 
-/** The same context, whose fractions are a part of the whole. */
+/** Maps progress from 0..1 to `from`..`to`. */
 export function scaled({ signal, onProgress }: CallContext, from: number, to: number): CallContext {
   return {
     signal,
@@ -325,7 +323,7 @@ function hereAlready(name: string): AppError {
   return new AppError('NETWORK_HERE_ALREADY', {
     what: say`This network is here already, as ${name}, and must never run twice.`,
     consequence: 'Nothing was restored, and the backup was not changed.',
-    remedy: 'Go on with the one that is here. Only if it is broken, stop it and remove it for good, with its profiles, then restore it.',
+    remedy: 'Keep using the network that is here. If it is broken, stop it and remove it for good, with its profiles. Then restore it.',
   });
 }
 

@@ -1,31 +1,30 @@
-/** Notices of the system: each opens the thing that it speaks of. */
+/** System notifications. A click opens the item that the notification is about. */
 import { Notification } from 'electron';
 import { z } from 'zod';
 import type { Said } from '../../core/base/sentence.ts';
 import { type AboutView, aboutView, said } from '../views.ts';
 
-/** What a vault tells when something wants the user. */
+/** A notification as a vault sends it. */
 const noticeShape = z.strictObject({
   about: aboutView,
   title: said,
   body: said,
 });
 
-/** What notices ask of the rest of main. */
 export interface NoticePorts {
-  /** In the user's language. */
+  /** Translates into the user's language. */
   words(said: Said): string;
-  /** Whether they are wanted now: switched on, and the user does not look at the window. */
+  /** True if notifications are on and the window does not have the focus. */
   isWanted(): boolean;
-  /** Opens what a notice of a profile speaks of. */
+  /** Shows the item in the given profile. */
   open(profile: string | null, about: AboutView): void;
 }
 
-/** Shown notices stay referenced until they are gone, or their clicks would be lost. */
+/** Keeps open notifications from being garbage-collected, which would lose their clicks. */
 const shown = new Set<Notification>();
 const shownMax = 20;
 
-/** Shows a notice of a profile's vault, or the operator's if `profile` is null; what is malformed is left out. */
+/** Shows a notification for a profile, or for the operator if `profile` is null. Ignores a malformed one. */
 export function showNotice(ports: NoticePorts, profile: string | null, value: unknown): void {
   const notice = noticeShape.safeParse(value).data;
   if (notice === undefined || !ports.isWanted() || !Notification.isSupported() || shown.size >= shownMax) return;

@@ -1,31 +1,29 @@
-/** Where main finds what belongs to the program, and where it keeps what belongs to the user. */
+/** Paths of the app's own files and of the user's data. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ServiceKind } from '../views.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Built pages of the windows: all that app:// serves. */
+/** The built pages. app:// serves only this folder. */
 export const rendererFolder = join(root, 'build', 'app', 'renderer');
-/** Rows that come with the program. */
 export const sampleFile = join(root, 'resources', 'sample', 'machine-temperature.csv');
 
-/** A built icon; Electron finds the one for dense screens beside it. */
+/** Electron finds the high-density variant beside this file. */
 export function iconFile(name: 'tray' | 'window'): string {
   return join(root, 'build', 'app', 'icons', `${name}.png`);
 }
 
-/** A built preload script. */
 export function preloadScript(window: 'main' | 'secret'): string {
   return join(root, 'build', 'app', 'preload', `${window}.cjs`);
 }
 
-/** The program of a utility process. */
+/** The entry file of a utility process. */
 export function serviceProgram(kind: ServiceKind | 'unseal' | 'backup'): string {
   return join(root, 'electron', 'processes', `${kind}.ts`);
 }
 
-/** Folders below the user's data. */
+/** The folders inside Electron's `userData` folder. */
 export function userPlaces(userData: string) {
   return {
     profiles: join(userData, 'profiles'),

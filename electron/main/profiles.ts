@@ -1,8 +1,7 @@
 /**
- * Profiles: each a participant's home with a vault of its own while unlocked. Making one goes from the network's file over
- * the phrase to an enrolment with coins, as far as the network lets it; what is left can be done later from the window.
- *
- * Invariant: the phrase goes from the vault to the secret window and back, and is in main for that moment only.
+ * Manages profiles. Each is a member's home, with its own vault process while unlocked. If the network cannot enrol a new profile yet,
+ * the user can finish that later.
+ * Invariant: main only forwards the recovery phrase between the vault and the secret window, and never keeps it.
  */
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
@@ -21,20 +20,19 @@ import type { ServicePlan, Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
 import { whileForgetting, whileMaking } from './unfinished.ts';
 
-/** Coins that the operator of an own network gives to a new profile: a hundred, in wei. */
+/** A new profile on a local network gets 100 coins. */
 const welcomeWei = (100n * 10n ** 18n).toString();
 
 const phraseAnswer = z.strictObject({ phrase: z.string() });
-/** What a vault says of its person. */
+/** A vault's summary of its profile. */
 export const summaryAnswer = z.object({
   address: address.nullable(),
   roles: z.array(roleName),
   enrolled: z.boolean(),
-  /** Its application at the PKG, once it has applied. */
+  /** Null until the profile has applied at the PKG. */
   applicationId: applicationIdText.nullable(),
 });
 
-/** What profiles ask of the rest of main. */
 export interface ProfilePorts {
   readonly services: Services;
   readonly installation: Installation;
@@ -43,15 +41,14 @@ export interface ProfilePorts {
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   onEvent(service: string, event: string, value: unknown): void;
-  /** Text of the network file behind a token, as the window was shown it. */
+  /** Returns the network file for a token, exactly as the user saw it. */
   networkText(token: string): Promise<string>;
   log(line: string): void;
 }
 
-/** How the phrase of a new profile comes about. */
+/** A new profile's phrase is generated and shown, entered by the user, or generated without being shown. */
 type PhraseWay = 'shown' | 'entered' | 'unseen';
 
-/** A new profile. */
 export interface NewProfile {
   readonly name: string;
   readonly realName: string;
@@ -59,27 +56,26 @@ export interface NewProfile {
   readonly roles: readonly RoleName[];
   /** Text of the network's file. */
   readonly networkFile: string;
-  /** The own network that it joins, whose operator approves it at once. */
+  /** Set if the profile joins a local network, which approves it at once. */
   readonly ownNetwork: string | null;
   readonly phrase: PhraseWay;
 }
 
-/** All profiles. */
 export class Profiles {
   readonly #ports: ProfilePorts;
-  /** Homes that something else than their vault works on, each until that is done. */
+  /** Homes that another process is using. Each promise resolves when the vault may open the home again. */
   readonly #closed = new Map<string, Promise<unknown>>();
 
   constructor(ports: ProfilePorts) {
     this.#ports = ports;
   }
 
-  /** Id of the active profile's vault, started if need be. @throws AppError `NO_PROFILE`, `LOCKED` */
+  /** Returns the id of the active profile's vault, and starts it if needed. @throws AppError `NO_PROFILE`, `LOCKED` */
   async vault(): Promise<string> {
     return this.startVault(this.activeId());
   }
 
-  /** The active profile. @throws AppError `NO_PROFILE` */
+  /** @throws AppError `NO_PROFILE` */
   activeId(): string {
     const { activeProfile } = this.#ports.installation.state;
     if (activeProfile !== null) return activeProfile;
@@ -95,20 +91,20 @@ export class Profiles {
     return this.#ports.places.profile(this.activeId());
   }
 
-  /** Id of the process that reads data, started if need be. */
+  /** Returns the id of the data service, and starts it if needed. */
   async dataService(): Promise<string> {
     await this.#ports.services.start(dataPlan);
     return dataPlan.id;
   }
 
-  /** Starts a profile's vault with what it works with. */
+  /** Starts a profile's vault, the data service and the prover. */
   async startVault(id: string, create?: { readonly networkFile: string; readonly phrase?: string }): Promise<string> {
     const { services, places } = this.#ports;
     await this.#closed.get(id);
     this.#ports.key();
-    // A vault that runs does what it can, also while one of those that help it is left alone.
+    // A running vault stays usable even if the data service or the prover keeps failing.
     if (services.stateOf(vaultId(id)) === 'running') return vaultId(id);
-    services.start(proverPlan).catch(() => undefined); // whoever proves hears why it does not run
+    services.start(proverPlan).catch(() => undefined); // the next proof reports the error
     await services.start(dataPlan);
     let making = create;
     await services.start({
@@ -122,7 +118,7 @@ export class Profiles {
           artifactFolder: places.artifacts,
           ...(making === undefined ? {} : { create: making }),
         };
-        // A home is made once; a vault that is started again opens it.
+        // Only the first start creates the home. A restart opens it.
         making = undefined;
         return configuration;
       },
@@ -135,19 +131,19 @@ export class Profiles {
     return vaultId(id);
   }
 
-  /** Does `work` on a home whose vault is closed meanwhile; who asks for the vault waits. */
+  /** Stops a profile's vault while `work` runs. Calls to the vault wait meanwhile. */
   async whileClosed<Result>(id: string, work: () => Promise<Result>): Promise<Result> {
     const { services } = this.#ports;
     const result = services.stop(vaultId(id)).then(work);
     this.#closed.set(
       id,
-      result.catch(() => undefined), // who asked for the work has its error
+      result.catch(() => undefined), // the caller gets the error
     );
     try {
       return await result;
     } finally {
       this.#closed.delete(id);
-      // Locked meanwhile, it starts with the unlock.
+      // If the app was locked meanwhile, the vault starts at the next unlock.
       await this.startVault(id).catch((error: unknown) => {
         if (!isAppError(error, 'LOCKED')) throw error;
       });
@@ -159,14 +155,14 @@ export class Profiles {
     return this.whileClosed(id, async () => undefined);
   }
 
-  /** Opens the vaults on an own network again, so that they work by its new file. */
+  /** Restarts the vaults on a local network, so they use its new network file. */
   async reopenThoseOn(network: string): Promise<void> {
     const { installation, services } = this.#ports;
     for (const { id, networkId } of installation.state.profiles)
-      if (networkId === network && services.stateOf(vaultId(id)) === 'running') await this.reopen(id).catch(() => undefined); // the state of its service says why
+      if (networkId === network && services.stateOf(vaultId(id)) === 'running') await this.reopen(id).catch(() => undefined); // the service's state shows the error
   }
 
-  /** Starts the vaults of all profiles, so that each goes on with what it has to do: the active one first, the others one by one. */
+  /** Starts all vaults one by one, the active one first, so each resumes its pending work. */
   async startVaults(): Promise<void> {
     const { profiles, activeProfile } = this.#ports.installation.state;
     const inOrder = [...profiles].sort((one, other) => Number(other.id === activeProfile) - Number(one.id === activeProfile));
@@ -174,13 +170,12 @@ export class Profiles {
       try {
         await this.startVault(id);
       } catch (error) {
-        // Locked again meanwhile; or this one does not run, which the state of its service explains, and the next may.
+        // Stop if the app is locked again. The service's state shows any other error, and the next vault may still start.
         if (isAppError(error, 'LOCKED')) return;
       }
     }
   }
 
-  /** `profile.create`. */
   async create(request: RequestOf<'profile.create'>, context: CallContext): Promise<ResponseOf<'profile.create'>> {
     const { name, realName, contact, roles, network, restore } = request;
     const profileId = await this.make(
@@ -198,7 +193,7 @@ export class Profiles {
     return { profileId };
   }
 
-  /** Makes a profile and takes it as far as the network allows. */
+  /** Creates a profile, and enrols it if the network allows. */
   async make(profile: NewProfile, { signal, onProgress }: CallContext): Promise<string> {
     const { installation, services, places } = this.#ports;
     const tell = (step: string, fraction: number) => {
@@ -233,14 +228,14 @@ export class Profiles {
       });
       return vault;
     };
-    // Until then nothing of it is on the chain, and nobody has its phrase: it goes without a trace.
+    // A failure here can safely delete the home: the chain does not know the profile yet.
     const vault = await whileMaking(places.profile(id), makeHome, () => services.stop(vaultId(id)));
     await this.#enrol(vault, profile, tell);
     if (profile.phrase === 'entered') await this.#rebuild(id, scaled({ signal, onProgress }, 0.8, 1));
     return id;
   }
 
-  /** Fetches back what the phrase's pseudonyms did. The vault is closed meanwhile; what cannot be fetched now can be later. */
+  /** Rebuilds the profile's history from the network while its vault is stopped. After a failure the rebuild can be repeated. */
   async #rebuild(id: string, context: CallContext): Promise<void> {
     const { places, log } = this.#ports;
     try {
@@ -255,16 +250,15 @@ export class Profiles {
     }
   }
 
-  /** `profile.switch`. */
   async switch(profileId: string): Promise<void> {
     const { installation } = this.#ports;
     installation.profile(profileId);
     installation.update({ activeProfile: profileId });
-    // An idle vault looks at the chain seldom, and would not know what the profile before has just done.
+    // An idle vault rarely polls the chain, so it may have missed the previous profile's last steps.
     await this.#ports.services.call(await this.startVault(profileId), 'refresh', {});
   }
 
-  /** Removes an own network and the profiles on it, which are nobody without it. @throws AppError `NETWORK_UNKNOWN` */
+  /** Removes a local network and its profiles, which are useless without it. @throws AppError `NETWORK_UNKNOWN` */
   async removeWithNetwork(networkId: string): Promise<void> {
     const { installation, services, networks, places } = this.#ports;
     const isOnIt = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
@@ -281,7 +275,6 @@ export class Profiles {
     await networks.remove(networkId);
   }
 
-  /** `profile.showPhrase`. */
   async showPhrase(): Promise<void> {
     const id = this.activeId();
     const phrase = await this.#phraseOf(await this.startVault(id));
@@ -289,25 +282,25 @@ export class Profiles {
     this.#ports.installation.updateProfile(id, { phraseUnseen: false });
   }
 
-  /** `profile.rehearsePhrase`. */
+  /** Lets the user check a written copy of the recovery phrase. */
   async rehearsePhrase(): Promise<boolean> {
     const phrase = await this.#phraseOf(await this.vault());
     return this.#ports.ask({ kind: 'rehearse-phrase' }, (text) => rehearsalProblem(phrase, text));
   }
 
-  /** Applies, and on an own network is approved, enrolled and given coins. What the network refuses now can be done later. */
+  /** Applies for membership. On a local network it also approves, enrols and funds the profile. Failed steps can be repeated later. */
   async #enrol(vault: string, profile: NewProfile, tell: (step: string, fraction: number) => void): Promise<void> {
     const { services, networks, log } = this.#ports;
     const { realName, contact, roles, ownNetwork } = profile;
     try {
       tell('apply', 0.45);
       await services.call(vault, 'identity.apply', { realName, contact, roles });
-      // A new person waits for the PKG's operator; the pseudonyms of one who comes back are found on the chain.
+      // On another network the operator must approve first. A restored profile finds its pseudonyms on the chain.
       if (ownNetwork === null || profile.phrase === 'entered') return;
       tell('approve', 0.6);
       const operator = await networks.operatorOf(ownNetwork);
       const { applicationId } = summaryAnswer.parse(await services.call(vault, 'summary', {}));
-      // This very application: anybody can apply under the same words.
+      // Approve by id, because anybody can apply under the same name.
       const decision = { networkId: ownNetwork, applicationId, outcome: 'approve', reason: '' };
       await services.call(operator, 'ownNetwork.decide', decision);
       tell('enrol', 0.7);
@@ -319,7 +312,7 @@ export class Profiles {
       tell('fund', 1);
     } catch (error) {
       if (!isAppError(error)) throw error;
-      // The profile is there and works offline; the window offers what is left of this.
+      // The profile exists and works offline. The window offers the remaining steps.
       log(`the new profile is not enrolled yet: ${error.code}: ${error.text.what}`);
     }
   }
@@ -347,7 +340,6 @@ export class Profiles {
   }
 }
 
-/** The service in which proofs are made. */
 export const proverId = 'prover';
 const proverPlan: ServicePlan = { id: proverId, kind: 'prover', belongsTo: null, configuration: () => ({}), peers: [] };
 const dataPlan: ServicePlan = {
@@ -363,7 +355,7 @@ export function vaultId(profile: string): string {
   return `vault-${profile}`;
 }
 
-/** Three different places of a phrase, in order. */
+/** Picks three different word positions, in ascending order. */
 function threePlaces(): number[] {
   const places = new Set<number>();
   while (places.size < 3) places.add(randomInt(24));

@@ -1,11 +1,11 @@
-/** How the program ends: the window may close, the services run on in the tray; quitting ends them first. */
+/** Handles quitting. Closing the window leaves the services running, and quitting stops them first. */
 import { app } from 'electron';
 import type { Services } from './supervisor.ts';
 
-/** Services end within this time at quitting, or are ended with the program. */
+/** The app exits after this time even if a service has not stopped. */
 const quitMsMax = 15_000;
 
-/** Ends the services before the program ends. */
+/** Stops the services before the app exits. */
 export function endWithServices(services: Services): void {
   let isEnding = false;
   app.on('before-quit', (event) => {
@@ -22,7 +22,7 @@ export function endWithServices(services: Services): void {
         app.quit();
       });
   });
-  // Networks and proofs go on behind the tray, and a second start brings the window back.
+  // Networks and proofs keep running. The tray or a second start reopens the window.
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin' && !services.views().some(({ state }) => state === 'running')) app.quit();
   });

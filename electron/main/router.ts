@@ -1,25 +1,25 @@
 /**
- * Where calls of windows come in. A call counts only from the main frame of the very window that the channel is for,
- * showing the very page that belongs there.
+ * Receives IPC calls from windows. It accepts a call only from the main frame of the channel's window, and only while that frame shows
+ * the expected page.
  */
 import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
 import type { Answer } from '../ipc-contract.ts';
 import { isOwnPage } from './app-protocol.ts';
 
-/** One kind of window, and what answers its calls. */
+/** One kind of window and the handler for its calls. */
 export interface WindowCalls {
   readonly page: 'index' | 'secret';
   readonly window: () => BrowserWindow | undefined;
   readonly perform: (channel: unknown, value: unknown, windowId: string) => Promise<Answer<unknown>>;
 }
 
-/** Answers the calls of one kind of window; those that come before there is an app wait for it. */
+/** Answers the calls of one kind of window. Early calls wait until the app is ready. */
 export function answerWindow(ipcChannel: 'call' | 'secret', calls: () => WindowCalls | Promise<WindowCalls>): void {
   ipcMain.handle(ipcChannel, async (event, channel: unknown, value: unknown): Promise<Answer<unknown>> => {
     const { page, window, perform } = await calls();
     if (isFrom(event, page, window())) return perform(channel, value, String(event.sender.id));
-    const { viewOfError } = await import('../link.ts'); // the program's start reads this file, and little else
-    return { ok: false, error: viewOfError(new TypeError('a call from a stranger')) };
+    const { viewOfError } = await import('../link.ts'); // loaded on demand to keep the start fast
+    return { ok: false, error: viewOfError(new TypeError('a call from an unknown sender')) };
   });
 }
 

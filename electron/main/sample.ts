@@ -1,6 +1,6 @@
 /**
- * "Try with sample data": a network on this machine, an owner and a consumer with coins, and real readings of a machine
- * imported for the owner. Their phrases are made but not shown; the window offers to show them (`phraseUnseen`).
+ * Sets up "Try with sample data": a local network, an owner with real readings, and a buyer. Both get coins. Their recovery phrases are
+ * not shown until the user asks (`phraseUnseen`).
  */
 import { createReadStream } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -20,7 +20,6 @@ import { markUnfinished } from './unfinished.ts';
 /** Rows of the sample that the owner gets: enough to look at, few enough to prove in a minute. */
 const sampleRows = 2000;
 
-/** What the sample asks of the rest of main. */
 export interface SamplePorts {
   readonly services: Services;
   readonly installation: Installation;
@@ -29,7 +28,7 @@ export interface SamplePorts {
   readonly places: UserPlaces;
 }
 
-/** `profile.trySample`. Cancelled, failed or ended on the way, it leaves nothing that would stand beside the next one. */
+/** A cancelled, failed or interrupted set-up is removed, so a retry creates no duplicates. */
 export async function trySample(ports: SamplePorts, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
   const network = await ports.networks.create({ name: sampleNetworkName, proxies: 4, threshold: 2 }, scaled(context, 0, 0.5));
   ports.installation.update({ unfinishedSample: network });
@@ -44,7 +43,7 @@ export async function trySample(ports: SamplePorts, context: CallContext): Promi
   }
 }
 
-/** At the start of the program: forgets a sample in the middle of which it was ended. What is left of it is marked as unfinished. */
+/** Called at startup. Unregisters an interrupted sample and marks its folders for removal. */
 export function forgetUnfinishedSample({ installation, places }: Pick<SamplePorts, 'installation' | 'places'>): void {
   const { unfinishedSample, networks, profiles, activeProfile } = installation.state;
   if (unfinishedSample === null) return;
@@ -59,7 +58,7 @@ export function forgetUnfinishedSample({ installation, places }: Pick<SamplePort
   });
 }
 
-/** Carl, and Ada with her readings, on the sample's network. */
+/** Creates Carl and Ada, and imports Ada's readings. */
 async function makePeople(ports: SamplePorts, network: string, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
   const { services, installation, networks, profiles, places } = ports;
   const networkFile = await networks.networkFile(network);
@@ -84,7 +83,7 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
   return { owner, consumer };
 }
 
-/** Writes the first rows of the sample, with its header, to a file of its own. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Writes the sample's header and first rows to a new file. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 async function firstRows(folder: string): Promise<string> {
   const lines: string[] = [];
   const input = createReadStream(sampleFile);

@@ -1,9 +1,7 @@
 /**
- * The sealing key: 32 random bytes that lock every home of this installation. It rests sealed by the system's keychain,
- * by a passphrase, or by both; where the system offers nothing that protects (no keyring, so Chromium's `basic_text` with a
- * password that everyone knows), by a passphrase alone.
- *
- * Invariant: the key is in the clear only in memory, and a key that cannot be unsealed is never replaced by a new one.
+ * The sealing key: 32 random bytes that protect every home of this installation. It is stored under the system's keychain, a
+ * passphrase, or both (docs/desktop-app.md).
+ * Invariant: the key is in clear only in memory, and a key that cannot be opened is never overwritten.
  */
 import { randomBytes } from 'node:crypto';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
@@ -11,24 +9,23 @@ import { fromHex, isHex, toHex } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import type { KeychainRecord } from './installation.ts';
 
-/** What the operating system offers: Electron's safeStorage. */
+/** The operating system's keychain, through Electron's safeStorage. */
 export interface SystemKeychain {
-  /** Whether it protects anything. */
+  /** False also for `basic_text`, whose password is public. */
   readonly available: boolean;
   readonly backend: string;
   seal(text: string): Uint8Array;
-  /** @throws whatever the system says when the blob is not its own */
+  /** @throws the system's error if this keychain did not seal the blob */
   open(sealed: Uint8Array): string;
 }
 
-/** Sealing under a passphrase, away from main: Argon2id takes half a second. */
+/** Seals under a passphrase outside main, because Argon2id takes half a second. */
 export interface PassphraseSealing {
   seal(passphrase: string, key: Uint8Array): Promise<Uint8Array>;
   /** @throws AppError `SEALED_WRONG_PASSPHRASE`, `SEALED_DAMAGED` */
   open(passphrase: string, sealed: Uint8Array): Promise<Uint8Array>;
 }
 
-/** How the key may be kept. */
 export type KeychainMode = Exclude<KeychainRecord['mode'], 'none'>;
 
 /** The mode that a new installation gets. */
@@ -37,12 +34,11 @@ export function modeFor(system: SystemKeychain, withPassphrase: boolean): Keycha
   return withPassphrase ? 'keychain-and-passphrase' : 'keychain';
 }
 
-/** A new key. */
 export function createSealingKey(): Uint8Array {
   return randomBytes(32);
 }
 
-/** Seals the key. `passphrase` is there exactly in the modes with one. */
+/** Pass `passphrase` if and only if the mode uses one. */
 export async function sealKey(
   system: SystemKeychain,
   sealing: PassphraseSealing,
@@ -57,9 +53,8 @@ export async function sealKey(
 }
 
 /**
- * Opens the key.
- * @throws AppError `SEALED_WRONG_PASSPHRASE`, `KEYCHAIN_RESET` (the system no longer opens what it sealed),
- * `KEYCHAIN_UNAVAILABLE` (there was a keychain, and now there is none)
+ * @throws AppError `SEALED_WRONG_PASSPHRASE`, `KEYCHAIN_RESET` if the keychain cannot decrypt the key, `KEYCHAIN_UNAVAILABLE` if the
+ * keychain is missing
  */
 export async function openKey(
   system: SystemKeychain,
@@ -78,7 +73,7 @@ export async function openKey(
   }
 }
 
-/** Refuses at once what no passphrase could mend. @throws AppError `KEYCHAIN_RESET`, `KEYCHAIN_UNAVAILABLE` */
+/** Checks the keychain before the user is asked for a passphrase. @throws AppError `KEYCHAIN_RESET`, `KEYCHAIN_UNAVAILABLE` */
 export function requireSystemOpens(system: SystemKeychain, record: KeychainRecord): void {
   if (record.mode === 'keychain-and-passphrase') openBySystem(system, Buffer.from(record.sealed, 'base64'));
 }

@@ -1,7 +1,6 @@
 /**
- * The one window in which phrases and passphrases are shown and typed (docs/decisions/secrets-have-their-own-window.md).
- * It lives for one question, in a session without a disk and a process of its own, and screen captures leave it out where
- * the system can do that.
+ * The only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md). Each question gets its own process and
+ * uses an in-memory session. Screen captures omit the window where the system supports that.
  */
 import { BrowserWindow, session } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
@@ -15,7 +14,7 @@ import { preloadScript, rendererFolder } from './places.ts';
 import { answerWindow, type WindowCalls } from './router.ts';
 import { backgroundColor, webPreferences, windowIcon } from './window-frame.ts';
 
-/** Looks at what was typed: the answer is what is wrong with it, or null. */
+/** Checks the input. Returns the problem, or null if there is none. */
 export type Acceptance = (text: string) => Promise<Said | null> | Said | null;
 
 interface Question {
@@ -43,8 +42,8 @@ export class SecretWindow {
   }
 
   /**
-   * Opens the window for `purpose`. Resolves to true when `accept` found nothing wrong with what was given, and to false
-   * when the window was closed. @throws AppError `SECRET_WINDOW_BUSY`
+   * Opens the window. Resolves to true once the input passes `accept`, or to false if the window closes first. @throws AppError
+   * `SECRET_WINDOW_BUSY`
    */
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean> {
     if (this.#question !== undefined) {
@@ -114,7 +113,6 @@ export class SecretWindow {
   }
 }
 
-/** Twenty-four words need room; one field and its words need less, and two fields some more. */
 function heightFor(kind: SecretPurpose['kind']): number {
   if (kind === 'unlock') return 380;
   return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 640 : 500;

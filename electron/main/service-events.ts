@@ -1,4 +1,4 @@
-/** What services tell main without being asked: their work, what a person should notice, and which data has changed. */
+/** Handles events from services: task progress, notifications and data changes. */
 import { type Said, say } from '../../core/base/sentence.ts';
 import { events } from '../ipc-contract.ts';
 import type { AboutView } from '../views.ts';
@@ -11,7 +11,6 @@ import type { MainWindow } from './windows.ts';
 
 const topicsEvent = events['data.changed'];
 
-/** What the events reach. */
 interface Listeners {
   readonly installation: Installation;
   readonly services: Services;
@@ -23,16 +22,16 @@ interface Listeners {
   reopen(profile: string): Promise<void>;
 }
 
-/** Passes events on to whom they concern. */
+/** Returns the function that dispatches the events. */
 export function eventsOfServices({ installation, services, tasks, window, words, openNotice, reopen }: Listeners) {
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   const tellOperator = (pkg: string): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
-    // The user knows of a profile that is being set up here.
+    // Do not notify the user of an application from a profile that they are setting up here.
     const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
     if (network === undefined || isOwn) return;
-    // It names nobody: a locked screen shows notices too.
-    // It is shown even if the window has the focus, because a trader's screens do not show applications.
+    // The text names nobody, because a locked screen shows notifications too. It appears even if the window has the focus, because only
+    // the operator's screens list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
       title: say`Somebody wants to join`,
@@ -42,8 +41,8 @@ export function eventsOfServices({ installation, services, tasks, window, words,
   return (service: string, event: string, value: unknown): void => {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
-    if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // it may have ended
-    if (event === 'renewed' && profile !== undefined) void reopen(profile).catch(() => undefined); // the state of its service says why
+    if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
+    if (event === 'renewed' && profile !== undefined) void reopen(profile).catch(() => undefined); // the service's state shows the error
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);

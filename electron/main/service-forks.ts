@@ -3,17 +3,16 @@ import { app, MessageChannelMain, utilityProcess } from 'electron';
 import { serviceProgram } from './places.ts';
 import type { ServicePorts, ServiceProcess } from './supervisor.ts';
 
-/** Environment of a process of ours: what a program needs of the system, without what changes how Node runs. */
+/** The environment for a service, without the variables that change how Node runs. */
 export function environment(): Record<string, string> {
   const dropped = new Set(['NODE_OPTIONS', 'ELECTRON_RUN_AS_NODE', 'NODE_EXTRA_CA_CERTS']);
-  // Compiled code that lies in a folder: of a package, only what is in its archive is run.
+  // A packaged app must run only code from its archive, never from a cache folder.
   if (app.isPackaged) dropped.add('NODE_COMPILE_CACHE');
   return Object.fromEntries(
     Object.entries(process.env).flatMap(([name, value]) => (value === undefined || dropped.has(name) ? [] : [[name, value]])),
   );
 }
 
-/** The real ones. */
 export const utilityProcesses: ServicePorts = {
   fork: (kind, id) =>
     utilityProcess.fork(serviceProgram(kind), [], {

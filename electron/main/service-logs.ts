@@ -1,22 +1,21 @@
 /** The last lines that services wrote, in memory only. */
 import { createInterface } from 'node:readline';
 
-/** One line. */
 export interface LogLine {
   readonly atMs: number;
   readonly service: string;
   readonly text: string;
 }
 
-/** Lines that are kept, of all services together. */
+/** The limit for all services together. */
 const linesMax = 2000;
 const lineLengthMax = 2000;
 
-/** A ring of lines. */
+/** Drops the oldest lines when it is full. */
 export class ServiceLogs {
   #lines: LogLine[] = [];
 
-  /** Adds what a service said. Anything but text is dropped: only our own services write here. */
+  /** Adds a line. Values other than strings are ignored. */
   add(service: string, text: unknown): void {
     if (typeof text !== 'string' || text === '') return;
     this.#lines.push({ atMs: Date.now(), service, text: text.slice(0, lineLengthMax) });

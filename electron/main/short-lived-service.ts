@@ -1,4 +1,4 @@
-/** A utility process for one call: it is forked, asked, and ended, whatever the answer. */
+/** Runs one call in a new utility process, and stops the process afterwards, even on failure. */
 import { utilityProcess } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -7,10 +7,10 @@ import { serviceWords } from '../service-words.ts';
 import { serviceProgram } from './places.ts';
 import { environment } from './service-forks.ts';
 
-/** Cancelling and watching; `log` hears what the process says for the log, and `answers` is what it may ask meanwhile. */
+/** `log` receives the process's log lines, and `answers` handles its calls to main. */
 type AskOptions = NonNullable<Parameters<Link['call']>[2]> & { readonly log?: (line: string) => void; readonly answers?: Handlers };
 
-/** Asks a fresh process. @throws AppError of the process, or `SERVICE_ENDED` */
+/** @throws the process's AppError, or `SERVICE_ENDED` */
 export async function askOnce<Result>(
   kind: Parameters<typeof serviceProgram>[0],
   method: string,
@@ -26,7 +26,7 @@ export async function askOnce<Result>(
     link.close(
       new AppError('SERVICE_ENDED', {
         what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended unexpectedly.`,
-        consequence: 'This step was not done. What was saved before is safe.',
+        consequence: 'This step was not done. Your saved data is safe.',
         remedy: 'Try again.',
       }),
     ),

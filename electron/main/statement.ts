@@ -1,4 +1,4 @@
-/** A statement of money as CSV for a spreadsheet, and as a page to print. Texts stay text in both. Pure. */
+/** Formats an account statement as CSV or as a printable page. User text is escaped in both. */
 import { formatCoins } from '../../core/base/coins.ts';
 import { quoted } from '../../core/dataset/table/csv.ts';
 import type { StatementView } from '../views.ts';
@@ -15,7 +15,7 @@ function cellText(value: Cell, language: StatementView['language']): string {
   return language === 'de' ? coins.replace('.', ',') : coins;
 }
 
-/** The CSV. German spreadsheets expect semicolons and a decimal comma. */
+/** German spreadsheets expect semicolons and a decimal comma. */
 export function statementCsv({ language, columns, rows }: StatementView): string {
   const lines = [columns, ...rows].map((cells) =>
     cells.map((value) => (typeof value === 'string' ? quoted(value) : cellText(value, language))).join(language === 'de' ? ';' : ','),

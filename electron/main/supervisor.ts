@@ -1,9 +1,7 @@
 /**
- * The supervisor of the utility processes: forks them, hands each its configuration once, connects those that work
- * together, starts again what dies, and leaves alone what dies at each start.
- *
- * Invariant: whatever a service does, the program stays usable: a call to a service that is not there fails with an error
- * that says so, and never hangs.
+ * Supervises the utility processes: starts, configures and connects them, and restarts them after a crash. It gives up on a service
+ * that keeps crashing.
+ * Invariant: a call to an unavailable service fails with a clear error and never hangs.
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { english, say, sentenceOf } from '../../core/base/sentence.ts';
@@ -12,7 +10,6 @@ import { serviceWords } from '../service-words.ts';
 import { type ErrorView, errorView, type ServiceKind, type ServiceView } from '../views.ts';
 import type { ServiceLogs } from './service-logs.ts';
 
-/** A process that was forked. */
 export interface ServiceProcess extends Port {
   on(event: 'message', listener: (message: unknown) => void): unknown;
   on(event: 'exit', listener: (code: number) => void): unknown;
@@ -21,36 +18,36 @@ export interface ServiceProcess extends Port {
   readonly stderr: NodeJS.ReadableStream | null;
 }
 
-/** What the supervisor asks of Electron. */
+/** The Electron functions that the supervisor needs. */
 export interface ServicePorts {
   fork(kind: ServiceKind, id: string): ServiceProcess;
   /** Two ends of a new channel. */
   channel(): readonly [unknown, unknown];
 }
 
-/** A service that is wanted. */
+/** Describes how to run a service. */
 export interface ServicePlan {
   readonly id: string;
   readonly kind: ServiceKind;
   /** Profile or network that it serves. */
   readonly belongsTo: string | null;
-  /** Made anew for each start, since it may hold a key. @throws AppError when it may not start now, such as while locked */
+  /** Called for each start, because the result may hold a key. @throws AppError if the service may not start now, such as while locked */
   readonly configuration: () => unknown;
-  /** Services that it talks with directly, each under the name by which it asks for it; both sides get an end of a channel. */
+  /** The services that this one calls directly, each with the name that it uses for them. */
   readonly peers: readonly { readonly id: string; readonly name: string }[];
-  /** Hears what the service tells, and `ended` when its process is gone, for whatever reason. */
+  /** Receives the service's events, and `ended` whenever its process exits. */
   readonly onEvent?: (event: string, value: unknown) => void;
 }
 
-/** Deaths in a row, within {@link deathsWindowMs}, after which a service is left alone. */
+/** The supervisor gives up after this many crashes within {@link deathsWindowMs}. */
 const deathsMax = 4;
 const deathsWindowMs = 60_000;
 const restartDelayMs = { first: 250, max: 8_000 } as const;
-/** How long a service may take to end by itself. */
+/** A service that has not stopped by then is killed. */
 const stopMsMax = 10_000;
-/** Code of the error of a service that ended too often. */
+/** The error code of a service that crashed too often. */
 const leftAlone = 'SERVICE_FAILING';
-/** What services tell beside their log. */
+/** The events that services send, apart from log lines. */
 const eventNames = [
   'application-received',
   'pseudonyms-enrolled',
@@ -79,7 +76,6 @@ interface Service {
   ended: PromiseWithResolvers<void> | undefined;
 }
 
-/** All services of the program. */
 export class Services {
   readonly #ports: ServicePorts;
   readonly #logs: ServiceLogs;
@@ -92,7 +88,6 @@ export class Services {
     this.#changed = changed;
   }
 
-  /** What the windows see. */
   views(): ServiceView[] {
     return [...this.#services.values()].map(({ plan, state, restarts, error }) => ({
       id: plan.id,
@@ -104,20 +99,20 @@ export class Services {
     }));
   }
 
-  /** State of one service; `stopped` for one that is not wanted. */
+  /** Returns `stopped` for an unknown service. */
   stateOf(id: string): State {
     return this.#services.get(id)?.state ?? 'stopped';
   }
 
   /**
-   * Wants a service. Resolves when it answers; does nothing more for one that is wanted already. One that said why it could
-   * not start is tried again. One that ended again and again stays alone, however often a window asks for what it does:
-   * {@link restart} is the way to try it again. @throws AppError of why it does not run
+   * Starts a service if needed, and resolves when it answers. Retries a service that reported a startup error. A service that crashed
+   * too often needs {@link restart} instead.
+   * @throws the AppError that keeps the service from running
    */
   async start(plan: ServicePlan): Promise<void> {
     const known = this.#services.get(plan.id);
     if (known?.state === 'stopped') {
-      // It is on its way out, and could neither answer nor be started beside itself.
+      // The old process is stopping. It must exit before a new one starts.
       await known.ended?.promise;
       return this.start(plan);
     }
@@ -142,7 +137,10 @@ export class Services {
     await service.ready.promise;
   }
 
-  /** Asks a service, and waits for one that is starting. @throws AppError `SERVICE_STOPPED`, `SERVICE_FAILING`, `SERVICE_ENDED`, or its own */
+  /**
+   * Calls a service, waiting if it is still starting. @throws AppError `SERVICE_STOPPED`, `SERVICE_FAILING`, `SERVICE_ENDED`, or the
+   * service's error
+   */
   async call<Result>(id: string, method: string, value: unknown, options: Parameters<Link['call']>[2] = {}): Promise<Result> {
     const service = this.#services.get(id);
     if (service === undefined || service.state === 'stopped') throw notRunning(id);
@@ -150,20 +148,20 @@ export class Services {
     return link.call<Result>(method, value, options);
   }
 
-  /** Wants a service because a person asked for it: also one that was left alone. */
+  /** Starts a service at the user's request, even if it crashed too often. */
   async startAnew(plan: ServicePlan): Promise<void> {
     if (this.stateOf(plan.id) === 'failing') await this.restart(plan.id);
     else await this.start(plan);
   }
 
-  /** Starts a service again, also one that was left alone. */
+  /** Restarts a service, even if it crashed too often. */
   async restart(id: string): Promise<void> {
     const service = this.#services.get(id);
     if (service === undefined) throw notRunning(id);
-    // Deaths that a person asked for are none of a service that keeps failing.
+    // A restart by the user resets the crash count.
     service.deathsAtMs = [];
     if (service.state !== 'failing') {
-      // Its end is noticed like any other, and it starts again.
+      // The normal exit handler starts it again.
       service.process?.kill();
       return;
     }
@@ -173,7 +171,7 @@ export class Services {
     await service.ready.promise;
   }
 
-  /** Starts everything again that could not start for the reason of this code. */
+  /** Retries every service whose start failed with `code`. */
   resume(code: string): void {
     for (const service of this.#services.values())
       if (service.state === 'failing' && service.error?.code === code) {
@@ -181,7 +179,7 @@ export class Services {
       }
   }
 
-  /** Ends a service and forgets it; at once if it is not there. */
+  /** Stops and unregisters a service. Does nothing for an unknown one. */
   async stop(id: string): Promise<void> {
     const service = this.#services.get(id);
     if (service === undefined) return;
@@ -192,7 +190,7 @@ export class Services {
     if (service.process !== undefined) {
       service.ended ??= Promise.withResolvers<void>();
       const force = setTimeout(() => service.process?.kill(), stopMsMax);
-      service.link?.call('stop', {}).catch(() => undefined); // it ends without an answer, or is made to
+      service.link?.call('stop', {}).catch(() => undefined); // the process may exit or be killed before it answers
       await service.ended.promise;
       clearTimeout(force);
     }
@@ -200,7 +198,6 @@ export class Services {
     this.#changed();
   }
 
-  /** Ends all services that are of one of these kinds. */
   async stopKinds(kinds: readonly ServiceKind[]): Promise<void> {
     const ids = [...this.#services.values()].filter(({ plan }) => kinds.includes(plan.kind)).map(({ plan }) => plan.id);
     await Promise.all(ids.map((id) => this.stop(id)));
@@ -243,7 +240,7 @@ export class Services {
       },
       (error: unknown) => {
         if (service.process !== child || service.state === 'stopped' || isAppError(error, 'SERVICE_ENDED')) return;
-        // It said why it cannot start: starting it again would say the same.
+        // The service reported a startup error, which a restart would only repeat.
         this.#giveUp(service, viewOfError(error), error);
         child.kill();
       },
@@ -281,7 +278,7 @@ export class Services {
       this.#giveUp(service, viewOfError(error), error);
       return;
     }
-    // Whoever waits for the first start goes on waiting; whoever comes now waits for the next one.
+    // New calls wait for the restart. Calls that wait for the first start keep their promise.
     if (service.state === 'running') service.ready = newReady();
     service.restarts++;
     service.state = 'restarting';
@@ -290,7 +287,7 @@ export class Services {
     service.timer = setTimeout(() => this.#launch(service), delayMs);
   }
 
-  /** Gives `service` and a peer that runs the two ends of a channel. */
+  /** Connects `service` to a peer, if that peer is running. */
   #connect(service: Service, peerId: string, name: string): void {
     const peer = this.#services.get(peerId);
     if (peer?.state !== 'running' || peer.process === undefined || service.process === undefined) return;
@@ -299,7 +296,7 @@ export class Services {
     peer.process.postMessage({ connect: service.plan.kind }, [other]);
   }
 
-  /** A service that has just come up is connected with all who named it. */
+  /** Connects a newly started service to all services that list it as a peer. */
   #connectToThoseWhoWant({ plan }: Service): void {
     for (const other of this.#services.values())
       for (const { id, name } of other.plan.peers) if (id === plan.id) this.#connect(other, id, name);
@@ -308,15 +305,15 @@ export class Services {
 
 function newReady(): PromiseWithResolvers<Link> {
   const ready = Promise.withResolvers<Link>();
-  ready.promise.catch(() => undefined); // nobody may be waiting for this service just now
+  ready.promise.catch(() => undefined); // avoids an unhandled rejection when no call is waiting
   return ready;
 }
 
 function ended(kind: ServiceKind): AppError {
   return new AppError('SERVICE_ENDED', {
     what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended unexpectedly and is being started again.`,
-    consequence: 'This step was interrupted. What was saved before is safe.',
-    remedy: 'Try again in a moment; it goes on where it stopped.',
+    consequence: 'This step was interrupted. Your saved data is safe.',
+    remedy: 'Try again in a moment. The step continues where it stopped.',
   });
 }
 
@@ -324,8 +321,8 @@ function failing(kind: ServiceKind, deaths: number, reason: ErrorView | null): A
   return new AppError(
     leftAlone,
     {
-      what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is left alone.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
-      consequence: 'What needs it does not work just now; everything else does. What was saved is safe.',
+      what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is not restarted.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
+      consequence: 'Only the features that need this part are unavailable. Your saved data is safe.',
       remedy: 'Start it again in Settings, Services and logs. If it fails again, save the diagnostics there and report it.',
     },
     { data: { service: kind } },

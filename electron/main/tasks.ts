@@ -1,31 +1,27 @@
-/**
- * What runs, ran lately or waits, for the tasks drawer: calls of windows that take a while, and work that a vault goes on
- * with by itself.
- */
+/** Tracks running, waiting and recent tasks for the tasks drawer. A task is a slow call from a window, or background work of a vault. */
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import { type ChannelName, contract } from '../ipc-contract.ts';
 import { viewOfError } from '../link.ts';
 import { type AboutView, type ProgressView, progressView, type TaskView, taskView } from '../views.ts';
 
-/** Tasks that are remembered; the ones that ended longest ago are forgotten first. */
+/** Above this limit the oldest finished tasks are dropped. */
 const tasksMax = 200;
-/** Records of one vault's own work that are shown. */
+/** Limit of background tasks shown for one vault. */
 const workMax = 200;
 
-/** What a vault tells of its own work. */
+/** A background task as a vault reports it. */
 const workRecord = taskView.omit({ startedAtMs: true, endedAtMs: true }).extend({
   startedAtMs: z.int().optional(),
   endedAtMs: z.int().nullable().optional(),
 });
 
-/** Tells whoever shows tasks. */
 export interface TaskListener {
   changed(): void;
   progress(id: string, progress: ProgressView): void;
 }
 
-/** What the work of a task gets. */
+/** Cancellation and progress for a running task. */
 export interface TaskRun {
   readonly id: string;
   readonly signal: AbortSignal;
@@ -34,17 +30,16 @@ export interface TaskRun {
 
 interface Task {
   view: TaskView;
-  /** Service whose own work it is; null for what main runs. */
+  /** The vault that runs the task, or null if main runs it. */
   readonly vault: string | null;
   readonly cancel: () => void;
 }
 
-/** Random name for something that lives on this machine only. */
+/** Returns a random id for use on this machine only. */
 export function newLocalId(): string {
   return randomBytes(10).toString('hex');
 }
 
-/** The registry. */
 export class Tasks {
   readonly #listener: TaskListener;
   readonly #nowMs: () => number;
@@ -55,7 +50,7 @@ export class Tasks {
     this.#nowMs = nowMs;
   }
 
-  /** All of them, the newest first. */
+  /** Lists the tasks, newest first. */
   views(): TaskView[] {
     return [...this.#tasks.values()]
       .map(({ view }) => view)
@@ -63,7 +58,7 @@ export class Tasks {
       .slice(0, 500);
   }
 
-  /** Runs `work` as a task. Its outcome is the task's and the caller's. */
+  /** Runs `work` as a task, and passes its result or error to the caller. */
   async run<Result>(
     about: { readonly kind: string; readonly subject: string; readonly about: AboutView | null; readonly cancellable: boolean },
     work: (run: TaskRun) => Promise<Result>,
@@ -99,13 +94,13 @@ export class Tasks {
     }
   }
 
-  /** Asks a task to end; without effect on one that has ended or is not there. */
+  /** Does nothing for a finished or unknown task. */
   cancel(id: string): void {
     const task = this.#tasks.get(id);
     if (task?.view.cancellable) task.cancel();
   }
 
-  /** Takes over what a vault tells of its own work. `cancel` ends one there. What is malformed, or another's, is left out. */
+  /** Records a vault's background task, which `cancel` can stop. Ignores malformed reports and tasks of other vaults. */
   noteWork(vault: string, value: unknown, cancel: (id: string) => void): void {
     const records = (Array.isArray(value) ? value.slice(0, workMax) : [value]).flatMap((record) => workRecord.safeParse(record).data ?? []);
     for (const record of records) {
@@ -126,19 +121,19 @@ export class Tasks {
     if (records.length > 0) this.#listener.changed();
   }
 
-  /** Asks to end what main does itself, such as a backup, whose process holds a key. A vault's work ends with the vault, and goes on with the next. */
+  /** Cancels main's own tasks, such as a backup, whose process holds a key. A vault's tasks stop and resume with the vault. */
   cancelOfMain(): void {
     const ofMain = (kind: string) => Object.hasOwn(contract, kind) && contract[kind as ChannelName].answeredBy === 'main';
     for (const [id, { view, vault }] of this.#tasks) if (vault === null && ofMain(view.kind)) this.cancel(id);
   }
 
-  /** Forgets the work that a vault had told of when its process ended: the next one tells anew what it goes on with. */
+  /** Drops a vault's tasks after its process exits. The next process reports them again. */
   forgetWork(vault: string): void {
     for (const [id, task] of this.#tasks) if (task.vault === vault && task.view.endedAtMs === null) this.#tasks.delete(id);
     this.#listener.changed();
   }
 
-  /** Forgets what has ended, and what vaults did, which have ended too, when what it was about is locked away. */
+  /** Drops finished tasks and all tasks of vaults when the app locks. */
   forgetEnded(): void {
     for (const [id, { view, vault }] of this.#tasks) if (view.endedAtMs !== null || vault !== null) this.#tasks.delete(id);
     this.#listener.changed();

@@ -1,11 +1,10 @@
-/** The tray: the way back to the window, and the way to lock at once. */
+/** The tray icon, from which the user can reopen the window or lock the app. */
 import { Menu, Tray } from 'electron';
 import { type Said, say } from '../../core/base/sentence.ts';
 import { iconFile } from './places.ts';
 
-/** What the tray asks of the rest. */
 export interface TrayPorts {
-  /** In the user's language. */
+  /** Translates into the user's language. */
   words(said: Said): string;
   isUnlocked(): boolean;
   open(): void;
@@ -13,7 +12,7 @@ export interface TrayPorts {
   quit(): void;
 }
 
-/** Shows the tray, where the desktop has one. The answer brings its menu up to date. */
+/** Shows the tray icon if the desktop supports one. Returns a function that updates its menu. */
 export function showTray(ports: TrayPorts): () => void {
   const tray = new Tray(iconFile('tray'));
   tray.setToolTip('Vouchsafe');

@@ -1,6 +1,6 @@
 /**
- * Folders of profiles, networks and validators while they are being made or removed. Beside each lies a mark until the installation knows it; where
- * the program was ended before, the next start removes what the mark stands beside. A folder without a mark is never touched.
+ * Makes creating and removing the folders of profiles, networks and validators safe against crashes. A marker file exists beside the
+ * folder during the work. The next start removes marked folders that the installation does not list, and never touches others.
  */
 import { writeFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 
 const suffix = '.unfinished';
 
-/** Does `work`, which makes `folder` and tells the installation of it; a failure leaves neither folder nor mark. */
+/** Runs `work`, which creates and registers `folder`. A failure removes the folder and its marker. */
 export async function whileMaking<Result>(folder: string, work: () => Promise<Result>, undo: () => Promise<unknown>): Promise<Result> {
   const mark = `${folder}${suffix}`;
   await mkdir(dirname(folder), { recursive: true });
@@ -24,7 +24,7 @@ export async function whileMaking<Result>(folder: string, work: () => Promise<Re
   }
 }
 
-/** Removes a folder that the installation is told to `forget`; ended in between, the next start goes on. */
+/** Unregisters a folder with `forget` and removes it. After a crash, the next start finishes the removal. */
 export async function whileForgetting(folder: string, forget: () => void): Promise<void> {
   const mark = `${folder}${suffix}`;
   await writeFile(mark, '');
@@ -33,23 +33,23 @@ export async function whileForgetting(folder: string, forget: () => void): Promi
   await rm(mark, { force: true });
 }
 
-/** Has {@link clearUnfinished} remove a folder that the installation does not know any more. */
+/** Marks an unregistered folder for removal by {@link clearUnfinished}. */
 export function markUnfinished(folder: string): void {
   writeFileSync(`${folder}${suffix}`, '');
 }
 
-/** Removes from `parent` what was being made or removed when the program ended. Once, at the start; what is in `known` only loses its mark. */
+/** Removes the marked folders in `parent`. Folders in `known` lose only their marker. Call it once at startup. */
 export async function clearUnfinished(parent: string, known: readonly string[]): Promise<void> {
   for (const mark of await readdir(parent).catch(noFolder)) {
     if (!mark.endsWith(suffix)) continue;
     const id = basename(mark, suffix);
-    // The mark goes last: ended in the middle of this, the next start goes on.
+    // Remove the marker last, so the next start can finish after a crash.
     if (!known.includes(id)) await rm(join(parent, id), { recursive: true, force: true });
     await rm(join(parent, mark), { force: true });
   }
 }
 
 function noFolder(error: unknown): string[] {
-  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []; // nothing was ever made
+  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []; // the parent folder does not exist yet
   throw error;
 }

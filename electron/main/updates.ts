@@ -1,6 +1,6 @@
 /**
- * Updates of the packaged app, by electron-updater from where the release was published: signed packages, never an older
- * version, and none unasked when the user has switched updates off.
+ * Updates the packaged app with electron-updater. It installs only signed, newer versions. If updates are off, it checks only on
+ * request.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,20 +9,20 @@ import { AppError } from '../../core/base/app-error.ts';
 import { english } from '../../core/base/sentence.ts';
 import { viewOfError } from '../link.ts';
 
-/** Time after a start, and between two looks. */
+/** The delay of the first check, and the interval between checks. */
 const firstLookMs = 30_000;
 const lookEveryMs = 24 * 3600_000;
 
-/** Looks for updates for as long as the program runs and they are wanted. */
+/** Checks for updates periodically while `isWanted` returns true. */
 export function watchForUpdates(isWanted: () => boolean, log: (line: string) => void): void {
   if (!updatesItself()) return;
   const look = () => {
     if (!isWanted()) return;
     checkForUpdate().then(
       ({ version }) => {
-        if (version !== null) log(`version ${version} is installed when the program ends`);
+        if (version !== null) log(`version ${version} will be installed when the app quits`);
       },
-      (error: unknown) => log(`no look for updates: ${english(viewOfError(error).what)}`),
+      (error: unknown) => log(`the update check failed: ${english(viewOfError(error).what)}`),
     );
   };
   setTimeout(look, firstLookMs).unref();
@@ -30,9 +30,8 @@ export function watchForUpdates(isWanted: () => boolean, log: (line: string) => 
 }
 
 /**
- * Whether this build fetches newer versions: whoever published it has said where they are, and has signed it so that the
- * system or electron-updater knows the next one by its signature. On Linux neither does: the hash that would be compared
- * comes from where the package does, and a .deb would be installed as root. A checkout is updated by its version control.
+ * True for a signed package with an update address. Always false on Linux, where nothing verifies a signature: the hash comes from the
+ * same server as the package. A .deb would also be installed as root.
  */
 export function updatesItself(): boolean {
   const source = join(process.resourcesPath, 'app-update.yml');
@@ -41,14 +40,14 @@ export function updatesItself(): boolean {
 }
 
 /**
- * Looks for a newer version and fetches it; it is installed when the program ends.
- * @throws AppError `UPDATE_NOT_HERE` (this build does not update itself), `UPDATE_UNREACHABLE`
+ * Downloads a newer version, if any, to install when the app quits.
+ * @throws AppError `UPDATE_NOT_HERE` if this build does not update itself, `UPDATE_UNREACHABLE`
  */
 export async function checkForUpdate(): Promise<{ version: string | null }> {
   if (!updatesItself())
     throw new AppError('UPDATE_NOT_HERE', {
-      what: 'This build of Vouchsafe does not update itself, so whether there is a newer version is not known.',
-      consequence: 'This version goes on working; nothing was changed.',
+      what: 'This build of Vouchsafe does not update itself and cannot check for a newer version.',
+      consequence: 'This version keeps working. Nothing was changed.',
       remedy: 'Get a newer one where you got this one: the package’s source, or the version control of this checkout.',
     });
   const { autoUpdater } = (await import('electron-updater')).default;
@@ -62,8 +61,8 @@ export async function checkForUpdate(): Promise<{ version: string | null }> {
     throw new AppError(
       'UPDATE_UNREACHABLE',
       {
-        what: 'Whether there is a newer version could not be found out.',
-        consequence: 'This version goes on working; nothing was changed.',
+        what: 'Vouchsafe could not check for a newer version.',
+        consequence: 'This version keeps working. Nothing was changed.',
         remedy: 'Check the connection to the internet and try again later.',
       },
       { cause },

@@ -1,16 +1,16 @@
 /**
- * What all windows of this program have in common, and the frame of the main one. That is opened before the app's code is read, which takes
- * as long as the page needs to come: so this file imports as little as can be.
+ * Options for all windows, and the frame of the main window. The frame opens before the app's code loads, so this file must import as
+ * little as possible.
  */
 import { BrowserWindow, nativeTheme, screen } from 'electron';
 import { pageUrl } from './app-protocol.ts';
 import { iconFile, preloadScript } from './places.ts';
 import { chosenTheme, keptPlace, smallestWindow, type WindowPlace } from './window-state-file.ts';
 
-/** `--canvas` of renderer/app/tokens.css, which a window needs before it has read that. */
+/** Must match `--canvas` in renderer/app/tokens.css. A window needs the colour before its styles load. */
 const backgrounds = { light: '#f9fafb', dark: '#111618' } as const;
 
-/** What every window begins with. */
+/** The security settings of every window. */
 export const webPreferences = {
   contextIsolation: true,
   sandbox: true,
@@ -31,17 +31,17 @@ export function backgroundColor(): string {
   return nativeTheme.shouldUseDarkColors ? backgrounds.dark : backgrounds.light;
 }
 
-/** Elsewhere than on Linux the program's own icon is the window's. */
+/** Only Linux needs a window icon. Other systems use the program's icon. */
 export const windowIcon = process.platform === 'linux' ? { icon: iconFile('window') } : {};
 
-/** The main window with its page on the way. */
+/** The main window while its page loads. */
 export interface WindowFrame {
   readonly window: BrowserWindow;
-  /** Resolves when there is something to see in it. */
+  /** Resolves at the page's first paint. */
   readonly painted: Promise<void>;
 }
 
-/** Opens the main window's frame where it last was. It is there at once, in the theme's colour: Chromium paints a hidden page later. */
+/** Opens the main window at its last position. It is shown at once, because Chromium paints hidden pages later. */
 export function openFrame(userData: string): WindowFrame {
   nativeTheme.themeSource = chosenTheme(userData);
   const place = keptPlace(userData);
@@ -63,7 +63,7 @@ export function openFrame(userData: string): WindowFrame {
   return { window, painted };
 }
 
-/** Whether a screen still shows the middle of the window's upper edge: where its title bar is. */
+/** Whether the middle of the window's title bar is on a screen. */
 function isOnScreen({ x, y, width }: WindowPlace): boolean {
   const middle = x + width / 2;
   return screen

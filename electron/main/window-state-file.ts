@@ -1,6 +1,6 @@
 /**
- * Where the window's place is kept: a convenience, so a file that cannot be read or written is as good as none. It is read before the app's
- * code, and so without a library.
+ * Stores the window's position. This is only a convenience, so read and write errors are ignored. It runs before the app's code loads
+ * and uses no library.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ export interface WindowPlace {
 
 const fileIn = (userData: string): string => join(userData, 'window.json');
 
-/** The window's last place, if it is known and makes sense. */
+/** The window's last position, or undefined if it is missing or invalid. */
 export function keptPlace(userData: string): WindowPlace | undefined {
   const kept = jsonIn<{ main?: Partial<WindowPlace> }>(fileIn(userData))?.main;
   const { x, y, width, height, maximized } = kept ?? {};
@@ -31,11 +31,11 @@ export function keepPlace(userData: string, place: WindowPlace): void {
   try {
     writeFileSync(fileIn(userData), JSON.stringify({ main: place }), { mode: 0o600 });
   } catch {
-    // The window will open where it last could be remembered.
+    // The window will open at the last position that was saved.
   }
 }
 
-/** The theme that the user chose, from the installation's file, which is checked when the app is there. */
+/** Reads the theme directly from the installation file. The app validates that file later. */
 export function chosenTheme(userData: string): 'light' | 'dark' | 'system' {
   const theme = jsonIn<{ state?: { settings?: { theme?: unknown } } }>(join(userData, 'installation.json'))?.state?.settings?.theme;
   return theme === 'light' || theme === 'dark' ? theme : 'system';
@@ -45,6 +45,6 @@ function jsonIn<Content>(path: string): Content | null | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as Content;
   } catch {
-    return undefined; // the window opens in its first place
+    return undefined; // the defaults apply
   }
 }

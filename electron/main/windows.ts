@@ -1,23 +1,22 @@
-/** The main window: one, with its place kept, painted in the theme's colour before its page is there. */
+/** Manages the single main window: saves its position, sends it events, and reloads its page after a crash. */
 import { type BrowserWindow, dialog, nativeTheme } from 'electron';
 import { type Said, say } from '../../core/base/sentence.ts';
 import { type EventName, type EventOf, events } from '../ipc-contract.ts';
 import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts';
 import { keepPlace, smallestWindow } from './window-state-file.ts';
 
-/** Ends of the page in a row, within {@link pageEndsWindowMs}, after which the user is asked before it is loaded again. */
+/** After this many page crashes within {@link pageEndsWindowMs}, the user is asked before the next reload. */
 const pageEndsMax = 3;
 const pageEndsWindowMs = 60_000;
 
-/** The one main window. */
 export class MainWindow {
   readonly #userData: string;
-  /** Says what it has to say in the user's language. */
+  /** Translates into the user's language. */
   readonly #words: (said: Said) => string;
-  /** Opened before there was an app, for the first window. */
+  /** The frame that was opened at startup. The first window uses it. */
   #frame: WindowFrame | null;
   #window: BrowserWindow | undefined;
-  /** Events that the page was not there yet to hear, such as the deep link that started the program. */
+  /** Events that wait until the page listens, such as the link that started the app. */
   #early: [EventName, unknown][] = [];
   #isPageThere = false;
   #pageEndsAtMs: number[] = [];
@@ -28,12 +27,11 @@ export class MainWindow {
     this.#words = words;
   }
 
-  /** The window, while there is one. */
+  /** Undefined while the window is closed. */
   get window(): BrowserWindow | undefined {
     return this.#window;
   }
 
-  /** Whether the user looks at it. */
   get isFocused(): boolean {
     return this.#window?.isFocused() ?? false;
   }
@@ -49,14 +47,14 @@ export class MainWindow {
     this.#window = this.#create();
   }
 
-  /** Tells the page something. */
+  /** Sends an event to the page. */
   tell<Name extends EventName>(name: Name, value: EventOf<Name>): void {
     const checked = events[name].parse(value);
     if (this.#isPageThere) this.#window?.webContents.send('event', name, checked);
     else if (name === 'app.show' || name === 'app.invited') this.#early = [[name, checked]];
   }
 
-  /** The page has asked its first question, so it listens. */
+  /** Called at the page's first call, which shows that it listens for events. */
   pageIsThere(): void {
     if (this.#isPageThere) return;
     this.#isPageThere = true;
@@ -64,7 +62,7 @@ export class MainWindow {
     this.#early = [];
   }
 
-  /** The page's process is gone: it holds nothing that is kept, so a new one shows the same screen. */
+  /** Reloads the same screen after the page's process has crashed. The page holds no saved data. */
   async #loadAgain(window: BrowserWindow): Promise<void> {
     this.#isPageThere = false;
     const nowMs = Date.now();
@@ -75,12 +73,12 @@ export class MainWindow {
         title: 'Vouchsafe',
         message: this.#words(say`The window ended unexpectedly several times in a row.`),
         detail: this.#words(
-          say`Nothing that is stored was changed, and what runs goes on. Load the window again. If it goes on ending, restart Vouchsafe and save the diagnostics in Settings.`,
+          say`Your saved data is unchanged, and running work continues. Load the window again. If it keeps failing, restart Vouchsafe and save the diagnostics in Settings.`,
         ),
         buttons: [this.#words(say`Load again`)],
       });
     }
-    // Electron itself ends when a page is loaded while it still tells of the end of the last one.
+    // Electron crashes if a page is loaded from within the event that reports the last crash.
     setImmediate(() => {
       if (!window.isDestroyed()) window.webContents.reload();
     });
@@ -104,7 +102,7 @@ export class MainWindow {
       this.#isPageThere = false;
     });
     window.webContents.on('did-start-navigation', ({ isMainFrame, isSameDocument }) => {
-      // Another route of the same page goes on listening.
+      // A route change within the page keeps its listeners.
       if (isMainFrame && !isSameDocument) this.#isPageThere = false;
     });
     window.webContents.on('render-process-gone', () => void this.#loadAgain(window));

@@ -1,6 +1,4 @@
-/**
- * The bridge of ordinary windows. It knows the names of the contract and nothing else: no logic, no Node for the page.
- */
+/** The main window's bridge. It exposes only the contract's channels, has no logic, and gives the page no access to Node. */
 import { contextBridge, ipcRenderer, webUtils } from 'electron';
 import { contract, events } from '../ipc-contract.ts';
 
@@ -9,7 +7,7 @@ contextBridge.exposeInMainWorld('vouchsafe', {
     if (!Object.hasOwn(contract, channel) || channel === 'file.dropped') throw new TypeError(`no channel ${channel}`);
     return ipcRenderer.invoke('call', channel, value);
   },
-  /** A file that the user dropped; a page can make no such file for a path that it chose. */
+  /** Registers a dropped file. A page cannot construct a `File` for a path of its choice. */
   dropped: (file: File) => ipcRenderer.invoke('call', 'file.dropped', { path: webUtils.getPathForFile(file) }),
   listen: (listener: (event: string, value: unknown) => void) => {
     ipcRenderer.on('event', (_, event: string, value: unknown) => {

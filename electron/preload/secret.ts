@@ -1,4 +1,4 @@
-/** The bridge of the secret window: its two channels, and no other. */
+/** The secret window's bridge, with only its two channels. */
 import { contextBridge, ipcRenderer } from 'electron';
 import { secretContract } from '../ipc-contract.ts';
 

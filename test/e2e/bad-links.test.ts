@@ -68,7 +68,7 @@ describe('before there is a profile', () => {
 
   test('a link to a thing says that a profile comes first', async () => {
     await openLink('vouchsafe://offer/17');
-    expect(await refusal()).toMatch(/no profile here yet.*nothing was changed.*Join the network.*LINK_NEEDS_PROFILE/s);
+    expect(await refusal()).toMatch(/needs a profile.*nothing was changed.*Join the network.*LINK_NEEDS_PROFILE/s);
     expect(await question().count()).toBe(0);
   });
 });
@@ -89,7 +89,7 @@ describe('with a profile', () => {
   test.each(nonsense)('%s is refused in words, and leads nowhere', async (_, link) => {
     const before = await route();
     await openLink(link);
-    expect(await refusal()).toMatch(/none that Vouchsafe knows.*not followed, and nothing was changed.*a new one.*LINK_INVALID/s);
+    expect(await refusal()).toMatch(/does not recognise this link.*not followed, and nothing was changed.*a new one.*LINK_INVALID/s);
     expect(await question().count()).toBe(0);
     expect(await route()).toBe(before);
   });

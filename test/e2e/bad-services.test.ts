@@ -38,7 +38,7 @@ describe('a service that ends at each start', () => {
     expect(await killAtEachStart(running, id)).toBe(4);
     // Said above every screen, also one that still shows what it knew before. Whatever a window asks of it starts nothing.
     await open('My data');
-    expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*What was saved is safe.*Settings, Services/s);
+    expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*Your saved data is safe.*Settings, Services/s);
     await picture(app, 'service-failing');
     for (let question = 0; question < 5; question++) await expect(ask(window, 'dataset.list', {})).rejects.toThrow('SERVICE_FAILING');
     expect(await pidsOf(app, id)).toEqual([]);

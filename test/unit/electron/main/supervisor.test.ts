@@ -212,7 +212,7 @@ test('the error of a failed service includes the reason', async () => {
   }
   const error = services.views()[0]?.error;
   expect(error?.code).toBe('SERVICE_FAILING');
-  expect(english(error?.what ?? '')).toMatch(/left alone\. The disk is full\.$/);
+  expect(english(error?.what ?? '')).toMatch(/not restarted\. The disk is full\.$/);
 });
 
 test('connected services get a new channel whenever one of them starts', async () => {
