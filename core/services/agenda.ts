@@ -1,9 +1,7 @@
 /**
- * What the user has asked for and what goes on by itself until it is done: datasets being published, requirements, offers, purchases. It is kept
- * in the sealed home, so it goes on after a restart and when the network is back; cancelling pauses an entry until the user asks again.
- *
- * Invariants: an entry is worked on by one run at a time; waiting costs a question to the chain every few seconds at most; what fails for a reason
- * that time does not mend stands still until the user asks again or the program starts anew.
+ * The user's background jobs: publishing datasets, requests, offers and purchases. They are stored in the sealed home, so they resume
+ * after a restart or a network outage. Cancelling pauses an entry.
+ * Invariant: an entry has at most one run at a time.
  */
 import { z } from 'zod';
 import { isAppError } from '../base/app-error.ts';
@@ -11,12 +9,12 @@ import type { Clock } from '../base/ports.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { passingErrors } from '../sharing/service-ports.ts';
 
-/** Milliseconds between two looks at the chain while something goes on, and while nothing does. */
+/** Polling interval for the chain, with and without open entries. */
 const POLL_MS = { open: 2000, quiet: 10_000 };
-/** Deadlines pass without a block: what waits for somebody is looked at this often at least. */
+/** Deadlines pass without a new block, so a waiting entry is checked at least this often. */
 const LOOK_MS = 30_000;
 const RETRY_MS = { first: 2000, most: 60_000 };
-/** Times that a step is repeated whose process died. */
+/** Retries of a step whose process died. */
 const REPETITIONS_MAX = 3;
 
 const documentName = 'agenda';
@@ -24,46 +22,43 @@ const entrySchema = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'purchase']),
   id: z.string().min(1).max(80),
   paused: z.boolean(),
-  /** Of a purchase: what the user has decided. */
+  /** The user's decisions about a purchase. */
   decided: z.strictObject({ accept: z.boolean(), confirm: z.boolean() }),
   sinceMs: z.int(),
 });
 const agendaSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema).max(100_000) });
-/** Something that was asked for. */
+/** A stored job. */
 export type AgendaEntry = z.infer<typeof entrySchema>;
 export type EntryName = Pick<AgendaEntry, 'kind' | 'id'>;
 
-/** Where an entry stands. */
+/** A failed entry stays failed until the user retries it or the program restarts. */
 type EntryState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
 
-/** How far a run is. */
 export interface EntryProgress {
   readonly step: string;
   readonly fraction: number | null;
 }
 
-/** An entry as others see it. */
 export interface EntryView {
   readonly entry: AgendaEntry;
   readonly state: EntryState;
-  /** Of the run that goes on; null before it has done anything. */
+  /** Progress of the current run; null until it reports any. */
   readonly progress: EntryProgress | null;
-  /** Why it waits for the network, or failed: an AppError, or a fault of the program; null where nothing went wrong. */
+  /** The reason why the entry failed or waits for the network: an AppError or a bug. Null if nothing failed. */
   readonly error: unknown;
-  /** Whether somebody waits for the end of the run. */
+  /** Whether a caller is waiting for the run to finish. */
   readonly attended: boolean;
 }
 
-/** How a run ended. */
 type RunEnd = { readonly kind: 'done' } | { readonly kind: 'waits' } | { readonly kind: 'error'; readonly error: unknown };
 
-/** What follows from the end of a run. `retryMs` is when to try again by itself. */
+/** The outcome of a run. `retryMs` schedules an automatic retry. */
 interface Verdict {
   readonly state: EntryState | 'gone';
   readonly retryMs: number | null;
 }
 
-/** Errors of a process that is started again. */
+/** Errors of a crashed process, which is restarted automatically. */
 const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
 
 /** Decides what an entry does after a run. `tries` counts the runs that failed in a row before this one. */
@@ -72,18 +67,18 @@ export function verdictOf(end: RunEnd, tries: number): Verdict {
   if (end.kind === 'waits') return { state: 'waiting-for-other', retryMs: null };
   if (isCancelled(end.error)) return { state: 'paused', retryMs: null };
   const retryMs = Math.min(RETRY_MS.first * 2 ** Math.min(tries, 10), RETRY_MS.most);
-  // An offer that stood still for one of these would miss its time and lose its bond.
+  // These errors are temporary. Without a retry, an offer could miss its deadline and lose its deposit.
   if (isAppError(end.error) && passingErrors.includes(end.error.code)) return { state: 'waiting-for-network', retryMs };
   const repeated = isAppError(end.error) && processErrors.includes(end.error.code) && tries < REPETITIONS_MAX;
   return { state: 'failed', retryMs: repeated ? retryMs : null };
 }
 
-/** What the chain's new state, or the time, means for an entry. */
+/** Whether an entry must run again, given the chain's state and the time. */
 export function isDue(
   { state, retryAtMs, lookedAtMs }: { readonly state: EntryState; readonly retryAtMs: number | null; readonly lookedAtMs: number },
   now: { readonly ms: number; readonly newBlock: boolean; readonly backOnline: boolean },
 ): boolean {
-  // A clock that was set back does not tell how long it has been.
+  // After the clock was set back, the elapsed time is unknown.
   const isSetBack = now.ms < lookedAtMs;
   if (state === 'waiting-for-other') return now.newBlock || isSetBack || now.ms - lookedAtMs >= LOOK_MS;
   if (state === 'waiting-for-network' && now.backOnline) return true;
@@ -94,22 +89,21 @@ function isCancelled(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
 
-/** What the agenda needs. */
 export interface AgendaPorts {
   readonly documents: Documents;
   readonly clock: Clock;
   /** Number of the newest block. @throws AppError when the chain does not answer */
   readonly newestBlock: () => Promise<number>;
-  /** Goes on with an entry as far as possible: `done` when nothing is left to do by itself, `waits` when somebody else must act. */
+  /** Advances an entry as far as possible. Returns `done` when no automatic step is left, and `waits` when another party must act. */
   readonly run: (
     entry: AgendaEntry,
     watch: { readonly signal: AbortSignal; readonly onProgress: (progress: EntryProgress) => void },
   ) => Promise<'done' | 'waits'>;
-  /** Told of every change of an entry; `null` when it is gone. */
+  /** Called on every change of an entry, with `null` when it is removed. */
   readonly onChange: (name: EntryName, view: EntryView | null) => void;
-  /** Told when the chain has a new block, and when it answers again or no longer. */
+  /** Called when the chain has a new block, goes offline or comes back. */
   readonly onChain: (chain: { readonly online: boolean; readonly newBlock: boolean }) => void;
-  /** What went wrong in the program itself, for the log. */
+  /** Receives unexpected errors, for the log. */
   readonly onFault: (error: unknown) => void;
 }
 
@@ -126,7 +120,7 @@ interface Item {
   readonly listeners: Set<(progress: EntryProgress) => void>;
 }
 
-/** The list, and the one loop that works on it. */
+/** The list of entries and the loop that runs them. */
 export class Agenda {
   readonly #ports: AgendaPorts;
   readonly #items = new Map<string, Item>();
@@ -147,37 +141,36 @@ export class Agenda {
     return new Agenda(ports, stored?.entries ?? []);
   }
 
-  /** Goes on with everything that is not paused, and from now on by itself. */
+  /** Resumes all entries that are not paused, and starts polling. */
   begin(): void {
     for (const item of this.#items.values()) if (!item.entry.paused) this.#start(item);
     this.#look();
   }
 
-  /** Whether the chain answered when it was asked last. */
+  /** Whether the chain answered the last poll. */
   get online(): boolean {
     return this.#online;
   }
 
-  /** Where an entry stands; undefined when it is not on the list. */
+  /** Undefined if the entry is not on the list. */
   view(name: EntryName): EntryView | undefined {
     const item = this.#items.get(keyOf(name));
     return item && viewOf(item);
   }
 
-  /** All entries. */
   views(): EntryView[] {
     return [...this.#items.values()].map(viewOf);
   }
 
-  /** Puts something on the list, or goes on with it, and works on it by itself. */
+  /** Adds or resumes an entry, and runs it in the background. */
   async add(name: EntryName, decided: Partial<AgendaEntry['decided']> = {}): Promise<void> {
     this.#start(await this.#put(name, decided));
   }
 
   /**
-   * As {@link add}, and waits until the run has gone as far as it goes: to its end, or until somebody else or the network must come first. An abort
-   * pauses the entry.
-   * @throws what the run failed with; the signal's reason
+   * Like {@link add}, but returns only when the entry is done, or must wait for another party or the network. An abort pauses the
+   * entry.
+   * @throws the run's error, or the signal's reason
    */
   async attend(
     name: EntryName,
@@ -192,7 +185,7 @@ export class Agenda {
     try {
       watch.signal.throwIfAborted();
       let end = await this.#start(item);
-      // What was decided while an earlier run went on is done by the next one.
+      // A decision made during one run takes effect in the next run.
       while (end.kind !== 'error' && item.run !== undefined) end = await item.run.ended;
       if (end.kind === 'error' && verdictOf(end, 0).state !== 'waiting-for-network') throw end.error;
     } finally {
@@ -212,13 +205,12 @@ export class Agenda {
     const { run } = item;
     run?.controller.abort(new DOMException('cancelled', 'AbortError'));
     await run?.ended;
-    // It may have come to its end before the abort.
+    // The run may have finished before the abort.
     if (this.#items.get(keyOf(name)) !== item) return;
     item.state = 'paused';
     this.#ports.onChange(name, viewOf(item));
   }
 
-  /** Takes an entry off the list. */
   async remove(name: EntryName): Promise<void> {
     await this.pause(name);
     this.#items.delete(keyOf(name));
@@ -226,13 +218,13 @@ export class Agenda {
     this.#ports.onChange(name, null);
   }
 
-  /** Looks at the chain now rather than in a while. */
+  /** Polls the chain immediately. */
   wake(): void {
     clearTimeout(this.#timer);
     this.#look();
   }
 
-  /** Ends every run; nothing is paused by it. */
+  /** Stops all runs without pausing their entries. */
   async close(): Promise<void> {
     this.#closed = true;
     clearTimeout(this.#timer);
@@ -271,7 +263,7 @@ export class Agenda {
     return item;
   }
 
-  /** Starts a run unless one goes on; gives its end. */
+  /** Starts a run unless one is active, and returns its result. */
   #start(item: Item): Promise<RunEnd> {
     if (item.run !== undefined) return item.run.ended;
     const controller = new AbortController();
@@ -314,7 +306,7 @@ export class Agenda {
     }
     if (verdict.state === 'gone') {
       this.#items.delete(keyOf(item.entry));
-      // An entry that could not be taken off the stored list is found done at the next start.
+      // If saving fails, the next start finds that the entry is already done.
       await this.#save().catch(this.#ports.onFault);
       this.#ports.onChange(item.entry, null);
     } else {

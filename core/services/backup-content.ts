@@ -1,5 +1,6 @@
 /**
- * What a backup saves of a home, or of all homes of a network. A copy is made of what changes under its name, so that all of it is of one moment.
+ * Selects the files for the backup of a home, or of all homes of a network. Files that can change are copied first, so the backup is
+ * consistent.
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -23,27 +24,28 @@ import { decodeHeadRecord } from '../ledger/head-record.ts';
 import { headKey, type LedgerStore } from '../ledger/ledger-store.ts';
 import { artifactsOf, networkFolders } from './network-folders.ts';
 
-/** A home that is open: what a backup of it needs. */
 export type OpenHome = Pick<HomeStore, 'folder' | 'snapshot'>;
 
 /** All homes of a network. */
 export interface OpenNetwork {
   readonly folder: string;
-  /** By the names of their folders. */
+  /** Keyed by folder name. */
   readonly homes: ReadonlyMap<string, OpenHome>;
   readonly copyRunning: CopyRunning;
 }
 
-/** Has a validator that runs write its ledger to a new folder; false if none runs. Its database is open to its process alone. */
+/**
+ * Asks a running validator to copy its ledger to a new folder, because only its process can open the database. False if none is
+ * running.
+ */
 export type CopyRunning = (folder: string) => Promise<boolean>;
 
-/** A file to be saved: its path in the backup, and where it lies. */
+/** A file to save, with its path in the backup and its path on disk. */
 interface Source {
   readonly path: string;
   readonly place: string;
 }
 
-/** What is saved of a home or a network. */
 interface Content {
   readonly owner: Omit<BackupOwner, 'kind'> & { readonly kind: HomeKind | 'validator' };
   readonly documents: readonly BackupInput[];
@@ -54,15 +56,18 @@ export const networkFile = 'network.json';
 /** Files of a network that its operator needs. */
 export const networkFiles = [networkFile, 'genesis.json'];
 const serviceFile = 'service.json';
-/** What a backup needs to know of `service.json`. */
+/** The fields of `service.json` that a backup needs. */
 const serviceShape = z.looseObject({ service: z.enum(['validator', 'pkg', 'proxy']), artifactsFolder: z.string().optional() });
-/** How long an import that has just ended may take to get its name. */
+/** Time allowed for a finished import to rename its folder. */
 const settleMs = 100;
 const settleAttempts = 50;
-/** End of the name of a dataset's folder while it is being imported. */
+/** Suffix of a dataset's folder during the import. */
 const importSuffix = '.import';
 
-/** Finds what is to be saved. Copies go to the new folder `room`. @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED` */
+/**
+ * Lists the files to save. Copies go to the new folder `room`.
+ * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
+ */
 export function contentOf(opened: OpenHome | OpenNetwork, room: string): Promise<Content> {
   return 'homes' in opened ? contentOfNetwork(opened, room) : contentOfHome(opened, room);
 }
@@ -73,7 +78,7 @@ async function contentOfHome(home: OpenHome, room: string): Promise<Content> {
     const kind = await kindOfHome(home.folder, documents);
     const inputs: BackupInput[] = [];
     for (const [name, sealed] of documents) {
-      // Somebody who learns now that the home is damaged can still go back to an earlier backup.
+      // Detect damage now, while the user still has an earlier backup.
       await openDocument(systemSealing, name, { key }, sealed);
       inputs.push({
         path: `documents/${name}`,
@@ -91,7 +96,7 @@ async function contentOfHome(home: OpenHome, room: string): Promise<Content> {
   }
 }
 
-/** The homes in folders of their own; beside them the files of the network and the proving keys, once, and the ledger of one validator for all. */
+/** Each home gets its own folder. The network's files, the proving keys and the ledger are saved only once. */
 async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, room: string): Promise<Content> {
   const keys: Record<string, Hex> = {};
   const documents: BackupInput[] = [];
@@ -108,7 +113,7 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, roo
   }
   const validators = [...homes.keys()].filter(isValidatorHome);
   if (validators.length > 0) {
-    // After the services, so that it has every block that they know.
+    // The ledger is copied after the services, so it has every block that they know.
     const ledger = join(room, 'ledger');
     if (!(await copyRunning(ledger))) await copyStopped(folder, validators, ledger);
     for (const source of await filesIn(room, 'ledger')) sources.set(source.path, source);
@@ -137,7 +142,7 @@ async function copyStopped(network: string, validators: readonly string[], targe
   await using(highest.validator, (ledger) => copyLedger(ledger, target));
 }
 
-/** Whose home it is. @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */
+/** @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */
 async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>): Promise<Exclude<HomeKind, 'network'> | 'validator'> {
   if (documents.has('identity') && existsSync(join(home, networkFile))) return 'person';
   if (documents.has('operator')) return 'operator';
@@ -164,7 +169,7 @@ async function descriptionIn(home: string): Promise<z.infer<typeof serviceShape>
   }
 }
 
-/** Waits until the folder of every dataset that has a document is in its place: it gets there right after the document was saved. */
+/** Waits until every dataset with a document has its folder. An import renames the folder just after it saves the document. */
 async function settled(home: string, documents: readonly string[]): Promise<void> {
   const datasets = documents
     .filter((name) => name.startsWith('dataset-'))
@@ -173,13 +178,13 @@ async function settled(home: string, documents: readonly string[]): Promise<void
     await wait(settleMs);
 }
 
-/** The files of a person's home beside its documents. */
+/** The files of a person's home, excluding its documents. */
 async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
   await settled(home, [...documents.keys()]);
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
   for (const kind of ['datasets', 'received'])
     for (const folder of await namesIn(join(home, kind))) {
-      // An import that was interrupted after its document was saved is whole, and gets its name when the home is used next.
+      // An interrupted import is complete if its document was saved. Its folder is renamed the next time the home is used.
       const name = folder.endsWith(importSuffix) ? folder.slice(0, -importSuffix.length) : folder;
       if (name !== folder && !documents.has(`dataset-${name}`)) continue;
       for (const file of await namesIn(join(home, kind, folder)))
@@ -188,9 +193,12 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
   return found;
 }
 
-/** The files of another home beside its documents. What changes under its name is copied first, to the new folder `room`. */
+/**
+ * The files of an operator's or service's home, excluding its documents. Files that can change are first copied to the new folder
+ * `room`.
+ */
 async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', room: string): Promise<Source[]> {
-  // The operator's home has no files of its own: those of the network lie in the folder around it.
+  // The operator's home has only documents. The network's files are in its parent folder.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
       const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
@@ -222,7 +230,7 @@ async function filesIn(home: string, folder: string): Promise<Source[]> {
   return (await namesIn(join(home, folder))).map((name) => ({ path: `${folder}/${name}`, place: join(home, folder, name) }));
 }
 
-/** Names in a folder; none when there is no such folder. */
+/** Returns an empty list if the folder does not exist. */
 export async function namesIn(folder: string): Promise<string[]> {
   try {
     return (await readdir(folder)).sort();
@@ -236,9 +244,9 @@ export async function namesIn(folder: string): Promise<string[]> {
 function networkRuns(folder: string): AppError {
   const { operator, pkg } = networkFolders(folder, { proxies: 0, groups: [] });
   return new AppError('BACKUP_OF_RUNNING_NETWORK', {
-    what: say`The network in ${folder} runs, and its validators give their chain only when they are stopped.`,
+    what: say`The network in ${folder} is running. Its chain can be saved only when the validators are stopped.`,
     consequence: 'No backup was made.',
-    remedy: say`Stop it and save it again. Or save homes while it runs, each to a file of its own: ${operator}, ${pkg}, and the proxies beside them.`,
+    remedy: say`Stop it and save it again. While it runs, you can save these homes one by one: ${operator}, ${pkg}, and the storage nodes beside them.`,
   });
 }
 
@@ -246,6 +254,6 @@ export function notWhole(): AppError {
   return new AppError('BACKUP_NOT_A_PERSONS_HOME', {
     what: 'This home holds no keys yet: making it was interrupted.',
     consequence: 'No backup was made. There is nothing in it that could be lost.',
-    remedy: 'Repeat the command that made it, which goes on where it stopped. Then save the backup.',
+    remedy: 'Repeat the command that created it, which resumes where it stopped. Then save the backup.',
   });
 }

@@ -1,9 +1,7 @@
 /**
- * Backup of a home, or of all homes of a network, to one encrypted file, its rehearsal, and the way back to homes under another lock. What a
- * validator signed is in none: with an old copy of its votes it would vote twice. Restored with its network, it asks the others for them.
- *
- * Invariants: the documents are those of one moment, so is a database, and every other file that is saved never changes under its name;
- * nothing is at the place of a restored home before all of it was verified there.
+ * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups. Vote logs are never saved,
+ * because a validator with an old log could vote twice. A restored validator asks the others for its votes.
+ * Invariant: a restored home appears under its final name only after all of it is verified.
  */
 
 import { createHash, randomUUID } from 'node:crypto';
@@ -49,20 +47,18 @@ import {
 import { networkFolders } from './network-folders.ts';
 import { beginVotesAnew } from './validator-state.ts';
 
-/** Watching a backup: bytes of the home's files. Saving reads them twice. */
+/** Progress in bytes of the home's files. Saving reads them twice. */
 interface BackupProgress {
   readonly step: 'read' | 'write' | 'verify';
   readonly done: number;
   readonly total: number;
 }
 
-/** Cancelling and watching. */
 interface BackupWatch {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
 }
 
-/** What a backup holds, in numbers. */
 export interface BackupSummary {
   readonly kind: HomeKind;
   readonly createdAtMs: number;
@@ -75,12 +71,15 @@ export interface BackupSummary {
   readonly ciphertexts: number;
 }
 
-/** End of the name of a home that is being restored. */
+/** Suffix of a home's folder during a restore. */
 const restoringSuffix = `.restoring${partialSuffix}`;
-/** What a file system may need beyond the bytes of the files. */
+/** Allowance for file system overhead. */
 const spareBytes = 64 << 20;
 
-/** Opens a home that is to be saved, or all homes in the folder of a network. Others may be using them. @throws AppError those of {@link HomeStore.openForBackup} */
+/**
+ * Opens a home, or all homes in a network's folder. Other processes may be using them.
+ * @throws AppError as {@link HomeStore.openForBackup}
+ */
 export async function openForBackup(
   folder: string,
   lock: DocumentLock,
@@ -95,9 +94,9 @@ export async function openForBackup(
 }
 
 /**
- * Saves everything of a home or a network to `path`. What the proxies hold too may be left out: ciphertexts, and of a proxy the network's
- * proving keys.
- * @throws AppError `BACKUP_OF_VALIDATOR`, `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`, `FILE_NOT_READABLE`, those of {@link writeBackup}
+ * Saves a home or a network to `path`. Ciphertexts and proving keys can be left out, because the proxies also hold them.
+ * @throws AppError `BACKUP_OF_VALIDATOR`, `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`,
+ * `FILE_NOT_READABLE`, those of {@link writeBackup}
  */
 export async function saveBackup(
   opened: OpenHome | OpenNetwork,
@@ -106,7 +105,7 @@ export async function saveBackup(
   options: BackupWatch & {
     readonly ciphertexts?: boolean;
     readonly cost?: PassphraseCost;
-    /** Whether somebody has agreed that a file at `path` is replaced, whatever it is. */
+    /** Whether the user agreed to overwrite any file at `path`. */
     readonly replaces?: boolean;
   } = {},
 ): Promise<{ bytes: number; summary: BackupSummary }> {
@@ -119,7 +118,7 @@ export async function saveBackup(
     const { kind } = owner;
     if (kind === 'validator') throw ofValidator();
     if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
-    // What has another name is not whole yet, or not ours.
+    // Files with other names are incomplete or do not belong to Vouchsafe.
     const sources = found.filter(
       (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
     );
@@ -149,7 +148,7 @@ export async function saveBackup(
   }
 }
 
-/** What a backup says that it holds; nothing else of it is read. @throws AppError as {@link readBackup} */
+/** Reads only the manifest of a backup. @throws AppError as {@link readBackup} */
 export async function readBackupManifest(file: string, passphrase: string): Promise<BackupManifest> {
   const found = new Error('the manifest is all that was asked for');
   let manifest: BackupManifest | undefined;
@@ -170,7 +169,7 @@ export async function readBackupManifest(file: string, passphrase: string): Prom
 async function requireReplaceable(path: string, passphrase: string, homeKey: Hex): Promise<void> {
   if (!existsSync(path)) return;
   const known = await readBackupManifest(path, passphrase).catch((error: unknown) => {
-    if (error instanceof AppError) return undefined; // none of this program, or under another passphrase
+    if (error instanceof AppError) return undefined; // not a backup, or one with another passphrase
     throw error;
   });
   if (known?.homeKey === homeKey) return;
@@ -198,7 +197,7 @@ export async function rehearseBackup(file: string, passphrase: string, options: 
 }
 
 /**
- * Makes the home of a backup again in `targetHome`, which is empty or does not exist, under a lock of its own.
+ * Restores a backup into `targetHome` under a new lock. The folder must be empty or absent.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and those of {@link readBackup}
  */
 export async function restoreBackup(
@@ -260,7 +259,7 @@ async function beginVotes(home: string, key: Uint8Array): Promise<void> {
   }
 }
 
-/** The operator's commands look for the files of the network in the folder around the home. What is there stays. */
+/** The operator's commands expect the network's files in the parent folder of the home. Existing files are kept. */
 async function placeNetworkFiles(home: string): Promise<void> {
   for (const name of networkFiles) {
     const place = join(dirname(home), name);
@@ -268,7 +267,7 @@ async function placeNetworkFiles(home: string): Promise<void> {
   }
 }
 
-/** Removes what interrupted restorations into homes in `folder` have left, which is in clear and whose home may never be asked for again. Only while none goes on. */
+/** Removes the leftovers of interrupted restores in `folder`, which contain unencrypted data. Do not call it while a restore is running. */
 export async function clearInterruptedRestores(folder: string): Promise<void> {
   const left = (await namesIn(folder)).filter((name) => name.startsWith('.') && name.endsWith(restoringSuffix));
   for (const name of left) await rm(join(folder, name), { recursive: true, force: true });
@@ -308,7 +307,7 @@ async function digestOf(path: string, onRead: (bytes: number) => void): Promise<
   return { size, sha256: toHex(hash.digest()) };
 }
 
-/** The bytes of a file, and at their end whether documents and network file say what they should: a backup that could not be used is none. */
+/** Yields the bytes of a file. Documents and the network file are validated at the end, so an unusable backup is refused. */
 async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): AsyncGenerator<Uint8Array> {
   const document = documentAt(path);
   if (document === null && basename(path) !== networkFile) {
@@ -329,7 +328,7 @@ function isImmutable({ path }: BackupEntry): boolean {
   return path.startsWith('datasets/') || path.startsWith('received/');
 }
 
-/** Where a file of a backup belongs in a home. Every validator of a network gets the ledger. */
+/** The target paths of a file from a backup. Every validator of a network gets the ledger. */
 function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
@@ -374,7 +373,7 @@ async function requireEmpty(folder: string): Promise<void> {
   throw new AppError(
     'HOME_FOLDER_OCCUPIED',
     {
-      what: say`The folder ${folder} holds other files already, or is none.`,
+      what: say`${folder} holds other files already, or is not a folder.`,
       consequence: 'Nothing was restored and nothing was changed.',
       remedy: 'Name a folder that is empty or does not exist yet.',
     },
@@ -388,7 +387,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
   throw new AppError(
     'DISK_FULL',
     {
-      what: say`The backup holds ${bytes} bytes, for which the disk of ${folder} has no room.`,
+      what: say`The backup holds ${bytes} bytes, and the disk of ${folder} has no room for them.`,
       consequence: 'Nothing was restored, and the backup was not changed.',
       remedy: 'Free space or choose another folder, then restore it again.',
     },
@@ -398,9 +397,8 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
 
 function ofValidator(): AppError {
   return new AppError('BACKUP_OF_VALIDATOR', {
-    what: 'The home of a validator has no backup: started from an old copy of its votes, it may vote twice, which is proven as fraud.',
+    what: 'The home of a validator has no backup. Started from an old copy, it could vote twice, which counts as fraud.',
     consequence: 'No backup was made. The other validators have all of its blocks.',
-    remedy:
-      'If it is lost, make a new one with `vouchsafe validator init`, and put that in its place with `vouchsafe network members replace`.',
+    remedy: 'If it is lost, create a new validator with `vouchsafe validator init`. Then run `vouchsafe network members replace`.',
   });
 }

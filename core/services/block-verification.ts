@@ -1,6 +1,6 @@
 /**
- * Checks why a block is final with nothing but the network's genesis document: whoever brings block and certificate is not trusted.
- * Layout of both: docs/formats.md.
+ * Verifies that a block is final, trusting only the network's genesis document. Block and certificate may come from any source.
+ * docs/formats.md describes their layout.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { rememberingVerifier } from '../adapters/system/node-ed25519.ts';
@@ -16,19 +16,19 @@ import { type GenesisDocument, genesisHash } from '../ledger/genesis.ts';
 import { membershipOrderIn } from '../ledger/system-transactions.ts';
 import { membersOf } from '../ledger/validators.ts';
 
-/** What was found to hold. */
 export interface VerifiedBlock {
   readonly hash: Hex;
   readonly block: Block;
   readonly certificate: Certificate;
-  /** Who decided in the block's epoch. */
+  /** The validators of the block's epoch. */
   readonly committee: Committee;
   /** The keys that signed, by group of the certificate. */
   readonly signers: readonly { readonly group: number; readonly keys: readonly Hex[] }[];
 }
 
 /**
- * The members of the epochs, from those of the genesis document on: each epoch's last block, in their order, names those of the next one.
+ * Derives the committee of each epoch, starting from the genesis document. The last block of an epoch names the next committee.
+ * `lastBlocks` must be in order.
  * @throws AppError `BLOCK_NOT_VERIFIED`
  */
 export function committeesOf(document: GenesisDocument, lastBlocks: readonly CertifiedBytes[]): Committee[] {
@@ -44,20 +44,20 @@ export function committeesOf(document: GenesisDocument, lastBlocks: readonly Cer
   return committees;
 }
 
-/** Who hands out blocks; it need not be trusted. */
+/** An untrusted source of blocks. */
 export interface BlockSource {
   certifiedBlock(height: number): Promise<CertifiedBytes | null>;
-  /** The height of the block that an epoch began after; null for one that has not begun. */
+  /** The height of the last block before an epoch; null if the epoch has not begun. */
   epochStart(epoch: number): Promise<number | null>;
 }
 
-/** The last blocks of the epochs before the one that a height is in, as far as the source tells: for {@link committeesOf}, which checks them. */
+/** Fetches the last block of each epoch that ended before `height`. {@link committeesOf} verifies them. */
 export async function lastBlocksBefore(source: BlockSource, height: number): Promise<CertifiedBytes[]> {
   const blocks: CertifiedBytes[] = [];
   let reached = 0;
   for (let epoch = 1; ; epoch++) {
     const start = await source.epochStart(epoch);
-    // Epochs begin one after the other: a source that says otherwise is asked no further, and what it gave is checked.
+    // Start heights must increase. If they do not, stop asking this source. The blocks fetched so far are still verified.
     if (start === null || start <= reached || start >= height) return blocks;
     const last = await source.certifiedBlock(start);
     if (last === null) return blocks;
@@ -66,7 +66,10 @@ export async function lastBlocksBefore(source: BlockSource, height: number): Pro
   }
 }
 
-/** Checks the block at a height by the members of its epoch; those of later epochs come from {@link committeesOf}. @throws AppError `BLOCK_NOT_VERIFIED` */
+/**
+ * Verifies a block against the committee of its epoch. {@link committeesOf} supplies the committees after the first.
+ * @throws AppError `BLOCK_NOT_VERIFIED`
+ */
 export function verifyBlock(
   document: GenesisDocument,
   height: number,
@@ -108,7 +111,7 @@ function notVerified(height: number, reason: Sentence): AppError {
     'BLOCK_NOT_VERIFIED',
     {
       what: say`The block given for height ${height} is not shown to be final: ${reason}.`,
-      consequence: 'Nothing that it says can be relied on.',
+      consequence: 'Do not rely on the content of this block.',
       remedy: 'Ask another validator, and check that the genesis document is that of the network.',
     },
     { data: { height } },

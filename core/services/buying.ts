@@ -1,4 +1,4 @@
-/** What a buyer does in a network of version 2: ask, buy, receive, check, pay. Every action may be repeated. */
+/** A buyer's actions in a network of version 2: ask, buy, receive, check, pay. Every action is safe to repeat. */
 
 import { existsSync } from 'node:fs';
 import type { Exported, ExportTarget } from '../adapters/export/export-table.ts';
@@ -37,7 +37,7 @@ import { requestNamed } from './selling.ts';
 import { requireAgreed } from './terms-of-use.ts';
 import { tradeTools } from './trade-tools.ts';
 
-/** Why a requirement cannot be asked: no data can meet it, or a bound is none. Null if it can. */
+/** Returns the problem if no data can meet a requirement or a bound is invalid. Otherwise returns null. */
 export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
   try {
     return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
@@ -94,7 +94,7 @@ export function requests(participant: Participant): Promise<RequestWork[]> {
 
 /** An offer as a buyer sees it. */
 export interface OfferSeen extends TradeOffer, Stated {
-  /** The columns that answer; null if the owner's words do not say what was proved. */
+  /** The offered columns; null if the owner's description does not match the proof. */
   readonly answer: Answer | null;
 }
 
@@ -113,7 +113,7 @@ export async function offersFor(participant: Participant, requestId: Hex): Promi
   );
 }
 
-/** Begins to buy an offer for one of the home's requests; repeating gives the purchase that there is. */
+/** Starts the purchase of an offer for one of the home's requests, or returns the existing purchase. */
 async function beginBuying(participant: Participant, offerId: bigint): Promise<BoughtWork> {
   const { documents, trade, pseudonyms } = participant;
   const known = await documents.load(boughtDocument(offerId.toString()), boughtWorkSchema);
@@ -145,13 +145,13 @@ export function boughtNamed({ documents }: Participant, offerId: string): Promis
   return documents.load(boughtDocument(offerId), boughtWorkSchema);
 }
 
-/** The home's purchases. */
 export function boughtOffers(participant: Participant): Promise<BoughtWork[]> {
   return participant.records(boughtDocument(''), boughtWorkSchema);
 }
 
 /**
- * Takes a purchase as far as it goes: fetches, buys, opens, checks, confirms. Without the decision to buy it stops when it holds the encrypted data.
+ * Advances a purchase: fetches, buys, decrypts, checks, confirms. Without the decision to buy, it stops after fetching the encrypted
+ * data.
  * @throws AppError `OFFER_WORDS_WRONG`, and those of the steps
  */
 export async function advanceBuying(
@@ -165,12 +165,12 @@ export async function advanceBuying(
   const { request, requirement } = await requestNamed(participant, work.requestId);
   const { words, answer: proved } = await participant.trade.offerWords(offerId);
   const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
-  // The owner can change the words until the offer is bought. After that they keep nobody from the data.
+  // The owner can change the description until the offer is bought. After that, a wrong description must not block delivery.
   if (answer === null && (await participant.trade.offer(offerId))?.state === 'open')
     throw new AppError('OFFER_WORDS_WRONG', {
-      what: 'The owner describes other columns than those that were proved.',
+      what: 'The columns that the owner describes differ from those that were proved.',
       consequence: 'Nothing was paid.',
-      remedy: 'Leave this offer alone.',
+      remedy: 'Do not buy this offer.',
     });
   const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
   const machine = boughtMachine(tradeTools(participant, watch, request.market), {
@@ -184,7 +184,7 @@ export async function advanceBuying(
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const folder = tables.receivedFolder(id);
-      // A folder under its own name is whole and was checked before it got there.
+      // The folder gets its final name only when it is complete and checked.
       if (existsSync(folder)) return null;
       const stated = statedIn((await participant.trade.offerWords(offerId)).words);
       await keepOrigin(participant, id, { owner, requestId, datasetId, stated });
@@ -200,7 +200,7 @@ export async function advanceBuying(
   });
 }
 
-/** Commits to received data again and compares it with the chain. @throws AppError `PURCHASE_NOT_RECEIVED` */
+/** Recomputes the commitment of received data and compares it with the chain. @throws AppError `PURCHASE_NOT_RECEIVED` */
 export async function checkBought(
   participant: Participant,
   offerId: string,
@@ -256,7 +256,7 @@ function unknownHere(code: string, kind: Sentence, id: string): AppError {
     {
       what: say`There is no ${kind} ${id} here.`,
       consequence: 'Nothing was changed.',
-      remedy: 'List what there is and use the id that is shown.',
+      remedy: 'Look up the id in the list, and try again.',
     },
     { data: { id } },
   );

@@ -1,4 +1,4 @@
-/** Reads the catalogue from all proxies. One of them can neither forge an entry nor bring back one that was taken back. */
+/** Reads the catalogue from all proxies. A single proxy can neither forge an entry nor revive a withdrawn one. */
 import { z } from 'zod';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
@@ -18,24 +18,23 @@ import {
 } from '../sharing/trade/catalogue.ts';
 import type { CatalogueProxy } from '../sharing/trade/ports.ts';
 
-/** Where a member reads the catalogue. */
 export interface CatalogueSources {
   readonly proxies: readonly CatalogueProxy[];
   /** Proxies of older markets. They may hold entries that the others lack, but need not answer. */
   readonly retired?: readonly CatalogueProxy[];
-  /** Proxies that have taken each change. */
+  /** The number of proxies that must accept each change. */
   readonly quorum: number;
   readonly place: CataloguePlace;
   readonly documents: Documents;
 }
 
 const firstId: Hex = `0x${'00'.repeat(32)}`;
-/** A proxy that answers slowly on purpose gets no further question after this time. */
+/** Time limit for reading from one proxy, which could be slow on purpose. */
 const READING_MS = 60_000;
 const takenBackDocument = 'catalogue-taken-back';
 const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
 
-/** The entries that count, by name: all, or those for one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
+/** The valid entries by name, optionally for one dataset only. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function readEntries(
   { proxies, retired = [], quorum, place, documents }: CatalogueSources,
   only?: Hex,
@@ -55,14 +54,14 @@ export async function readEntries(
     else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
   const answered = proxies.filter((proxy) => held.has(proxy)).length;
-  // All of so few proxies may have missed a change.
+  // With so few answers, every proxy that answered may have missed a change.
   if (answered <= proxies.length - quorum)
     throw new AppError(
       'CATALOGUE_UNREACHABLE',
       {
         what: say`Too few storage nodes show the catalogue: ${answered} of ${proxies.length}.`,
         consequence: 'Nothing was changed.',
-        remedy: cause?.sentences.remedy ?? say`Try again later. If this stays, tell the operator of the network.`,
+        remedy: cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`,
       },
       { cause },
     );
@@ -71,12 +70,12 @@ export async function readEntries(
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
   if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
     await ifWritable(() => documents.save(takenBackDocument, takenBackSchema, { version: 1, entries: takenBack }));
-  // The result does not depend on these answers. The next reader forwards what a proxy refuses now.
+  // The result does not depend on these answers. If a proxy refuses, the next reader tries again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, late)));
   return newest;
 }
 
-/** Null if the proxy forges an entry or does not come to an end. */
+/** Null if the proxy forges an entry or never finishes its list. */
 async function entriesAt(
   proxy: CatalogueProxy,
   only: Hex | undefined,
@@ -96,7 +95,7 @@ async function entriesAt(
   return null;
 }
 
-/** Tells a proxy what was taken back while it was away. */
+/** Sends a proxy the withdrawals that it missed while it was offline. */
 async function forwardTakenBack(
   proxy: CatalogueProxy,
   held: readonly Entry[],

@@ -16,7 +16,7 @@ export function catalogueSources(participant: Participant, pseudonymIndex: numbe
   return { place, documents, proxies: participant.proxies(keys), retired, quorum: 2 * place.market.threshold - 1 };
 }
 
-/** Sends something to all proxies. Gives the reason if fewer than the quorum take it. */
+/** Sends a change to all proxies. Returns the error if fewer than a quorum accept it. */
 export async function leaveAtProxies(
   { proxies, quorum }: CatalogueSources,
   send: (proxy: CatalogueProxy) => Promise<void>,

@@ -1,4 +1,7 @@
-/** The catalogue for a member: read it, list a dataset, take an entry back. The proxies hold the state, so every action may be repeated. */
+/**
+ * A member's catalogue actions: read it, list a dataset, withdraw an entry. The proxies hold the state, so every action is safe to
+ * repeat.
+ */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { say, sentenceOf } from '../base/sentence.ts';
@@ -33,12 +36,12 @@ export async function readCatalogue(participant: Participant): Promise<ListedDat
   return listed.filter(({ owner }) => live.has(owner)).sort((left, right) => left.title.localeCompare(right.title));
 }
 
-/** What the catalogue says of an own dataset; null if it is not listed. */
+/** The catalogue entry of one of the user's datasets; null if it is not listed. */
 export async function ownListing(participant: Participant, datasetId: Hex): Promise<Listing | null> {
   return listingIn((await ownEntry(participant, await datasetNamed(participant, datasetId)))?.words ?? '');
 }
 
-/** What the catalogue would say of an own dataset. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
+/** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
 export async function proposedListing(participant: Participant, datasetId: Hex): Promise<Listing> {
   await requireTable(participant, datasetId);
   const { name } = await readyTable(participant, datasetId);
@@ -89,7 +92,7 @@ async function ownEntry(participant: Participant, dataset: DatasetWork): Promise
 async function replaceEntry(participant: Participant, dataset: DatasetWork, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);
-  // The clock also outbids an interrupted change that only an absent proxy has.
+  // A serial from the clock also supersedes an interrupted change that only an offline proxy has.
   const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
   const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));

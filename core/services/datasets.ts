@@ -6,7 +6,6 @@ import { say } from '../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
 import type { Participant } from './participant.ts';
 
-/** The home's datasets. */
 export function datasets(participant: Participant): Promise<DatasetWork[]> {
   return participant.records(datasetDocument('0x'), datasetWorkSchema);
 }
@@ -16,10 +15,7 @@ export async function datasetNamed({ documents }: Participant, datasetId: Hex): 
   return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
 }
 
-/**
- * Deletes a dataset that nobody else can know of. `stop` ends work on it that goes on by itself.
- * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
- */
+/** Deletes a dataset that is not recorded. `stop` cancels its background work. @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN` */
 export async function removeDataset(
   participant: Participant,
   datasetId: Hex,
@@ -28,7 +24,7 @@ export async function removeDataset(
   await requireUnrecorded(participant, datasetId);
   await stop();
   await requireUnrecorded(participant, datasetId);
-  // The document last: files that are left over without one are removed when the home is opened.
+  // The document is removed last. Opening the home removes any files without a document.
   await (await participant.tables).remove(datasetId);
   await participant.removeDocument(datasetDocument(datasetId));
 }
@@ -45,8 +41,8 @@ async function requireUnrecorded(participant: Participant, datasetId: Hex): Prom
     'DATASET_ON_CHAIN',
     {
       what: say`The dataset "${work.name}" is recorded on the chain, or on its way there.`,
-      consequence: 'Nothing was removed: without its files you could neither prove nor deliver it, and a bond could be lost.',
-      remedy: 'Keep it. What is on the chain stays there for ever, without any of its readings.',
+      consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
+      remedy: 'Keep it. Its record is permanent, but contains none of its readings.',
     },
     { data: { datasetId } },
   );
@@ -58,7 +54,7 @@ function unknown(datasetId: Hex): never {
     {
       what: say`There is no dataset ${datasetId} here.`,
       consequence: 'Nothing was changed.',
-      remedy: 'List what there is and use the id that is shown.',
+      remedy: 'Look up the id in the list, and try again.',
     },
     { data: { id: datasetId } },
   );

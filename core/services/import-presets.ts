@@ -1,4 +1,4 @@
-/** The presets of a home: how its owner imports files of a kind. */
+/** The import presets of a home: saved choices for files with the same columns. */
 
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -43,7 +43,7 @@ export async function presetNamed(documents: Documents, name: string): Promise<P
   );
 }
 
-/** Saves a preset; it replaces the one with its name. */
+/** Saves a preset, replacing any preset with the same name. */
 export async function savePreset(documents: Documents, preset: Preset): Promise<void> {
   await save(documents, [...(await others(documents, preset.name)), preset]);
 }

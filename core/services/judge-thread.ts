@@ -1,12 +1,11 @@
-/** The judge's own thread: it opens data that strangers made, with a limit of memory and without any secret but this file's key. */
+/** The judge's worker thread. It parses untrusted data, so its memory is limited and its only secret is the key of that file. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type ExpectedTable, openTable, type TableKey } from '../adapters/datasets/received-table.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 
-/** What is judged. */
 export interface JudgedFile {
   readonly ciphertext: string;
-  /** Where it is unpacked for as long as this takes. */
+  /** Temporary folder for the unpacked file. */
   readonly folder: string;
   readonly key: TableKey;
   readonly expected: ExpectedTable;

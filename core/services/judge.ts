@@ -1,10 +1,7 @@
 /**
- * The judge of a network of version 2 (docs/trade.md). It checks each sale that the buyer has not confirmed after a day, and decides who gets the
- * money.
- *
- * Invariants: it decides against an owner only if the same step failed twice, each time with a file that it had just downloaded and that has the hash
- * on the chain. Whatever else goes wrong here is nobody's fault: it tries again until the sale's time is over.
- * Each person has one sale judged at a time, and whoever was served longest ago comes first: nobody can bury a sale under others, or under a huge one.
+ * The judge (docs/trade.md) checks each sale that the buyer has not confirmed after a day, and decides who gets the money.
+ * Invariant: an owner loses only if the same step fails twice, each time on a fresh download with the recorded hash. After any other
+ * failure the judge retries until the sale's deadline.
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -42,7 +39,6 @@ import type { ComparisonAnswer } from '../sharing/trade/messages.ts';
 import type { JudgedFile } from './judge-thread.ts';
 import type { Applications, PkgAuthority } from './pkg-state.ts';
 
-/** What the judge works with. */
 export interface JudgeOptions {
   readonly engine: PairingEngine;
   readonly authority: PkgAuthority;
@@ -55,27 +51,30 @@ export interface JudgeOptions {
   readonly coinsOf: (account: Hex) => Promise<bigint>;
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly dataRecords: Hex };
   readonly documents: Documents;
-  /** Where files are judged. */
+  /** Working folder for downloaded files. */
   readonly folder: string;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** How long one proxy may take for a file of so many bytes. */
+  /** Download timeout for one proxy, given the file size. */
   readonly patienceMs?: (bytes: number) => number;
 }
 
-/** The data is as recorded, or the step that fails: 1 the header, 2 the file, 3 the table, 4 the root. */
+/** On failure, `step` names the faulty part: 1 the header, 2 the file, 3 the table, 4 the root. */
 export type Judgement = { readonly ok: true } | { readonly ok: false; readonly step: 1 | 2 | 3 | 4; readonly reason: string };
 
-/** A buyer has a day to confirm by itself. */
+/** A buyer has a day to confirm before the judge acts. */
 const BUYER_SECONDS = 24n * 3600n;
 const WINDOW_SECONDS = 7n * 24n * 3600n;
 const LOOK_MS = 10 * 60 * 1000;
-/** Whole milliseconds, as timers take them: five minutes, and up to a day at 250 kB a second. Two proxies that send slowly on purpose then leave time for the largest file. */
+/**
+ * Five minutes plus the transfer time at 250 kB/s, which is capped at a day. Two deliberately slow proxies then still leave time for
+ * the largest file. Timers need whole milliseconds.
+ */
 const patienceOf = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
 /** Persons whose sales are judged at the same time. */
 const PERSONS_AT_ONCE = 4;
-/** Of the thread in which data of strangers is read. */
+/** Limits of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 const ENROLMENT_SECONDS = 10 * 365 * 24 * 3600;
 /** Below half a coin the judge warns: on an external chain each verdict costs fees. */
@@ -91,15 +90,15 @@ export class Judge {
   readonly #outbox: Outbox;
   readonly #account: { readonly address: Hex; readonly privateKey: Uint8Array };
   readonly #stopped = new AbortController();
-  /** Judgements that are being made, by offer. */
+  /** Judgements in progress, by offer. */
   readonly #running = new Map<bigint, Promise<Judgement>>();
-  /** Sales that are being decided, by the owner's person. */
+  /** Decisions in progress, by the person who owns the data. One at a time each, so many or huge sales cannot block other people. */
   readonly #atWork = new Map<string, Promise<void>>();
-  /** Persons who had a turn, the latest last. */
+  /** Persons in the order of their last turn. The least recently served goes next. */
   readonly #served = new Set<string>();
-  /** Sales that could not be judged at the last try. They wait for the next look. */
+  /** Sales that could not be judged at the last attempt. They wait for the next poll. */
   readonly #postponed = new Set<bigint>();
-  /** What was found as recorded, by {@link judgedOf}: one run counts for all offers of a dataset. */
+  /** Checks that passed, keyed by {@link judgedOf}. One run covers all offers of a dataset. */
   readonly #sound = new Set<string>();
   #requestKey: RequestKey | undefined;
   #looking: Promise<void> = Promise.resolve();
@@ -112,7 +111,7 @@ export class Judge {
     this.#account = { address: address.toLowerCase() as Hex, privateKey: fromHex(privateKey as Hex) };
   }
 
-  /** Looks for sales to judge, now and from then on. Data that a crash left behind is deleted first. */
+  /** Deletes data left by a crash, then starts polling for sales to judge. */
   async start(): Promise<void> {
     await rm(this.#options.folder, { recursive: true, force: true });
     const look = () => {
@@ -131,14 +130,14 @@ export class Judge {
     await Promise.allSettled(this.#running.values());
   }
 
-  /** Judges one offer, whatever its state. */
+  /** Judges one offer in any state. */
   judge(offerId: bigint): Promise<Judgement> {
     const running = this.#running.get(offerId) ?? this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId));
     this.#running.set(offerId, running);
     return running;
   }
 
-  /** Judges a sold offer and decides. */
+  /** Judges a sold offer and sends the verdict to the chain. */
   async decide(offerId: bigint): Promise<Judgement> {
     const judgement = await this.judge(offerId);
     const { address } = this.#account;
@@ -152,7 +151,7 @@ export class Judge {
     return judgement;
   }
 
-  /** Compares the data of two recorded datasets, for an operator who was told that one was sold as another. */
+  /** Compares two recorded datasets, for an operator who suspects that they hold the same data. */
   async compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>> {
     const place = join(this.#options.folder, `${datasets[0].slice(2, 18)}-${datasets[1].slice(2, 18)}`);
     await rm(place, { recursive: true, force: true });
@@ -181,7 +180,7 @@ export class Judge {
     this.#looking = this.#looking.then(() => this.#beginDue()).catch((error: unknown) => this.#tell(error));
   }
 
-  /** Begins to decide sales that are due, as far as there is room. */
+  /** Starts deciding the sales that are due, up to the concurrency limit. */
   async #beginDue(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
     const { trade, applications } = this.#options;
@@ -250,7 +249,7 @@ export class Judge {
     }
   }
 
-  /** A recorded file in a folder of its own, with its key; or why its header does not open. */
+  /** Downloads a recorded file into its own folder. Returns its key, or the reason why its header does not open. */
   async #open(
     record: ChainDataRecord,
     place: string,
@@ -269,7 +268,10 @@ export class Judge {
     return { ciphertext, folder: join(place, 'table'), key: { key, label: fileLabelOf(context) } };
   }
 
-  /** What was asked for and which columns answer. Words that do not say what was proved bind nobody: the buyer could see that before. */
+  /**
+   * The requirement and the offered columns. Null if the published texts do not match the proof, which the buyer could see before
+   * buying.
+   */
   async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
     const { trade } = this.#options;
     const hash = await loadPoseidon();
@@ -283,7 +285,7 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // A package below Poseidon takes every thread for one of its own, and runs the script in `mod`.
+      // A dependency of Poseidon treats every thread as its own worker, and runs the script in `mod`.
       workerData: { ...data, mod: 'data:,' },
       resourceLimits: JUDGE_LIMITS,
     });
@@ -301,7 +303,7 @@ export class Judge {
     }
   }
 
-  /** File and header as the chain names them, from any proxy. */
+  /** Downloads the recorded file and header from any proxy. */
   async #download(
     record: ChainDataRecord,
     destination: string,
@@ -310,10 +312,10 @@ export class Judge {
     const { engine, network, clock, random, patienceMs = patienceOf } = this.#options;
     const signer = { keyId: this.#account.address, key: await this.#enrolled() };
     const bytes = Number(record.ciphertextSize);
-    let failure: unknown = new Error('no proxy has the recorded header');
+    let failure: unknown = new Error('no storage node has the recorded header');
     for (const { url, index, signingKey, authority = this.#options.certificateAuthority } of proxies) {
       const proxy = new ProxyClient({ url, authority, index, signingKey, clock, random, signer });
-      // The next proxy goes on with the part that is there.
+      // After a timeout, the download resumes at the next proxy.
       const patience = AbortSignal.timeout(patienceMs(bytes));
       const signal = AbortSignal.any([this.#stopped.signal, patience]);
       try {
@@ -363,7 +365,7 @@ export class Judge {
   }
 }
 
-/** What a judgement is about: the dataset, and the texts that were asked for. */
+/** The cache key of a judgement: the dataset and the requested texts. */
 function judgedOf({ datasetId }: TradeOffer, asked: Asked): string {
   return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions)]);
 }
@@ -372,6 +374,6 @@ function notComparable(what: Sentence): AppError {
   return new AppError('DATASETS_NOT_COMPARABLE', {
     what,
     consequence: 'Nothing was compared.',
-    remedy: 'Use ids that `activity` or the lists show, of data that was recorded in this network.',
+    remedy: 'Use the ids of datasets that were recorded in this network. `activity` and the lists show them.',
   });
 }

@@ -6,7 +6,7 @@ import type { DatasetWork } from '../sharing/dataset-record.ts';
 import type { Participant } from './participant.ts';
 import { type KnownRequest, renewedDocument } from './selling.ts';
 
-/** How a dataset stands to a request. One of version 1 is `unchecked` until it is recorded again. */
+/** How well a dataset matches a request. A dataset of version 1 is `unchecked` until it is recorded again. */
 export interface DatasetMatch {
   readonly datasetId: Hex;
   readonly datasetName: string;
@@ -38,7 +38,7 @@ export class Matcher {
     return found;
   }
 
-  /** The columns of a dataset with their facts. A failure is not remembered. */
+  /** The columns of a dataset with their facts. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
     const read = async () => {
       const tables = await this.#participant.tables;
@@ -53,7 +53,7 @@ export class Matcher {
   }
 
   async #match({ request, requirement }: KnownRequest, work: DatasetWork): Promise<Pick<DatasetMatch, 'verdict' | 'columns'>> {
-    // One damaged dataset must not hide all requests. A trial of it reports the error.
+    // One damaged dataset must not hide all requests. A dry run on that dataset reports the error.
     const [columns] = await Promise.allSettled([this.columnsOf(work)]);
     if (columns.status === 'rejected') return { verdict: 'unreadable', columns: [] };
     const pair = `${request.requestId} ${work.datasetId}`;

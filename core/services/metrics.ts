@@ -29,14 +29,14 @@ const gauges: readonly [string, string, (service: Running, home: string) => numb
 
 export class Metrics {
   readonly #registry = new Registry();
-  /** By their homes. */
+  /** Keyed by home folder. */
   readonly #services = new Map<string, Running & { readonly port: number }>();
   readonly #requests = this.#counter('requests', 'Answered HTTP requests.', 'status');
   readonly #events = this.#counter('log_events', 'Lines of the log.', 'event');
   readonly #server = createServer(
     ({ url }, response) => void (url === '/metrics' ? this.#answer(response) : response.writeHead(404).end()),
   );
-  /** Requests at the same time share one look at the disk. */
+  /** Concurrent requests share one scan of the disk. */
   #page: Promise<string> | undefined;
 
   constructor() {
@@ -56,7 +56,7 @@ export class Metrics {
       });
   }
 
-  /** Gives the address of the page. @throws AppError `METRICS_NOT_SERVED` */
+  /** Returns the URL of the metrics page. @throws AppError `METRICS_NOT_SERVED` */
   async listen(host: string, port: number): Promise<string> {
     this.#server.maxConnections = 32;
     await once(this.#server.listen(port, host), 'listening').catch((cause: NodeJS.ErrnoException) => {
@@ -81,7 +81,7 @@ export class Metrics {
     this.#requests.inc({ ...labelOf(home), status: 500 }, 0);
   }
 
-  /** The same log, with its lines counted. */
+  /** Wraps a log and counts its lines. */
   counting(home: string, log: ServiceLog): ServiceLog {
     return (line) => {
       this.#events.inc({ ...labelOf(home), event: line.event });
@@ -138,7 +138,7 @@ async function bytesIn(path: string): Promise<number> {
     for (const name of await readdir(path)) bytes += await bytesIn(join(path, name));
     return bytes;
   } catch (error) {
-    // Services delete files meanwhile, and `lost+found` is closed to them.
+    // Services delete files during the scan, and `lost+found` is not readable.
     if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0;
     throw error;
   }

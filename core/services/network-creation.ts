@@ -1,7 +1,6 @@
 /**
- * Makes a network: keys and public parameters, a genesis or an existing chain, contracts, proving keys, the homes of
- * its services, and last the signed network file. Until that file is there the network does not exist; a creation
- * that was interrupted goes on with the keys that it had made.
+ * Creates a network: keys, public parameters, chain, contracts, proving keys and the homes of its services.
+ * Invariant: the signed network file is written last. Until then, an interrupted creation resumes with the same keys.
  */
 
 import { existsSync } from 'node:fs';
@@ -45,22 +44,21 @@ import { openProxyKeys, type ProxyKeys } from './proxy-state.ts';
 import { type Running, readServiceDescription, type ServicePlace, startOpened, writeServiceDescription } from './service-home.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
-/** Coins of the treasury at the genesis of a chain of our own: a thousand million, in wei. */
+/** The treasury's genesis balance on our own chain: a billion coins. */
 const TREASURY_WEI = 10n ** 27n;
-/** What the PKG's account gets to pay for its verdicts, in wei. */
+/** Funds for the PKG's account, which pays the fees of verdicts. */
 export const JUDGE_WEI = 10n ** 18n;
-/** What the treasury asks of a development chain's unlocked account, in wei. */
+/** The amount that the treasury takes from a development chain's unlocked account. */
 const EXTERNAL_FUNDING_WEI = 10n ** 21n;
 
 const PORT_MAX = 65_535;
 
-/** Of a validator: for clients, and for the other validators. */
+/** A validator has one port for clients and one for its peers. */
 interface ValidatorPorts {
   readonly rpc: number;
   readonly peers: number;
 }
 
-/** What a new network is to be. */
 export interface NetworkPlan {
   readonly home: string;
   /** Locks every home that is made. */
@@ -75,30 +73,30 @@ export interface NetworkPlan {
   readonly threshold: number;
   /** How other machines reach the services; without it they serve this machine only. Without `tls` the network makes its own authority. */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
-  /** First of the ports: PKG, proxies, then two for each validator; 0 takes free ones. */
+  /** Start of the port range for the PKG, the proxies and the validators (two each). 0 picks free ports. */
   readonly firstPort: number;
-  /** Told of everything that is made, in words. */
+  /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
-  /** Told while a checkout makes proving keys that it lacks, which takes minutes: what is being done, and which part of that is done. */
+  /** Reports progress while a source checkout builds missing proving keys, which takes minutes. */
   readonly onProvingKeys?: (text: string, fraction: number) => void;
   /** Cancels the wait for those keys. */
   readonly signal?: AbortSignal;
-  /** Told when another stage begins or gets on. */
+  /** Called when a stage begins or makes progress. */
   readonly onStage?: (stage: CreationStage, fraction: number) => void;
 }
 
 /** The stages of a creation, in their order. */
 type CreationStage = 'keys' | 'circuits' | 'chain' | 'contracts' | 'file';
 
-/** Share of the whole at which each stage begins, about. */
+/** The approximate overall progress at the start of each stage. */
 const stageBegins: Readonly<Record<CreationStage, number>> = { keys: 0, circuits: 0.1, chain: 0.4, contracts: 0.5, file: 0.95 };
 
-/** An id for a chain of our own in `home`: the one that it has already, or a random one, so that two networks differ. */
+/** The id of the chain in `home`. A new chain gets a random id, so that networks differ. */
 export async function ownChainId(home: string): Promise<number> {
   const genesis = await storedGenesis(home);
   if (genesis !== null) return genesis.chainId;
   const drawn = new DataView(systemRandom.bytes(4).buffer).getUint32(0);
-  // The upper half: public chains have small ids.
+  // Use the upper half of the range, because public chains have small ids.
   return (chainIdMax + 1) / 2 + (drawn >>> 1);
 }
 
@@ -118,7 +116,7 @@ function genesisFile(home: string): string {
   return networkFolders(home, { proxies: 0, groups: [] }).genesis;
 }
 
-/** Makes the network and gives its file. @throws AppError `NETWORK_EXISTS`, `NETWORK_PLAN_INVALID`, `CHAIN_*` */
+/** Creates the network and returns its file. @throws AppError `NETWORK_EXISTS`, `NETWORK_PLAN_INVALID`, `CHAIN_*` */
 export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   const { onStep = () => undefined, onStage = () => undefined, onProvingKeys = () => undefined, lock } = plan;
   const enter = (stage: CreationStage): void => onStage(stage, stageBegins[stage]);
@@ -139,7 +137,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   enter('keys');
   const engine = await createMclEngine();
   const stores: HomeStore[] = [];
-  /** Each home is opened once: with a passphrase that is most of the work. */
+  /** Each home is opened only once, because hashing the passphrase is slow. */
   const open = async (folder: string): Promise<HomeStore> => {
     const store = await HomeStore.openOrCreate(folder, lock);
     stores.push(store);
@@ -195,8 +193,8 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
 }
 
 /**
- * Puts the file of a network that was made to its end back in its place; null where none was. With other contracts, all that people own in
- * that network would be out of reach.
+ * Restores the lost file of a completed network; null if the network was never completed. Deploying new contracts instead would cut
+ * members off from their data and money.
  */
 async function bringBackFile(folders: ReturnType<typeof networkFolders>): Promise<Network | null> {
   const copy = join(folders.pkg, 'network.json');
@@ -207,7 +205,6 @@ async function bringBackFile(folders: ReturnType<typeof networkFolders>): Promis
   return network;
 }
 
-/** Deploys the contracts. */
 async function deploy(
   plan: NetworkPlan,
   provider: ChainProvider,
@@ -229,7 +226,7 @@ async function deploy(
   };
 }
 
-/** What was made for a network, and goes into its file. */
+/** The inputs of the network file. */
 interface NetworkParts {
   readonly contracts: Awaited<ReturnType<typeof deployContracts>> & { readonly firstBlock: number };
   readonly circuits: Network['circuits'];
@@ -276,7 +273,7 @@ function describeNetwork(plan: NetworkPlan, { ports, chain, contracts, authority
   };
 }
 
-/** Leaves in the homes of the PKG and the proxies what they need to start. */
+/** Writes the files that the PKG and the proxies need to start. */
 async function describeServices(
   plan: NetworkPlan,
   folders: ReturnType<typeof networkFolders>,
@@ -289,7 +286,7 @@ async function describeServices(
     await writeServiceDescription(folder, { version: 1, service: 'proxy', listen, artifactsFolder: '../artifacts' });
     await writeFileAtomically(join(folder, 'network.json'), networkFile);
   }
-  // Last: with this file, the network counts as made.
+  // Written last, because it marks the network as complete.
   await writeServiceDescription(folders.pkg, { version: 1, service: 'pkg', listen: placeAt(plan, ports.pkg), operatorKey });
   await writeFileAtomically(join(folders.pkg, 'network.json'), networkFile);
 }
@@ -298,7 +295,7 @@ function refuse(what: Sentence): never {
   throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
 }
 
-/** A chain that was begun keeps its settings. It is never begun again: the folder may be that of a network whose file was lost. */
+/** An existing chain keeps its settings. It is never recreated, because the folder may hold a network whose file was lost. */
 function requireAsBegun(plan: NetworkPlan, begun: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
   if (begun === null) return;
   const taken = begun.validators.flat().map(({ port }) => port);
@@ -312,20 +309,20 @@ function requireAsBegun(plan: NetworkPlan, begun: GenesisDocument | null, ports:
     (plan.firstPort === 0 || taken.every((port, position) => port === ports[position]?.peers));
   if (isSame) return;
   throw new AppError('NETWORK_PLAN_INVALID', {
-    what: say`The network in ${plan.home} was begun with other settings, which its chain keeps: host ${host ?? ''}, chain id ${begun.chainId}, groups of ${groups} validators, which reach each other at port ${taken[0] ?? 0} and the next ones.`,
+    what: say`The network in ${plan.home} was begun with other settings, which cannot change: host ${host ?? ''}, chain id ${begun.chainId}, groups of ${groups} validators, peer ports from ${taken[0] ?? 0}.`,
     consequence: 'Nothing was made.',
-    remedy: 'Repeat the command as it was given first, or name another folder.',
+    remedy: 'Repeat the command with its original options, or name another folder.',
   });
 }
 
 function checkPlan(plan: NetworkPlan): void {
-  if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32)) refuse(say`A network has 1 to 32 proxies.`);
+  if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32)) refuse(say`A network has 1 to 32 storage nodes.`);
   if (!(Number.isInteger(plan.threshold) && plan.threshold >= 1 && plan.threshold <= plan.proxies))
-    refuse(say`The threshold lies between 1 and the number of proxies.`);
+    refuse(say`The threshold lies between 1 and the number of storage nodes.`);
   if (plan.proxies < 2 * plan.threshold - 1)
-    refuse(say`With the threshold ${plan.threshold}, a network has at least ${2 * plan.threshold - 1} proxies.`);
+    refuse(say`With the threshold ${plan.threshold}, a network has at least ${2 * plan.threshold - 1} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + portsOf(plan) - 1 <= PORT_MAX))
-    refuse(say`The validators, the PKG and the proxies need ${portsOf(plan)} ports up to ${PORT_MAX}.`);
+    refuse(say`The validators, the PKG and the storage nodes need ${portsOf(plan)} ports up to ${PORT_MAX}.`);
   if (!plan.externalChain) {
     const few = plan.groups.length < groupsMin || plan.groups.some((members) => !(members >= groupMembersMin));
     const many = plan.groups.length > groupsMax || plan.groups.some((members) => members > groupMembersMax);
@@ -341,7 +338,7 @@ function checkPlan(plan: NetworkPlan): void {
   if (plan.name === '' || plan.name.length > networkNameMax) refuse(say`The name of a network has 1 to ${networkNameMax} characters.`);
 }
 
-/** Proving keys and witness calculators, put under their hashes into the folder that proxies hand out. */
+/** Stores the proving keys and witness calculators, named by hash, in the folder that the proxies serve. */
 export async function networkCircuits(folder: string, onStep: (step: Sentence) => void): Promise<Record<string, NetworkCircuit>> {
   await writing(folder, () => mkdir(folder, { recursive: true }));
   const circuits: Record<string, NetworkCircuit> = {};
@@ -360,7 +357,7 @@ export async function networkCircuits(folder: string, onStep: (step: Sentence) =
 async function publish({ path, sha256, bytes }: ArtifactFile, folder: string): Promise<{ sha256: Hex; bytes: number }> {
   const target = join(folder, sha256.slice(2));
   if (!existsSync(target)) {
-    // The keys are large: on one file system a second name costs nothing.
+    // The keys are large, so try a hard link before copying.
     await link(path, target).catch(async () => {
       const partial = `${target}${partialSuffix}`;
       await writing(target, async () => {
@@ -375,7 +372,7 @@ async function publish({ path, sha256, bytes }: ArtifactFile, folder: string): P
 /** Proxies whose ports come before those of the validators. */
 const PROXIES_BEFORE_VALIDATORS = 3;
 
-/** Ports that a network takes. */
+/** The number of ports that a network needs. */
 function portsOf({ proxies, groups, externalChain }: NetworkPlan): number {
   return 1 + proxies + (externalChain ? 0 : 2 * groups.reduce((total, members) => total + members, 0));
 }
@@ -398,7 +395,7 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   const wanted = portsOf(plan);
   const ports = plan.firstPort === 0 ? await freePorts(wanted) : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
   const [pkg, ...others] = ports as [number, ...number[]];
-  // Further proxies come last: commands that people know name the port of the first validator.
+  // Additional proxies come last, so the first validator keeps the port that existing commands use.
   const before = Math.min(plan.proxies, PROXIES_BEFORE_VALIDATORS);
   const forValidators = others.slice(before, others.length - (plan.proxies - before));
   const half = forValidators.length / 2;
@@ -414,18 +411,18 @@ function hostOf({ reach }: NetworkPlan): string {
   return reach?.host ?? '127.0.0.1';
 }
 
-/** The host as addresses spell it, which is what clients compare with a certificate. */
+/** The host in its normalized URL form, which clients compare with the certificate. */
 function certifiedHost(plan: NetworkPlan): string {
   return new URL(`https://${hostOf(plan)}`).hostname;
 }
 
-/** Where a service listens, and under which address clients are told to reach it. */
+/** A service's listen address and public address. */
 function placeAt({ reach }: NetworkPlan, port: number): ServicePlace {
   if (reach === undefined) return { host: '127.0.0.1', port };
   return { host: '0.0.0.0', port, publicHosts: [new URL(`https://${reach.host}:${port}`).host], tls: reach.tls ?? 'sealed' };
 }
 
-/** Makes the validators' homes and the genesis document, last, or looks at the existing chain. */
+/** Creates the validators' homes and then the genesis document. An external chain is only queried. */
 async function prepareChain(
   plan: NetworkPlan,
   validators: readonly (readonly HomeStore[])[],
@@ -453,7 +450,7 @@ async function prepareChain(
   return { rpcUrls, genesisHash: genesisHash(genesis) };
 }
 
-/** Runs `work` against the chain; our own is started for it and stopped after. */
+/** Runs `work` against the chain. Our own chain is started first and stopped afterwards. */
 async function withChain<Result>(validators: readonly HomeStore[], provider: ChainProvider, work: () => Promise<Result>): Promise<Result> {
   const running: Running[] = [];
   const failed = Promise.withResolvers<never>();
@@ -466,7 +463,7 @@ async function withChain<Result>(validators: readonly HomeStore[], provider: Cha
   }
 }
 
-/** A development chain (anvil, hardhat) lends its unlocked account; elsewhere the treasury must hold coins already. */
+/** Funds the treasury from the unlocked account of a development chain (anvil, hardhat). On other chains it must already hold coins. */
 async function fundFromUnlockedAccount(provider: ChainProvider, treasury: Hex): Promise<void> {
   if ((await provider.getBalance(treasury)) > 0n) return;
   const accounts = (await provider.send('eth_accounts', []).catch(() => [])) as string[];

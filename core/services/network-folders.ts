@@ -1,4 +1,4 @@
-/** Where the homes of a network's services lie in the network's folder. */
+/** The layout of a network's folder. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { groupMembersMin, groupsMin } from '../consensus/limits.ts';
@@ -9,7 +9,7 @@ export const smallestGroups: readonly number[] = new Array<number>(groupsMin).fi
 /** How many homes a network has. */
 export interface NetworkShape {
   readonly proxies: number;
-  /** Validators by group; none where the chain is somebody else's. */
+  /** Number of validators in each group; empty on an external chain. */
   readonly groups: readonly number[];
 }
 
@@ -29,8 +29,8 @@ export function networkFolders(home: string, { proxies, groups }: NetworkShape) 
 }
 
 /**
- * The folder of the network's proving keys, stored relative to the proxy's home. Older versions stored a path that was right for the folder in which
- * they ran, or for the network's first place: the keys lie beside the home.
+ * Resolves the folder of the proving keys, which is stored relative to the proxy's home. A path stored by an older version may be
+ * stale. In that case the keys are next to the home.
  */
 export function artifactsOf(home: string, stored: string): string {
   const folder = resolve(home, stored);

@@ -3,7 +3,7 @@ import type { ServiceLog } from '../adapters/http/http-service.ts';
 import type { Network } from '../sharing/network-file.ts';
 import { type HeldNetwork, mayReplace, networkIn, renewNetworkFile } from './network-renewal.ts';
 
-/** Between two looks for a newer file. */
+/** Polling interval for a newer file. */
 export const FOLLOW_MS = 10_000;
 
 export class FollowedNetwork {

@@ -1,4 +1,4 @@
-/** Looks at a network from outside, without keys: asks all its validators, and checks what they give against the genesis document alone. */
+/** Inspects a network without keys. It queries all validators and verifies their blocks against the genesis document. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Transaction } from 'ethers';
 import { type GenesisContractName, loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
@@ -16,48 +16,44 @@ import type { Network } from '../sharing/network-file.ts';
 import { committeesOf, lastBlocksBefore, type VerifiedBlock, verifyBlock } from './block-verification.ts';
 import { answerMs, type NetworkSurvey, surveyNetwork } from './network-survey.ts';
 
-/** How long the parts of a block may take. */
+/** Timeout for fetching the parts of a block. */
 const blockAnswerMs = 10_000;
 
-/** What a transaction calls, as far as our contracts' interfaces tell. `membership` is none, but the address that changes of the members go to. */
+/** The target of a transaction, decoded with our contracts' interfaces. `membership` is the reserved address for validator changes. */
 interface TransactionCall {
   readonly kind: 'transfer' | 'creation' | 'call';
   readonly contract: ContractName | GenesisContractName | 'membership' | null;
   readonly method: string | null;
 }
 
-/** A transaction of a block. */
 interface InspectedTransaction extends TransactionResult, TransactionCall {
   readonly from: Hex;
-  /** Null where it made a contract. */
+  /** Null for a contract deployment. */
   readonly to: Hex | null;
   readonly value: bigint;
 }
 
-/** A block with all that there is to see of it. */
 interface InspectedBlock {
   readonly hash: Hex;
   readonly header: BlockHeader;
   readonly transactions: readonly InspectedTransaction[];
 }
 
-/** A network that is looked at. */
 export interface NetworkInspection {
   survey(): Promise<NetworkSurvey>;
-  /** What is remembered of blocks since a time; null where no validator answers. */
+  /** Timings of the blocks since `fromMs`; null if no validator answers. */
   pace(fromMs: number): Promise<Pace | null>;
   /** @throws AppError `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
   block(height: number): Promise<InspectedBlock>;
-  /** Checks why a block is final with nothing but the genesis document. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
+  /** Verifies that a block is final, trusting only the genesis document. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
   verify(height: number): Promise<VerifiedBlock>;
 }
 
-/** Looks at the network of a file and its genesis document. */
 export function inspectNetwork(network: Network, document: GenesisDocument): NetworkInspection {
   const members = document.validators.map((group) => group.map(({ key }) => key as Hex));
   const { rpcUrls } = network.chain;
 
-  /** The first answer of any validator that is not null. */
+  /** Returns the first non-null answer from any validator. */
   const first = async <Result>(height: number, ask: (validator: ValidatorClient) => Promise<Result | null>): Promise<Result> => {
     const failures: unknown[] = [];
     for (const url of rpcUrls) {
@@ -68,7 +64,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
         failures.push(error);
       }
     }
-    // One that answers and does not have the block says more than those that do not answer.
+    // If any validator answered, report the missing block instead of a connection error.
     throw failures.length === rpcUrls.length ? failures[0] : blockUnknown(height);
   };
   const certified = (height: number) => first(height, (validator) => validator.certifiedBlock(height));
@@ -101,7 +97,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
   };
 }
 
-/** The outcomes of exactly these transactions; null if they are of others. */
+/** Null if the outcomes do not belong to exactly these transactions. */
 function outcomesOf(
   transactions: readonly Transaction[],
   outcomes: readonly TransactionResult[] | null,

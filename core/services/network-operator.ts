@@ -1,9 +1,7 @@
 /**
- * The operator's powers over a network that was made here: it decides applications at the PKG, sends coins of the
- * treasury, and looks at the blocks.
- *
- * Invariant: a revocation counts for the services only once it is on the chain, so to revoke somebody is to bring the
- * PKG's signed revocations there too; done again after an interruption, it brings what is missing.
+ * The operator's actions: decide applications, send coins from the treasury, change validators, list blocks.
+ * Invariant: a revocation takes effect only on the chain, so revoking also submits the PKG's signed revocations. Repeating it after an
+ * interruption submits the missing ones.
  */
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -52,9 +50,8 @@ const operatorSchema = z.strictObject({
   /** secp256k1: deploys the contracts and holds the treasury. */
   treasuryKey: hexOfLength(32),
 });
-/** What a validator answers to a change that it refuses, beside the words for other programs (core/ledger/ethereum-methods.ts). */
+/** The error data that a validator returns for a refused change (core/ledger/ethereum-methods.ts). */
 const refusalShape = z.object({ membershipFault: saidShape(z.string().max(1000), 4) });
-/** The operator's keys. */
 type OperatorKeys = z.infer<typeof operatorSchema>;
 
 /** One application as the PKG's operator sees it. */
@@ -63,14 +60,13 @@ export type OperatedApplication = ApplicationList['applications'][number];
 /** An application with the pseudonyms that were enrolled for it. */
 export type Member = OperatedApplication & { readonly addresses: readonly Hex[] };
 
-/** A block, for a reader. */
 interface BlockSummary {
   readonly number: number;
   readonly hash: Hex;
   readonly atSeconds: number;
   readonly transactions: number;
   readonly gasUsed: bigint;
-  /** Who made it: an address. */
+  /** The proposer's address. */
   readonly proposer: string;
 }
 
@@ -78,38 +74,35 @@ interface BlockSummary {
 export type ValidatorChange =
   | { readonly kind: 'add'; readonly group: number; readonly validator: ListedValidator }
   | { readonly kind: 'remove'; readonly key: Hex }
-  /** By another, or by itself with other connections. */
+  /** `by` may have the same key, which changes only the connection details. */
   | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
 
-/** The operator at work. */
 export interface NetworkOperator {
   readonly startingCoins: StartingCoins;
   readonly settlement: Settlement;
   members(): Promise<Member[]>;
   /** Everyone who has applied, with real names. */
   applications(): Promise<OperatedApplication[]>;
-  /** Decides for all roles that were asked for; gives the application as it is then. @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*` */
+  /** Decides all requested roles and returns the updated application. @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*` */
   decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
-  /** Has the judge check an offer, and, if asked, decide now. */
+  /** Asks the judge to check an offer. With `decide`, the judge also sends its verdict now. */
   judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementAnswer['judgement']>>;
-  /** Has the judge compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
+  /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
   compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>>;
   /** Sends coins of the treasury and waits until they have arrived. */
   fund(account: Hex, wei: bigint): Promise<void>;
-  /** Those who order the blocks now. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
+  /** The current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
   validators(): Promise<LedgerEpoch>;
-  /**
-   * Changes one of them and waits until that is final; gives the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED` with why, `CHAIN_*`
-   */
+  /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
   changeValidators(change: ValidatorChange): Promise<LedgerEpoch>;
-  /** Which validators are proven to have broken the rules, the oldest record first. @throws AppError `CHAIN_*` */
+  /** The recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
   misbehaviour(): Promise<RecordedMisbehaviour[]>;
-  /** At most `count` blocks below number `before`, the newest first; from the newest of all when null. */
+  /** At most `count` blocks below number `before`, newest first. Null starts at the latest block. */
   blocks(before: number | null, count: number): Promise<BlockSummary[]>;
   close(): Promise<void>;
 }
 
-/** Opens the operator's keys in their home; the first time, makes and seals them. */
+/** Loads the operator's keys. The first call generates and seals them. */
 export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> {
   const documents = homeDocuments(store);
   const known = await documents.load(operatorDocument, operatorSchema);
@@ -139,7 +132,7 @@ function pkgOf({ chain, contracts, pkg, authority }: Network): PkgClient {
 function operate(store: HomeStore, keys: OperatorKeys, network: Network): NetworkOperator {
   const { chainId, confirmations, rpcUrls } = network.chain;
   const provider = providerOf(network);
-  // Many blocks are asked for at once, and a block does not change: these may share a request.
+  // Blocks never change, so their queries can be batched.
   const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true, authority: network.authority });
   const wallet = new Wallet(keys.treasuryKey, provider);
   const registryInterface = loadContractArtifact('entityRegistry').abi;
@@ -212,7 +205,7 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
   return applications.map((application) => ({ ...application, addresses: pseudonyms[application.applicationId] ?? [] }));
 }
 
-/** What the operator keeps about the members' money. */
+/** The operator's records of the members' money. */
 function booksOf(
   store: HomeStore,
   network: Network,
@@ -275,7 +268,7 @@ async function blocksBelow(provider: ChainProvider, before: number | null, count
   }
 }
 
-/** Whether the order was carried out already: whoever repeats it did not see that. */
+/** Whether the change is already in effect. The operator may repeat it after an interruption. */
 function isDone(present: ValidatorList, change: ValidatorChange): boolean {
   if (change.kind !== 'replace' || change.key === change.by.key) return false;
   const [gone, come] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
@@ -283,8 +276,8 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
 }
 
 /**
- * Refuses an order after which no block is made unless the new validator works: without blocks no order takes it back.
- * Where the validators that answer cannot tell that blocks are made now, they cannot tell this either.
+ * Refuses a change that makes the quorum depend on the new validator, because a halted chain cannot undo the change. The check is
+ * skipped if the survey finds no quorum even before the change.
  */
 async function requireBlocksAfter(
   network: Network,
@@ -301,7 +294,7 @@ async function requireBlocksAfter(
   if (change.kind === 'replace') running.delete(change.by.key);
   if (makesBlocks(changed)) return;
   throw new AppError('MEMBERSHIP_CHANGE_REFUSED', {
-    what: 'After this change the network would make no blocks unless the new validator works, since too many others do not.',
+    what: 'Too many validators are down. After this change the network would make no blocks unless the new validator works.',
     consequence: 'Nothing was sent; the validators are as before.',
     remedy: 'Look at the list of validators, and start those that are not connected or replace them first.',
   });
@@ -323,13 +316,13 @@ function changedList(present: ValidatorList, change: ValidatorChange): Validator
 
 function changeRefused(fault: Sentence): AppError {
   return new AppError('MEMBERSHIP_CHANGE_REFUSED', {
-    what: say`The validators cannot be changed so: ${fault}.`,
+    what: say`This change of the validators is not possible: ${fault}.`,
     consequence: 'Nothing was sent; the validators are as before.',
-    remedy: 'Look at the list of validators. Where a group has the fewest members that it may have, replace one in place of removing it.',
+    remedy: 'Look at the list of validators. If a group has its minimum size, replace a validator instead of removing it.',
   });
 }
 
-/** Asks until there is an answer. */
+/** Polls until the answer is not null. */
 async function answered<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
   for (;;) {
     const answer = await ask();

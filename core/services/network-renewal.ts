@@ -1,8 +1,7 @@
 /**
- * Takes over a newer network file from the network's services.
- *
- * Invariant: whoever has the operator's key can name other proxies, but no other contracts: signer, chain, registry, records, markets and public parameters
- * stay, and a new market must have the code that this program knows. Otherwise a stolen key could move everybody's money.
+ * Fetches a newer network file from the network's services.
+ * Invariant: signer, chain, registry, records, existing markets and public parameters never change. A new market must have code that
+ * this program knows. So a stolen operator key can name other proxies, but cannot redirect money.
  */
 import { join } from 'node:path';
 import { isKnownCode } from '../adapters/chain/code-check.ts';
@@ -21,7 +20,7 @@ import { type Network, readNetworkFile, type SignedNetwork } from '../sharing/ne
 import { networkAnswerSchema } from '../sharing/trade/messages.ts';
 import { networkFileName } from './person-home.ts';
 
-/** Whether `next` may take the place of `known`, from what the two files say. */
+/** Whether `next` may replace `known`, judging by the two files alone. */
 export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
   const fixed = ({ network: { chain, contracts, pkg, development }, signer }: SignedNetwork) =>
     JSON.stringify([
@@ -54,11 +53,11 @@ interface Asking {
   readonly rpcUrl?: string | undefined;
   /** The PKG does not ask itself. */
   readonly isPkg?: boolean;
-  /** Ends the wait for services. */
+  /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Asks for a newer file and puts it into the home. Gives the network if there was one; what cannot be reached has none. */
+/** Looks for a newer file, stores it in the home and returns its network. Unreachable services are ignored. */
 export async function renewNetworkFile(home: string, known: SignedNetwork, asking: Asking = {}): Promise<Network | undefined> {
   const next = await newerFile(known, asking);
   if (next === undefined) return undefined;
@@ -76,7 +75,7 @@ async function newerFile(known: SignedNetwork, { isPkg, signal }: Asking): Promi
   return newer.sort((left, right) => right.network.serial - left.network.serial)[0];
 }
 
-/** The file that a service hands out. Null if it is silent, is of version 1, or gives a file that nobody signed. */
+/** The network file of a service. Null if the service is offline, runs version 1, or returns a file without a valid signature. */
 export async function networkAt(service: Destination, network: Network, signal?: AbortSignal): Promise<HeldNetwork | null> {
   const { url, authority = network.authority } = service;
   const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });
@@ -99,7 +98,7 @@ async function requireKnownContracts(network: Network, known: Network, rpcUrl: s
       throw new AppError('NETWORK_CODE_UNKNOWN', {
         what: 'The operator has signed a network file with a contract that this program does not know.',
         consequence: 'It was not used: your money could have gone to a contract with other rules.',
-        remedy: 'Update Vouchsafe. If it is the newest version, ask the operator, over a way you trust.',
+        remedy: 'Update Vouchsafe. If you have the newest version, ask the operator through a channel that you trust.',
       });
     }
   } finally {

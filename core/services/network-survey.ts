@@ -1,4 +1,4 @@
-/** What the validators of a network say of themselves, joined: who leads, who lags, who is not there, and what the network can still bear. */
+/** Combines the validators' status reports: which ones lead, lag or are offline, and how many more failures the network tolerates. */
 
 import { type ToldFault, toldFault, ValidatorClient, type ValidatorStatus } from '../adapters/chain/validator-client.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -9,23 +9,22 @@ import { type Resilience, resilienceOf } from '../consensus/resilience.ts';
 import { clockDriftSecondsMax } from '../ledger/limits.ts';
 import type { Network } from '../sharing/network-file.ts';
 
-/** Blocks that a validator may be behind the highest: they are asked one after another, and blocks go on meanwhile. */
+/** The tolerated lag in blocks. Validators answer at different moments while the chain grows. */
 export const lagMax = 5;
-/** A validator that has not answered by then counts as not there. */
+/** After this timeout a validator counts as unreachable. */
 export const answerMs = 5_000;
 
-/** A validator that was asked: by the key that the genesis document gives it, if it is one of there. */
+/** A queried validator, with its key from the genesis document if it is listed there. */
 export interface AskedValidator {
   readonly key: Hex | null;
-  /** Where it was asked. */
   readonly url: string;
-  /** What it said, or why it did not. */
   readonly answer: { readonly status: ValidatorStatus } | { readonly fault: ToldFault };
 }
 
 /**
- * `alone`: it answers, but most of the others that do are not connected with it. `mute`: it signs nothing, since others hold votes of
- * it that its log does not, or may. One that joined after the network file was written is `running` when most of the others are connected with it.
+ * `alone`: it answers, but is not connected to most of the others that answer.
+ * `mute`: it does not sign, because its log may lack votes that it has sent.
+ * A validator that is not in the network file is `running` if most others are connected to it.
  */
 export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
 
@@ -44,28 +43,27 @@ interface MemberPeer {
 /** A member of a group. */
 interface MemberStanding {
   readonly key: Hex;
-  /** Where it answers clients; null for one that nobody knows an address of. */
+  /** Its address for clients; null if unknown. */
   readonly url: string | null;
-  /** Null where it does not answer, or its group has no leader. */
+  /** Null if it does not answer, or its group has no leader. */
   readonly role: 'leader' | 'supervisor' | 'follower' | null;
   readonly state: MemberState;
-  /** What it said; null where it did not answer. */
+  /** Its reported height; null if it did not answer. */
   readonly height: number | null;
   /** Blocks behind the highest. */
   readonly lag: number | null;
   readonly epoch: number | null;
   readonly view: number | null;
   readonly term: number | null;
-  /** Its clock beside that of whoever asked, where that is more than blocks allow. */
+  /** The offset of its clock from ours; null if it is within the drift that blocks allow. */
   readonly clockAheadSeconds: number | null;
   readonly peers: readonly MemberPeer[];
-  /** Callers that were no validators of this network, and what was wrong with the last. */
+  /** Refused connections from callers that are not validators of this network. */
   readonly strangersRefused: number;
-  /** Why it does not answer, or what is wrong with its connections: first with those that do answer. */
+  /** The reason why it does not answer, or a fault of its connections. Faults with reachable peers take priority. */
   readonly fault: ToldFault | null;
 }
 
-/** The network. */
 export interface NetworkSurvey {
   readonly epoch: number;
   readonly view: number;
@@ -73,13 +71,13 @@ export interface NetworkSurvey {
   /** The group that proposes. */
   readonly primary: number;
   readonly groups: readonly (readonly MemberStanding[])[];
-  /** How few, and how many, members a group may have. */
+  /** The allowed size of a group. */
   readonly groupMembersMin: number;
   readonly groupMembersMax: number;
   readonly resilience: Resilience;
 }
 
-/** Asks all validators that the network file names. `members` are those of the genesis document by group, where it is at hand. */
+/** Queries all validators in the network file. `members` are the genesis validators by group, if available. */
 export async function surveyNetwork(
   { chain: { rpcUrls }, authority }: Network,
   members: readonly (readonly Hex[])[] = [],
@@ -87,7 +85,7 @@ export async function surveyNetwork(
   const named = members.flat();
   const asked = await Promise.all(
     rpcUrls.map(async (url, position): Promise<AskedValidator> => {
-      // The addresses stand in the order of the genesis document, where there are as many.
+      // If the counts match, the addresses are in the order of the genesis document.
       const key = rpcUrls.length === named.length ? (named[position] as Hex) : null;
       try {
         return { key, url, answer: { status: await new ValidatorClient(url, answerMs, authority).status() } };
@@ -100,20 +98,20 @@ export async function surveyNetwork(
   return surveyOf(members, asked, systemClock.nowMs());
 }
 
-/** Whether enough groups of a network's validators can vote; null where others run the chain, or no validator answers. */
+/** Whether enough groups can vote. Null on an external chain, or if no validator answers. */
 export async function networkMakesBlocks(network: Network): Promise<boolean | null> {
   if (network.chain.genesisHash === null) return null;
   const { groups, resilience } = await surveyNetwork(network);
   return groups.length === 0 ? null : resilience.makesBlocks;
 }
 
-/** Joins the answers. `members` are those of the genesis document by group, for as long as nobody says who they are now. */
+/** Combines the answers. `members` are the genesis validators by group, used only if no answer lists the current ones. */
 export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly AskedValidator[], nowMs: number): NetworkSurvey {
   const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
   const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
   const epoch = newest?.epoch ?? 0;
   const height = Math.max(0, ...statuses.map((status) => status.height));
-  // The view that most are in: one alone may have gone ahead, or stand still.
+  // Use the most common view, because a single validator may be ahead or stuck.
   const view = commonest(statuses.filter((status) => status.epoch === epoch).map((status) => status.view));
   const answering = new Set(statuses.map(({ key }) => key));
   const groups = (newest?.groups ?? members).map((group) => {
@@ -131,11 +129,11 @@ export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly A
 }
 
 interface Surroundings {
-  /** Who of the group knows the leader of its newest term. */
+  /** The status of a member that knows the leader of the group's newest term. */
   readonly leads: ValidatorStatus | undefined;
   readonly height: number;
   readonly answering: ReadonlySet<Hex>;
-  /** Whether most of those that answer are connected with it. */
+  /** Whether most of the reachable validators are connected to it. */
   readonly isSeen: boolean;
   readonly nowMs: number;
 }
@@ -151,7 +149,7 @@ function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Su
   const found =
     asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
     asked.find((validator) => validator.key === key && 'fault' in validator.answer);
-  // It joined later and answers clients elsewhere: only the others can tell of it.
+  // It joined later and its client address is unknown, so only its peers can report on it.
   if (found === undefined) return { ...silent, key, url: null, fault: null, ...(isSeen ? { state: 'running', role } : {}) };
   if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
   const { status } = found.answer;

@@ -1,8 +1,6 @@
 /**
- * Gives a network of version 1 a market of version 2. Nothing that is deployed changes: open trades end on the old market.
- *
- * Invariant: the new network file is written last, so an upgrade that was interrupted is repeated from the beginning and leaves unused contracts at
- * most.
+ * Adds a market of version 2 to a network of version 1. Deployed contracts do not change, and open trades end on the old market.
+ * Invariant: the new network file is written last. An interrupted upgrade starts over, and at worst leaves unused contracts.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +37,7 @@ interface Upgrade {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly onStep?: (step: Sentence) => void;
-  /** Told while a checkout makes proving keys that it lacks. */
+  /** Reports progress while a source checkout builds missing proving keys. */
   readonly onProvingKeys?: (text: string) => void;
 }
 
@@ -54,7 +52,7 @@ async function networkOf(home: string): Promise<{ readonly network: Network; rea
 }
 
 /**
- * Upgrades the network, whose chain must run. Harmless when it was done before. PKG and proxies read the new file when they start.
+ * Upgrades the network, whose chain must be running. Safe to repeat. PKG and proxies read the new file when they start.
  * @throws AppError `NETWORK_PROXIES_FEW`, `CHAIN_*`, `SERVICE_*`
  */
 export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () => undefined }: Upgrade): Promise<Network> {
@@ -64,9 +62,9 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   const { threshold } = network;
   if (proxies.length < 2 * threshold - 1)
     throw new AppError('NETWORK_PROXIES_FEW', {
-      what: say`The network has ${proxies.length} proxies. With the threshold ${threshold}, version 2 needs ${2 * threshold - 1}.`,
-      consequence: 'Nothing was changed: the network goes on as before.',
-      remedy: 'Make a new network with more proxies.',
+      what: say`The network has ${proxies.length} storage nodes. With the threshold ${threshold}, version 2 needs ${2 * threshold - 1}.`,
+      consequence: 'Nothing was changed. The network works as before.',
+      remedy: 'Make a new network with more storage nodes.',
     });
   await makeMissingCircuits(marketCircuits, onProvingKeys);
   const circuits = await networkCircuits(join(home, 'artifacts'), onStep ?? (() => undefined));
@@ -114,7 +112,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   }
 }
 
-/** The file of the network itself comes last: with it, the upgrade counts as done. */
+/** The copy in the network's own folder is written last, because it marks the upgrade as done. */
 async function writeEverywhere(home: string, proxies: number, text: string): Promise<void> {
   const services = ['pkg', ...Array.from({ length: proxies }, (_, position) => `proxy-${position + 1}`)];
   for (const service of services)
@@ -122,7 +120,7 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
   await writeFileAtomically(join(home, 'network.json'), utf8(text));
 }
 
-/** The proxies with their chain accounts. Where all of them are in this folder, there are more if need be: one may be away when data is offered. */
+/** The proxies with their chain accounts. If all are in this folder, proxies are added until offers work with one of them offline. */
 async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);
   const proxies: MarketProxy[] = [];
@@ -133,7 +131,7 @@ async function proxiesOf(home: string, lock: DocumentLock, network: Network): Pr
   return proxies;
 }
 
-/** From the proxy's home, or from the proxy itself if it runs or is elsewhere. */
+/** Reads the account from the proxy's home. A running or remote proxy is asked instead. */
 async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
   const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(inUse) : undefined;
   if (store !== undefined) {
@@ -146,12 +144,12 @@ async function accountOf(folder: string, lock: DocumentLock, { url, index, signi
   return new ProxyClient({ url, index, signingKey, clock: systemClock, random: systemRandom }).account();
 }
 
-/** Nothing, for a home that its running service holds. */
+/** Ignores the error if a running service has locked the home. */
 function inUse(error: unknown): undefined {
   if (!isAppError(error, 'HOME_IN_USE')) throw error;
 }
 
-/** Makes the home of one more proxy, which listens where the first one does. */
+/** Creates the home of an additional proxy on the same host as the first. */
 async function anotherProxy(first: string, folder: string, lock: DocumentLock, index: number): Promise<MarketProxy> {
   const { listen } = await readServiceDescription(first);
   const [port] = await freePorts(1);

@@ -1,4 +1,4 @@
-/** JSON-RPC methods beside Ethereum's: how the chain began, how a validator orders blocks with others and how fast, who they are, and why a block is final. */
+/** Our extensions to Ethereum's JSON-RPC: genesis document, consensus status, block timings, validator lists and block certificates. */
 import { z } from 'zod';
 import { toHex } from '../base/bytes.ts';
 import { encodeBlock } from '../ledger/block.ts';
@@ -11,7 +11,7 @@ const epochOrNone = z.union([z.tuple([]), z.tuple([z.int().min(0).max(Number.MAX
 const oneHeight = z.tuple([z.int().min(1).max(Number.MAX_SAFE_INTEGER)]);
 const oneTime = z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)]);
 
-/** A validator as its methods see it. */
+/** The parts of a validator that these methods read. */
 export interface OrderedChain {
   readonly genesis: GenesisDocument;
   readonly ledger: OrderedLedger;
@@ -19,7 +19,6 @@ export interface OrderedChain {
   readonly pace: PaceHistory;
 }
 
-/** The methods over a ledger, what orders it, and what is remembered of its pace. */
 export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChain): ReadonlyMap<string, RpcMethod> {
   return new Map<string, RpcMethod>([
     ['vouchsafe_genesis', () => genesis],

@@ -1,4 +1,7 @@
-/** Where bought data comes from, and the note that says so beside a saved file. The home keeps the facts, so saving needs no network. */
+/**
+ * Records the origin of bought data, and writes it as a note next to a saved file. The home keeps the facts, so saving needs no
+ * network.
+ */
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
@@ -26,7 +29,7 @@ const originSchema = z.strictObject({
 type KeptOrigin = z.infer<typeof originSchema>;
 
 export interface Origin extends KeptOrigin, KnownRequest {
-  /** Of the data that arrived. */
+  /** Rows and period of the received data. */
   readonly extent: Extent;
   /** Null if the offer states no rows and period. */
   readonly isAsStated: boolean | null;
@@ -41,7 +44,7 @@ export function keepOrigin(
   return documents.save(originDocument(offerId), originSchema, { version: 1, ...facts, receivedAtMs: clock.nowMs() });
 }
 
-/** Of received data; null for a trade of version 1. */
+/** The origin of received data; null for a trade of version 1. */
 export async function originOf(participant: Participant, offerId: string): Promise<Origin | null> {
   const kept = await participant.documents.load(originDocument(offerId), originSchema);
   if (kept === undefined) return null;
@@ -57,7 +60,7 @@ export interface NoteWords {
   readonly conditions: (origin: Origin) => string;
 }
 
-/** Writes the note beside a saved file, and gives its path. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Writes the note next to a saved file, and returns its path. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function writeOriginNote(participant: Participant, offerId: string, file: string, words: NoteWords): Promise<string> {
   const origin = await originOf(participant, offerId);
   const paragraphs = [
@@ -92,7 +95,7 @@ function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, exte
 async function termsLines(participant: Participant, terms: Hex | null): Promise<Said[]> {
   if (terms === null) return [say`The owner attached no terms of use.`];
   const text = await termsText(participant, terms).then(verbatim, (error: unknown) => {
-    // A restored home fetches the text. Without it the buyer still gets the data, and the hash.
+    // A restored home has to fetch the text. If that fails, the buyer still gets the data, and the note has the hash.
     if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
     return error.sentences.what;
   });

@@ -1,6 +1,6 @@
 /**
- * Makes and opens the home of a person. Its network file is checked against the identity that joined, and its
- * public parameters against their hash, before anything is encrypted or paid.
+ * Creates and opens a person's home. Before anything is encrypted or paid, it checks the signer of the network file and the hash of the
+ * public parameters.
  */
 import { join } from 'node:path';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -17,14 +17,13 @@ import { readNetworkFile } from '../sharing/network-file.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
 import { type Identity, identityDocument, identitySchema, networkFileName, readHome } from './person-home.ts';
 
-/** How to make a participant's home. */
 interface JoiningConfig extends ParticipantConfig {
   readonly networkFile: string;
   /** An existing phrase, instead of a new one. */
   readonly phrase?: string;
 }
 
-/** Opens a home that this very joining has made before, and that has not applied at the PKG; undefined if there is none. */
+/** Opens the home that an earlier attempt to join created, if it has not applied at the PKG yet. Otherwise returns undefined. */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
   let participant: Participant;
@@ -40,7 +39,7 @@ export async function openUnfinishedParticipant(config: JoiningConfig): Promise<
 }
 
 /**
- * Makes a home that has joined the network of a network file. Gives the phrase: it is shown to the user once. What an interrupted try left is used.
+ * Creates a home for a network file, or resumes an interrupted attempt. Returns the recovery phrase to show to the user.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
  */
 export async function createParticipant(config: JoiningConfig): Promise<{ participant: Participant; phrase: string }> {

@@ -1,8 +1,7 @@
 /**
- * A person's installation on one network: identity, keys, and everything the owner's and the consumer's workflows
- * need, put together. The command line and the desktop app use the same.
- *
- * Invariant: the phrase and what derives from it stay in this process and in the sealed home.
+ * A person's open home on one network: identity, keys, and the clients that the workflows need. The command line and the app both use
+ * it.
+ * Invariant: the recovery phrase and its derived keys stay in this process and in the sealed home.
  */
 
 import type { z } from 'zod';
@@ -58,31 +57,30 @@ import { renewNetworkFile } from './network-renewal.ts';
 import { type Identity, identityDocument, identitySchema, recordsIn } from './person-home.ts';
 import { proxyClients } from './proxy-clients.ts';
 
-/** How to open a participant's home. */
 export interface ParticipantConfig {
   readonly home: string;
   readonly lock: DocumentLock;
   /** JSON-RPC address to use instead of those of the network file. */
   readonly rpcUrl?: string;
-  /** Where circuits and proving keys are kept; the user's cache unless given. */
+  /** Folder for circuits and proving keys. Defaults to the user's cache. */
   readonly artifactFolder?: string;
   readonly transfer?: TransferOptions;
-  /** Told of a record in the home that cannot be read, while the others are used. */
+  /** Called for each unreadable record in the home. The other records are still used. */
   readonly onUnreadable?: (error: AppError) => void;
-  /** Where heavy work is done: in this process and its prover's unless given. */
+  /** By default, heavy work runs in this process and its prover. */
   readonly workplace?: Workplace;
 }
 
-/** Who does the work that reads much, parses what others wrote, or proves. */
+/** Runs the heavy work: reading large files, parsing untrusted data, and proving. */
 export interface Workplace {
   prover(filesOf: FilesOfCircuit): Prover;
-  /** Opens the dataset folders of a home, settling what a crash left. `datasetIds` are those that have a document. */
+  /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` are the datasets that have a document. */
   openTables(home: string, datasetIds: readonly Hex[]): Promise<TableWorkshop>;
-  /** The datasets of version 1 of a home that was opened by {@link openTables}. */
+  /** Opens a home's datasets of version 1. Call {@link openTables} first. */
   openFirstFiles(home: string): Promise<FirstWorkshop>;
 }
 
-/** What an open home was found to hold. */
+/** The contents of an opened home. */
 interface Parts {
   readonly config: ParticipantConfig;
   readonly store: HomeStore;
@@ -98,7 +96,7 @@ interface Parts {
 const ENROLMENT_BATCH = 4;
 const RENEWAL_MS = 3000;
 
-const roleWords = { owner: say`owner`, consumer: say`consumer` };
+const roleWords = { owner: say`owner`, consumer: say`buyer` };
 
 /** An open home with everything that the workflows need. Close it when done. */
 export class Participant {
@@ -113,7 +111,7 @@ export class Participant {
   readonly blockClock: BlockClock;
   readonly outbox: Outbox;
   readonly prover: Prover;
-  /** Those of the newest market, unless others are listed. */
+  /** Clients for the `listed` proxies, by default those of the newest market. */
   readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg: TradePkg;
   readonly transfer: TransferOptions;
@@ -137,7 +135,7 @@ export class Participant {
   #tables: Promise<TableWorkshop> | undefined;
   #checked: Promise<void> | undefined;
 
-  /** What the workflows of owners and of buyers both work with. */
+  /** The dependencies that the owner's and the buyer's workflows share. */
   get tools() {
     const { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf } = this;
     return { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf };
@@ -192,7 +190,7 @@ export class Participant {
     };
   }
 
-  /** Whether this home is what joining a network with this phrase makes, before it applies at the PKG. */
+  /** Whether this home was created from this network file and phrase, and has not applied at the PKG yet. */
   isOf({ networkFile, phrase }: { readonly networkFile: string; readonly phrase?: string }): boolean {
     const { applicationId, networkSigner } = this.#identity;
     const isSamePerson = phrase === undefined || parsePhrase(phrase) === this.phrase;
@@ -200,8 +198,8 @@ export class Participant {
   }
 
   /**
-   * Looks for a newer network file and puts it into the home, which then has to be opened again. Gives whether there was one.
-   * @param isNeeded waits for slow services; otherwise work that needs no network is not held up
+   * Looks for a newer network file and stores it. If this returns true, the caller must reopen the home.
+   * @param isNeeded whether to wait for slow services, which would delay offline work
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
@@ -247,15 +245,12 @@ export class Participant {
     return this.#firstFiles;
   }
 
-  /**
-   * Fetches the circuits and proving keys of the network, so that proving needs no network later. What is here already is not fetched again.
-   * @throws AppError those of the download
-   */
+  /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError those of the download */
   async fetchProvingFiles(transfer: TransferOptions): Promise<void> {
     for (const circuit of Object.keys(this.network.markets.at(-1)?.circuits ?? {})) await this.#filesOf(circuit, transfer);
   }
 
-  /** The files that prove readings, if they are here. */
+  /** The proving files for readings, if they are already downloaded. */
   async filesForReadings(): Promise<ProvingFiles | undefined> {
     const here = { signal: AbortSignal.timeout(1000) };
     return this.#filesOf('readings', here).catch((error: unknown) => {
@@ -270,23 +265,22 @@ export class Participant {
     const answers = (service: { info(): Promise<unknown> }) =>
       service.info().then(
         () => true,
-        () => false, // why it does not answer is told by the steps that need it
+        () => false, // the steps that need the service report the reason
       );
     return { pkg: await answers(this.#pkgClient), proxies: await Promise.all(this.#proxyClients.map(answers)) };
   }
 
-  /** What the home knows of its application. */
+  /** The application as stored in the home. */
   get applied(): { readonly applicationId: Hex | null; readonly roles: number } {
     const { applicationId, roles } = this.#identity;
     return { applicationId, roles };
   }
 
-  /** All records whose names begin with `prefix`. One that cannot be read does not hide the others. */
+  /** All records whose names begin with `prefix`. Unreadable records are reported and skipped. */
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]> {
     return recordsIn(this.documents, prefix, schema, this.#onUnreadable);
   }
 
-  /** Removes a document of the home for good. */
   removeDocument(name: string): Promise<void> {
     return this.#store.remove(name);
   }
@@ -301,7 +295,7 @@ export class Participant {
     return this.#store.folder;
   }
 
-  /** Where received data of version 2 is, once it is whole. */
+  /** The folder of completely received data of version 2. */
   receivedFolder(offerId: string): string {
     return datasetPaths.received(this.home, offerId);
   }
@@ -330,17 +324,17 @@ export class Participant {
     return status;
   }
 
-  /** What has become of the application. */
+  /** Asks the PKG for the status of the application. */
   async application(): Promise<ApplicationStatus> {
     return this.#pkgClient.application(this.#applicant(), this.#applicationId());
   }
 
-  /** Has a batch of fresh pseudonyms enrolled by the PKG, and records each on chain. Needs an approved application. */
+  /** Enrols a batch of fresh pseudonyms at the PKG and records them on chain. Needs an approved application. */
   enrol(count = ENROLMENT_BATCH): Promise<void> {
     return this.#enrolling(() => this.#enrol(count));
   }
 
-  /** Enrols the first batch, unless there are pseudonyms already. Gives whether it did. */
+  /** Enrols the first batch. Returns false if there are pseudonyms already. */
   enrolFirst(): Promise<boolean> {
     return this.#enrolling(async () => {
       if (this.pseudonyms.length > 0) return false;
@@ -384,7 +378,7 @@ export class Participant {
     }
   }
 
-  /** Refuses, before anything is proved, what the contracts would refuse after. @throws AppError `IDENTITY_NOT_LIVE` */
+  /** Checks the enrolment early, so no time is spent on a proof that the contracts would refuse. @throws AppError `IDENTITY_NOT_LIVE` */
   async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
     const { address } = this.keysOf(pseudonymIndex).account;
     const entity = await this.chain.entity(address);
@@ -395,7 +389,7 @@ export class Participant {
       {
         what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or no longer.`,
         consequence: 'Nothing was proved and nothing was sent.',
-        remedy: say`Use a pseudonym that is enrolled as ${roleWords[role]}, or have one enrolled by the PKG's operator.`,
+        remedy: say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
       },
       { data: { pseudonym: address, role } },
     );
@@ -406,12 +400,12 @@ export class Participant {
     return (await this.#credits(address)).reduce((sum, { wei }) => sum + wei, 0n);
   }
 
-  /** Pays out what the markets have credited to `account`, to any address. Each call is a payment of its own. Gives the last transaction. */
+  /** Pays the balance of `account` at all markets to an address. Each call is a new payment. Returns the last transaction. */
   async withdraw(account: ChainAccount, to: string): Promise<FinalTransaction> {
     const credits = await this.#credits(account.address);
     const held = credits.filter(({ wei }) => wei > 0n);
     const payments = [];
-    // Where nothing is held, the newest market says so.
+    // If no market has a balance, call the newest one to get its error.
     for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
       payments.push(
         await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
@@ -419,7 +413,7 @@ export class Participant {
     return payments.at(-1) as FinalTransaction;
   }
 
-  /** The newest market first. That of version 1 keeps what it had credited before the network was upgraded. */
+  /** Balances by market, newest first. The market of version 1 still holds balances from before the upgrade. */
   async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
     const { markets, contracts } = this.network;
     const credits = [];
@@ -430,7 +424,7 @@ export class Participant {
     return credits;
   }
 
-  /** Forgets the keys, ends the prover and lets others use the home. */
+  /** Forgets the keys, stops the prover and releases the home's lock. */
   async close(): Promise<void> {
     await this.prover.close();
     this.#sender.provider.destroy();

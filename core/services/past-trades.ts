@@ -1,4 +1,4 @@
-/** How earlier offers on the market have ended. Everybody can read this from the chain. */
+/** Counts the outcomes of earlier offers, from public data on the chain. */
 import type { Hex } from '../base/bytes.ts';
 import type { TradeReader } from '../sharing/trade/market.ts';
 
@@ -6,11 +6,11 @@ export interface PastTrades {
   readonly paid: number;
   /** Pseudonyms that paid. One person may have several. */
   readonly buyers: number;
-  /** Sales in which the judge found other data than was recorded. */
+  /** Sales in which the judge found that the data differed from its record. */
   readonly atFault: number;
 }
 
-/** Of one owner's pseudonym, or of one request. */
+/** Counts for one owner's pseudonym, or for one request. */
 export async function pastTrades(trade: TradeReader, filter: { readonly owner: Hex } | { readonly requestId: Hex }): Promise<PastTrades> {
   const buyers: Hex[] = [];
   let atFault = 0;

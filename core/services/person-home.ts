@@ -1,6 +1,6 @@
 /**
- * What the home of a person holds, for whoever only looks into it. What its work needs, such as chain, services and proofs, takes ten times as
- * long to load: participant-home.ts.
+ * Reads a person's home without loading the code for chain, services and proofs. participant-home.ts includes that code and takes ten
+ * times as long to load.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -28,12 +28,12 @@ export const identitySchema = z.strictObject({
 });
 export type Identity = z.infer<typeof identitySchema>;
 
-/** What an opened home holds. @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
+/** @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
 export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network }> {
   const documents = homeDocuments(store);
-  // The identity is written last: a home without one is of a service, or its owner has not joined to the end.
+  // The identity is written last. If it is missing, the home belongs to a service or joining was interrupted.
   const identity = await documents.load(identityDocument, identitySchema);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {
@@ -53,7 +53,7 @@ export async function readHome(
   return { documents, identity, network };
 }
 
-/** All records whose names begin with `prefix`. One that cannot be read does not hide the others. */
+/** All records whose names begin with `prefix`. Unreadable records are reported and skipped. */
 export async function recordsIn<Record>(
   documents: Documents,
   prefix: string,

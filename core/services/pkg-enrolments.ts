@@ -1,6 +1,6 @@
 /**
- * The persons at a PKG (paper section 6.1): they apply under their real names, its operator decides, and the PKG
- * enrols the pseudonyms of whom it approved.
+ * Enrolment at the PKG (paper section 6.1). People apply under their real names, and the operator decides. The PKG then enrols the
+ * pseudonyms of approved applicants.
  */
 import { verifyTypedData } from 'ethers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -45,7 +45,7 @@ interface EnrolmentsOptions {
   /** Signs enrolments. */
   readonly account: PkgAuthority['enrolmentAccount'];
   readonly domain: ReturnType<typeof contractDomain>;
-  /** Refuses whoever is not the operator. */
+  /** Throws unless the operator signed the request. */
   readonly requireOperator: (request: FastifyRequest) => Promise<void>;
   readonly authentication: RequestAuthentication;
   readonly applicationLimiter: RateLimiter;
@@ -124,7 +124,7 @@ export class PkgEnrolments {
         if (existing.name === name && existing.contact === contact) return statusOf(existing);
         throw new AppError('PKG_APPLICATION_EXISTS', {
           what: 'There is an application with this key already, with another name or contact.',
-          consequence: 'The first application stands as it is.',
+          consequence: 'The first application is unchanged.',
           remedy: "Ask the PKG's operator to refuse it, then apply with a new key.",
         });
       }
@@ -133,7 +133,7 @@ export class PkgEnrolments {
         throw new AppError('PKG_APPLICATIONS_FULL', {
           what: 'The PKG takes no more applications.',
           consequence: 'Your application was not kept.',
-          remedy: 'Ask its operator to decide those that wait, and apply again later.',
+          remedy: 'Ask its operator to decide the pending applications, and apply again later.',
         });
       const application: Application = {
         version: 1,
@@ -165,7 +165,7 @@ export class PkgEnrolments {
     return application;
   }
 
-  /** The application, if the signer is its applicant: to anybody else it does not exist. */
+  /** Returns the application to its applicant only. Other signers cannot learn that it exists. */
   #ownApplication(id: string, applicantKey: Hex): Application {
     const application = this.#applicationNamed(id);
     return application.applicantKey === applicantKey ? application : this.#applicationNamed('');
@@ -194,7 +194,7 @@ export class PkgEnrolments {
     return applications.exclusively(async () => {
       const application = this.#applicationNamed(id);
       const state = ({ approve: 'approved', refuse: 'refused', revoke: 'revoked' } as const)[outcome];
-      // Who is refused or revoked can be approved later: what was asked for stays known.
+      // Keep the requested roles, because a refused or revoked applicant can be approved later.
       const decided: Application = { ...application, state, reason, roles: outcome === 'approve' ? roles : application.roles };
       await applications.save(decided);
       log({ event: 'application-decided', data: { applicationId: decided.applicationId, state } });
@@ -206,7 +206,7 @@ export class PkgEnrolments {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { applicationId, pseudonyms } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
-    // Before the proofs of possession, which cost a millisecond each: anybody can sign as an applicant.
+    // Anybody can sign as an applicant, so check this before the proofs of possession, which cost a millisecond each.
     this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {
@@ -240,11 +240,11 @@ export class PkgEnrolments {
     try {
       signer = verifyTypedData(domain, possessionTypes, { ...pseudonym, applicant: applicantKey }, possession).toLowerCase();
     } catch {
-      signer = ''; // ethers throws for a signature that no key can have made
+      signer = ''; // ethers throws on a malformed signature
     }
     if (signer !== pseudonym.pseudonym)
       throw new AppError('PKG_POSSESSION_UNPROVEN', {
-        what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} does not hold.`,
+        what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} is invalid.`,
         consequence: 'No pseudonym of this request was enrolled.',
         remedy: 'Sign the keys and roles of the pseudonym with its own chain key.',
       });
@@ -263,7 +263,7 @@ export class PkgEnrolments {
       throw new AppError('PKG_ROLES_NOT_APPROVED', {
         what: 'A pseudonym asks for a role that was not approved for you.',
         consequence: 'No pseudonym of this request was enrolled.',
-        remedy: "Ask for the approved roles only, or have the PKG's operator approve more.",
+        remedy: 'Ask for the approved roles only, or ask the operator to approve more.',
       });
   }
 
@@ -272,7 +272,7 @@ export class PkgEnrolments {
     return { enrolment, signature: (await account.signTypedData(domain, enrolmentTypes, enrolment)) as Hex };
   }
 
-  /** For the operator only: the pseudonyms of one person, side by side, are what pseudonyms are to hide. */
+  /** For the operator only, because the list links the pseudonyms of one person. */
   async #signRevocations(): Promise<RevocationList> {
     const { applications, account, domain } = this.#options;
     const revoked = applications.all().filter(({ state }) => state === 'revoked');
@@ -306,7 +306,7 @@ function unknownKey(reason: Sentence): AppError {
   });
 }
 
-/** The earlier enrolment, if it says the same and has at least half of its time left: a repeated request changes nothing. */
+/** Returns the earlier enrolment if it matches and has at least half of its lifetime left. This makes the request idempotent. */
 function reusable(
   earlier: SignedEnrolment | undefined,
   wanted: Pseudonym,

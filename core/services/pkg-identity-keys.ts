@@ -1,8 +1,7 @@
 /**
- * The identity keys that a PKG issues (paper section 6.2).
- *
- * Invariant: a key leaves only sealed for the pseudonym that the identity names, and only when the final
- * chain says that this pseudonym owns the id. The issuance is on disk before the key leaves.
+ * Issues identity keys at the PKG (paper section 6.2).
+ * Invariant: a key is sent only if the final chain shows that the identity's pseudonym owns the id. The key is encrypted for that
+ * pseudonym, and the issuance is saved to disk first.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -48,7 +47,7 @@ export class PkgIdentityKeys {
     app.post('/v1/identity-keys', async (request) => this.#issue(request));
   }
 
-  /** Keys under parameters that the chain does not name would open nothing; checked until the chain has answered once. */
+  /** Checks that the chain names our public parameters, because our keys would be useless otherwise. One successful check is enough. */
   async confirmParameters(): Promise<void> {
     if (this.#parametersConfirmed) return;
     const { chain, authority } = this.#options;
@@ -57,7 +56,7 @@ export class PkgIdentityKeys {
       throw new AppError(
         'PKG_PARAMETERS_MISMATCH',
         {
-          what: "The chain names other public parameters than those of this PKG's master secret.",
+          what: 'The public parameters on the chain do not match the master secret of this PKG.',
           consequence: 'No key is issued: it would open nothing. The master secret was not touched.',
           remedy: 'Start the PKG with the home and the network file that belong together.',
         },
@@ -73,11 +72,11 @@ export class PkgIdentityKeys {
     const identity = this.#identityOfNetwork(text);
     if (identity.pseudonym !== entity.pseudonym)
       throw new AppError('PKG_IDENTITY_NOT_YOURS', {
-        what: 'The identity names another pseudonym than the one that signed.',
+        what: 'The pseudonym in the identity is not the one that signed.',
         consequence: 'No key was issued.',
         remedy: 'Sign with the pseudonym in the identity.',
       });
-    // What was sold is owed, whatever becomes of the buyer.
+    // A buyer keeps the right to bought data, even after a revocation.
     const isSale = identity.kind === 'receive' && this.#markets().includes(identity.contract);
     if (!isSale && entity.revoked) throw enrolmentRevoked();
     if (!isSale && applications.byPseudonym(entity.pseudonym)?.state === 'revoked')
@@ -120,7 +119,7 @@ export class PkgIdentityKeys {
     const contracts = identity.kind === 'dataset' ? [network.dataRecords] : [network.sharingMarket, ...this.#markets()];
     if (identity.chainId !== network.chainId || !contracts.includes(identity.contract))
       throw new AppError('PKG_IDENTITY_OTHER_NETWORK', {
-        what: 'The identity names another chain or contract than those of this network.',
+        what: 'The chain or contract in the identity does not belong to this network.',
         consequence: 'No key was issued.',
         remedy: 'Use the PKG of the network that the identity names.',
       });

@@ -1,4 +1,4 @@
-/** What the operator asks the judge over HTTP. An answer may take minutes: whoever asks again gets it once it is there. */
+/** The operator's HTTP routes to the judge. An answer may take minutes, so the client polls for it. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../adapters/http/http-service.ts';
 import {
@@ -10,10 +10,9 @@ import {
 } from '../sharing/trade/messages.ts';
 import type { Judge } from './judge.ts';
 
-/** Answers are told for this long. */
+/** How long a finished answer is kept. */
 const TOLD_MS = 10 * 60 * 1000;
 
-/** Adds the routes. */
 export function addJudgements(app: FastifyInstance, judge: Judge, requireOperator: (request: FastifyRequest) => Promise<void>): void {
   const judgements = new SlowAnswers<NonNullable<JudgementAnswer['judgement']>>();
   const comparisons = new SlowAnswers<NonNullable<ComparisonAnswer['comparison']>>();
@@ -30,11 +29,11 @@ export function addJudgements(app: FastifyInstance, judge: Judge, requireOperato
   });
 }
 
-/** Answers that are being made, or were made a while ago. */
+/** A cache of pending and recent answers. */
 class SlowAnswers<Answer> {
   readonly #asked = new Map<string, { result?: Answer; error?: unknown }>();
 
-  /** The answer, or null while it is being made. @throws what the work threw */
+  /** Returns the answer, or null while it is pending. @throws the error of `work` */
   ask(name: string, work: () => Promise<Answer>): Answer | null {
     const known = this.#asked.get(name) ?? this.#begin(name, work);
     if (known.error === undefined) return known.result ?? null;

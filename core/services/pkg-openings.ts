@@ -1,7 +1,6 @@
 /**
- * What a PKG opens for the buyer of a sold offer, if too few proxies serve (docs/trade.md).
- *
- * Invariant: only the header that the final chain records for the sold dataset is opened, and only for its buyer.
+ * The PKG opens a dataset's header for the buyer if too few proxies deliver (docs/trade.md).
+ * Invariant: it opens only the header that the final chain records for the sold dataset, and only for its buyer.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../adapters/http/http-service.ts';
@@ -31,7 +30,6 @@ interface OpeningsOptions {
   readonly log: ServiceLog;
 }
 
-/** Adds the route. */
 export function addOpenings(app: FastifyInstance, options: OpeningsOptions): void {
   app.post('/v2/openings', async (request) => ({ version: tradeMessagesVersion, box: await open(request, options) }));
 }

@@ -1,8 +1,7 @@
 /**
- * What the PKG keeps: the master secret and the enrolment account, the list of real persons and their
- * pseudonyms (both sealed), and the log of issued identity keys.
- *
- * Invariant: real names are in sealed documents only: not in the database, the log, or any error.
+ * The PKG's stored state. Sealed documents hold its secrets and the members with their pseudonyms. A database logs the issued identity
+ * keys.
+ * Invariant: real names appear only in sealed documents, never in the database, the log or an error.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
@@ -40,7 +39,7 @@ const applicationSchema = z.strictObject({
 /** One person at the PKG, with the pseudonyms enrolled for it. */
 export type Application = z.infer<typeof applicationSchema>;
 
-/** The PKG's secrets and what it publishes of them. */
+/** The PKG's secrets and their public counterparts. */
 export interface PkgAuthority {
   readonly masterSecret: MasterSecret;
   readonly publicParameters: PublicParameters;
@@ -49,7 +48,7 @@ export interface PkgAuthority {
   readonly enrolmentAccount: Wallet;
 }
 
-/** Opens the PKG's secrets; the first time, makes them (Setup) and seals them before anything is published. */
+/** Loads the PKG's secrets. The first call generates them (Setup) and seals them before anything is published. */
 export async function openPkgAuthority(documents: Documents, engine: PairingEngine, random: Random): Promise<PkgAuthority> {
   let stored = await documents.load(authorityDocument, authoritySchema);
   if (stored === undefined) {
@@ -96,7 +95,7 @@ export class Applications {
     return [...this.#byId.values()].sort((left, right) => left.submittedAtMs - right.submittedAtMs);
   }
 
-  /** How many wait for the operator. */
+  /** The number of pending applications. */
   waiting(): number {
     let count = 0;
     for (const { state } of this.#byId.values()) if (state === 'pending') count++;
@@ -117,14 +116,14 @@ export class Applications {
     return id === undefined ? undefined : this.#byId.get(id);
   }
 
-  /** Runs `change` alone; nothing else changes the list meanwhile. */
+  /** Runs `change` with exclusive access to the list. */
   exclusively<Result>(change: () => Promise<Result>): Promise<Result> {
     const run = this.#last.then(change);
     this.#last = run.catch(() => undefined); // the failure reaches the caller through `run`
     return run;
   }
 
-  /** Seals the application; it counts once this has returned. */
+  /** Seals and stores the application. It takes effect when this returns. */
   async save(application: Application): Promise<void> {
     await this.#documents.save(`${applicationPrefix}${application.applicationId.slice(2)}`, applicationSchema, application);
     this.#index(application);

@@ -1,6 +1,6 @@
 /**
- * The PKG as a service over HTTP (paper sections 6.1 and 6.2; docs/formats.md, "PKG over HTTP"): enrols the
- * pseudonyms of persons that its operator approved (pkg-enrolments.ts), and issues identity keys (pkg-identity-keys.ts).
+ * The PKG's HTTP service (paper sections 6.1 and 6.2; docs/formats.md, "PKG over HTTP"). It enrols pseudonyms (pkg-enrolments.ts) and
+ * issues identity keys (pkg-identity-keys.ts).
  */
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
@@ -37,7 +37,7 @@ import { RequestAuthentication } from './request-authentication.ts';
 
 interface PkgLimits extends EnrolmentLimits {
   readonly signerRate: RateLimit;
-  /** New applications of one network address: whoever applies has no name yet to be limited by. */
+  /** Limits new applications by IP address, because an applicant has no identity yet. */
   readonly applicationRate: RateLimit;
 }
 
@@ -63,14 +63,14 @@ export interface PkgConfig {
     readonly dataRecords: Hex;
     readonly sharingMarket: Hex;
   };
-  /** Where the network trades by version 2. */
+  /** Set if the network has a market of version 2. */
   readonly sales?: Pick<JudgeOptions, 'trade' | 'sender' | 'coinsOf' | 'certificateAuthority'>;
   /** Ed25519 public key of the operator, who decides applications. */
   readonly operatorKey: Hex;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Text of the signed network file, for those who have an older one. */
+  /** Text of the signed network file, served to clients that have an older one. */
   readonly networkFile?: () => string;
   readonly limits?: Partial<PkgLimits>;
   readonly httpLimits?: Partial<HttpLimits>;
@@ -94,7 +94,7 @@ const statuses = {
   PKG_HEADER_NOT_OPENED: 422,
 };
 
-/** Starts the PKG. Refuses by AppError what keeps it from running (port, home, parameters that the chain does not name). */
+/** Starts the PKG. @throws AppError if the port or the home is unusable, or the chain names other public parameters */
 export async function startPkg(config: PkgConfig): Promise<RunningService> {
   const database = openServiceDatabase(config.home, 'pkg.sqlite', [`${replayStoreSchema}; ${issuanceSchema}`]);
   try {

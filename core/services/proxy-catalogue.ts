@@ -30,7 +30,7 @@ CREATE TABLE terms (
   text TEXT NOT NULL
 ) STRICT`;
 
-/** Each limit holds for entries, and again for texts of terms. */
+/** Each limit applies separately to entries and to terms of use. */
 export interface CatalogueLimits {
   readonly ownerEntriesMax: number;
   readonly totalEntriesMax: number;
@@ -78,12 +78,12 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptio
     throw new AppError('PROXY_TERMS_UNKNOWN', {
       what: 'These terms of use are not stored here.',
       consequence: 'Nothing was changed.',
-      remedy: 'Try again later. If this stays, tell the operator of the network.',
+      remedy: 'Try again later. If the problem persists, tell the operator of the network.',
     });
   });
 }
 
-/** Only its owner lists a dataset. Any member may forward that the owner took an entry back. */
+/** Only the owner can list a dataset. Any member may forward the owner's withdrawal of an entry. */
 async function entryIn(
   { chain, network, authenticateOwner, authenticateParty }: CatalogueOptions,
   request: FastifyRequest,

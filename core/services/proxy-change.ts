@@ -63,7 +63,7 @@ export async function changeProxies(home: string, lock: DocumentLock, change: Pr
   }
 }
 
-/** Proxies and threshold of the next market; null if the newest market has them. @throws AppError `NETWORK_PLAN_INVALID` */
+/** Proxies and threshold of the next market; null if nothing changes. @throws AppError `NETWORK_PLAN_INVALID` */
 export function nextProxies({ network, signer }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
   const { retire, threshold = network.threshold } = change;
   const known: ProxyFile['proxy'][] = proxiesOfAll(network.markets);
@@ -85,10 +85,10 @@ export function nextProxies({ network, signer }: SignedNetwork, change: ProxyCha
   }
   const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
   if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
-  if (staying.length > 32) refuse(say`A network has 1 to 32 proxies.`);
-  if (threshold < 1) refuse(say`The threshold lies between 1 and the number of proxies.`);
+  if (staying.length > 32) refuse(say`A network has 1 to 32 storage nodes.`);
+  if (threshold < 1) refuse(say`The threshold lies between 1 and the number of storage nodes.`);
   if (staying.length < 2 * threshold - 1)
-    refuse(say`With the threshold ${threshold}, a network has at least ${2 * threshold - 1} proxies.`);
+    refuse(say`With the threshold ${threshold}, a network has at least ${2 * threshold - 1} storage nodes.`);
   if (network.markets.length >= MARKETS_MAX) refuse(say`A network has at most ${MARKETS_MAX} markets.`);
   return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
 }
@@ -103,7 +103,7 @@ async function requireAnswering(network: Network, { proxies }: ProxyGroup, chang
   }
 }
 
-/** Gives the signed file. Verifier and circuits stay, so the proofs of readings that owners have kept hold on the new market. */
+/** Returns the signed file. Verifier and circuits do not change, so owners' stored proofs of readings are valid on the new market. */
 async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, operator: HomeStore): Promise<string> {
   const content = (JSON.parse(text) as { network: NetworkContent }).network;
   const newest = network.markets.at(-1);
@@ -123,7 +123,7 @@ async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, oper
   }
 }
 
-/** Waits until the running services have this file. Gives the addresses of those that do not answer, or still have an older one. */
+/** Waits until the running services have this file. Returns the addresses of services that are offline or still have an older file. */
 export async function servicesBehind(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);
   const behind = [network.pkg, ...network.proxies].map(async (service) => {

@@ -5,7 +5,7 @@ import { systemRandom } from '../adapters/system/system-random.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { Network, NetworkProxy } from '../sharing/network-file.ts';
 
-/** Without `keys` they ask only what needs no signature. */
+/** Without `keys`, the clients can send only unsigned requests. */
 export function proxyClients(network: Network, proxies: readonly NetworkProxy[], keys?: PseudonymKeys): ProxyClient[] {
   const signing = keys && { signer: { keyId: keys.account.address, key: keys.requestKey } };
   return proxies.map(

@@ -1,4 +1,4 @@
-/** Makes the home of a proxy that is to join a network, and `proxy.json`, which tells the operator who it is. */
+/** Creates the home of a new proxy, and the `proxy.json` with which the operator adds it to a network. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -23,7 +23,7 @@ import { openProxyKeys } from './proxy-state.ts';
 import { type ServicePlace, writeServiceDescription } from './service-home.ts';
 import { requireUpgraded } from './trade-tools.ts';
 
-/** What `proxy.json` holds. Nothing in it is secret. */
+/** The content of `proxy.json`. Nothing in it is secret. */
 export const proxyFileSchema = z.object({
   version: z.literal(1),
   networkSigner: hexOfLength(32),
@@ -41,7 +41,7 @@ interface ProxyPlan {
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
 }
 
-/** An interrupted creation goes on. @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`, `SERVICE_*` */
+/** Resumes an interrupted creation. @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`, `SERVICE_*` */
 export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   const { home, lock, networkFile } = plan;
   const known = readNetworkFile(networkFile);
@@ -61,7 +61,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     const keys = { signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address };
     const file: ProxyFile = { version: 1, networkSigner: known.signer, proxy: { url, ...keys, ...trusted } };
     await writeFileAtomically(join(home, 'proxy.json'), utf8(`${JSON.stringify(file, null, 2)}\n`));
-    // Last: without it the folder is no home of a service.
+    // Written last, because it marks the home as complete.
     await writeServiceDescription(home, { version: 1, service: 'proxy', listen, artifactsFolder: 'artifacts' });
     return file;
   } finally {
@@ -80,7 +80,7 @@ function placeOf({ port, reach }: ProxyPlan): ServicePlace {
   return { host: '0.0.0.0', port, publicHosts: [address.host], tls: reach.tls ?? 'sealed' };
 }
 
-/** Whether the home holds nothing but what this module writes before `service.json`. */
+/** Whether the home holds only the files that this module writes before `service.json`. */
 function isUnfinishedProxy(home: string): boolean {
   const sealed = ['home-key', 'proxy-keys', 'proxy-account', 'certificate'].map((name) => `${name}.sealed`);
   const written = [...sealed, 'network.json', 'proxy.json', 'artifacts'];

@@ -1,12 +1,7 @@
 /**
  * Grants and fragments of version 1 at a proxy (paper, section 6.8).
- *
- * Invariants: a share is kept only if it is the one behind the grant whose hash is on the final chain; a
- * fragment is made only for the offer's consumer, only of the header that the chain names, and only while
- * the chain says that the grant is live; a share of a grant that is over is deleted, and the proxy signs that it is.
- *
- * Fragments are made on the event loop: with the fast engine one takes about ten milliseconds of processor
- * time, and the limit of requests in flight bounds how many wait for it.
+ * Invariants: a share is stored only if it matches the grant on the final chain. A fragment is made only for the offer's buyer, from
+ * the recorded header, while the grant is live. After the grant ends, the proxy deletes the share and signs a receipt.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -46,7 +41,7 @@ interface GrantsOptions {
   readonly keys: ProxyKeys;
   readonly clock: Clock;
   readonly log: ServiceLog;
-  /** Any pseudonym, also one whose enrolment has expired: what an offer on chain binds outlives an enrolment. */
+  /** Accepts expired pseudonyms too, because a recorded offer outlives an enrolment. */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
@@ -61,7 +56,7 @@ interface GrantRow {
   readonly receipt: string | null;
 }
 
-/** What a proxy keeps of one offer: a share that serves, one whose time is over, or only the receipt of its deletion. */
+/** The proxy's record of one offer: a live share, an expired share, or only a deletion receipt. */
 interface KeptGrant {
   readonly offerId: string;
   readonly state: 'live' | 'ended' | 'deleted';
@@ -76,10 +71,10 @@ export interface GrantStorage {
   readonly grants: readonly KeptGrant[];
 }
 
-/** Grants that the operator is shown. */
+/** Limit of the list that the operator sees. */
 const listedGrantsMax = 1000;
 
-/** States of an offer from which no grant comes back. */
+/** Offer states that end a grant permanently. */
 const endedStates: readonly OfferState[] = ['refunded', 'expired', 'revoked'];
 
 export class ProxyGrants {
@@ -103,7 +98,7 @@ export class ProxyGrants {
     app.post('/v1/fragments', async (request) => this.#fragment(request));
   }
 
-  /** What is kept here, by the proxy's own clock: the chain is not asked, so a grant that was revoked there shows when its share is deleted. */
+  /** Lists the stored grants without asking the chain. A revoked grant therefore looks live until it expires or its share is deleted. */
   storage(): GrantStorage {
     const { database, clock } = this.#options;
     const nowSeconds = Math.floor(clock.nowMs() / 1000);
@@ -119,7 +114,7 @@ export class ProxyGrants {
     return { headers: this.#options.headers.count, grants };
   }
 
-  /** Deletes every share whose grant is over, by time or by the chain. Shares of which the chain does not tell stay. */
+  /** Deletes the shares of grants that have expired or ended on chain. A share is kept if the chain gives no answer about it. */
   async deleteEnded(): Promise<void> {
     const { database, log } = this.#options;
     const rows = database.prepare('SELECT * FROM share_grant WHERE share_box IS NOT NULL').all() as unknown as GrantRow[];
@@ -135,7 +130,7 @@ export class ProxyGrants {
     }
   }
 
-  /** Deletes shares whose time is over by the clock alone, so that a proxy that runs for long keeps none of them. */
+  /** Deletes expired shares by the local clock alone, so they do not pile up in a long-running proxy. */
   #deleteExpired(): void {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000);
     const rows = this.#options.database
@@ -149,12 +144,12 @@ export class ProxyGrants {
     const owner = await this.#options.authenticateParty(request);
     this.#deleteExpired();
     const body = readJsonBody(bodyBytes(request), grantRequestSchema);
-    const context = decoded(say`grant context`, () => decodeGrantContext(fromHex(body.context)));
-    if (context.offerId.toString() !== offerName) throw grantRefused(say`it is for another offer than the address names`);
+    const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
+    if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the one in the address`);
     const offer = await this.#requireOffer(context.offerId);
     await this.#requireContext(context, offer, owner);
-    // Not before the offer is known to be the signer's: reading the points of a grant takes a tenth of a second.
-    const grant = decoded(say`grant`, () => decodeGrant(engine, fromHex(body.grant)));
+    // Decoding a grant's points takes about 100 ms, so the ownership check comes first.
+    const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const recorded = await this.#requireRecorded(context, grant);
     if (this.#isEnded(offer, recorded) || !recorded.live) throw grantNotLive();
     await this.#options.shares.requireShare(context, grant, fromHex(body.shareBox));
@@ -168,7 +163,7 @@ export class ProxyGrants {
         offerName,
         owner.pseudonym,
         recorded.grantHash,
-        // The contract's number may be larger than SQLite's integers; no such time comes.
+        // The contract's value may overflow SQLite's integers. The capped time is never reached.
         Math.min(Number(recorded.liveUntil), Number.MAX_SAFE_INTEGER),
         fromHex(body.grant),
         fromHex(body.context),
@@ -176,8 +171,8 @@ export class ProxyGrants {
       );
     if (stored.changes === 0)
       throw new AppError('PROXY_SHARE_DELETED', {
-        what: 'The proxy has deleted its share of this offer and signed that it did.',
-        consequence: 'It does not keep the share again.',
+        what: 'The storage node has deleted its key share of this offer, and signed a receipt for that.',
+        consequence: 'It does not accept the key share again.',
         remedy: 'Make a new offer if the data is to be shared again.',
       });
     log({ event: 'share-kept', data: { offerId: offerName } });
@@ -189,18 +184,18 @@ export class ProxyGrants {
     return offer;
   }
 
-  /** The grant context has to say what the chain says: who grants which dataset's one header to whom. */
+  /** Checks owner, dataset, header and receiver of the grant context against the chain. */
   async #requireContext(context: GrantContext, offer: ChainOffer, owner: ChainEntity): Promise<void> {
     const { chain, network } = this.#options;
     const { chainId, dataRecords, sharingMarket } = network;
-    if (context.chainId !== chainId || context.contract !== sharingMarket) throw grantRefused(say`it is for another network`);
+    if (context.chainId !== chainId || context.contract !== sharingMarket) throw grantRefused(say`it belongs to another network`);
     if (offer.owner !== owner.pseudonym) throw grantRefused(say`the offer belongs to another owner`);
     const { datasetId } = offer;
     const ownerIdentity = formatIdentity({ kind: 'dataset', chainId, contract: dataRecords, pseudonym: offer.owner, datasetId });
-    if (context.ownerIdentity !== ownerIdentity) throw grantRefused(say`it grants another identity than that of the offer's dataset`);
+    if (context.ownerIdentity !== ownerIdentity) throw grantRefused(say`its key is not for this dataset`);
     const { offerId } = offer;
     const receiverIdentity = formatIdentity({ kind: 'receive', chainId, contract: sharingMarket, pseudonym: offer.consumer, offerId });
-    if (context.receiverIdentity !== receiverIdentity) throw grantRefused(say`it is for another receiver than the offer's consumer`);
+    if (context.receiverIdentity !== receiverIdentity) throw grantRefused(say`its receiver is not the buyer`);
     if ((await chain.dataRecord(datasetId))?.headerHash !== context.headerHash) throw headerNotRecorded();
   }
 
@@ -215,9 +210,11 @@ export class ProxyGrants {
     )
       throw new AppError('PROXY_GRANT_NOT_RECORDED', {
         what:
-          recorded === null ? 'The final chain has no grant for this offer.' : 'The grant does not hash to what the final chain records.',
-        consequence: 'The proxy did not keep the share.',
-        remedy: 'Record the grant first, wait until it is final, and send exactly that grant.',
+          recorded === null
+            ? 'No delivery permission is recorded for this offer.'
+            : 'The delivery permission differs from the recorded one.',
+        consequence: 'The storage node did not keep the key share.',
+        remedy: 'Record the permission first, wait until it is final, and send it unchanged.',
       });
     return recorded;
   }
@@ -231,14 +228,14 @@ export class ProxyGrants {
     const row = this.#options.database.prepare('SELECT * FROM share_grant WHERE offer_id = ?').get(offerName);
     if (row === undefined)
       throw new AppError('PROXY_GRANT_UNKNOWN', {
-        what: 'The proxy has no grant for this offer.',
+        what: 'The storage node has no key share for this offer.',
         consequence: 'It cannot serve the offer.',
-        remedy: 'Wait until the owner has sent the grant to this proxy, or ask the other proxies.',
+        remedy: 'Wait until the owner has sent the key share to this storage node, or ask the other storage nodes.',
       });
     return row as unknown as GrantRow;
   }
 
-  /** What the chain says of a grant that is kept here. */
+  /** The state of a stored grant on the chain. */
   async #standing(row: GrantRow): Promise<{ offer: ChainOffer | null; live: boolean; ended: boolean }> {
     const offerId = BigInt(row.offer_id);
     const { chain } = this.#options;
@@ -263,9 +260,9 @@ export class ProxyGrants {
     const { offer, live, ended } = await this.#standing(row);
     if (offer === null || offer.consumer !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
-        what: 'Fragments of this offer are for its consumer only.',
+        what: 'Fragments of this offer are for its buyer only.',
         consequence: 'No fragment was made.',
-        remedy: 'Sign with the pseudonym that published the requirement.',
+        remedy: 'Sign with the pseudonym that published the request.',
       });
     if (ended) this.#deleteShare(row);
     if (!live || row.share_box === null) throw grantNotLive();
@@ -281,21 +278,21 @@ export class ProxyGrants {
     const row = this.#row(offerName);
     if (row.owner !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_OWNER', {
-        what: 'Only the owner who gave the grant may have its share deleted.',
+        what: 'Only the owner who made the offer may delete its key share.',
         consequence: 'Nothing was deleted.',
         remedy: "Sign with the owner's pseudonym.",
       });
     if (row.receipt !== null) return deletionReceiptSchema.parse(JSON.parse(row.receipt));
     if (!(await this.#standing(row)).ended)
       throw new AppError('PROXY_GRANT_STILL_LIVE', {
-        what: 'On the final chain the grant of this offer is still live.',
-        consequence: 'Nothing was deleted: the consumer may still be owed fragments.',
-        remedy: 'Revoke the grant on chain first, wait until that is final, and ask again.',
+        what: 'The delivery permission of this offer is still valid.',
+        consequence: 'Nothing was deleted: the buyer may still need fragments.',
+        remedy: 'Take the offer back first, wait until that is recorded, and ask again.',
       });
     return this.#deleteShare(row);
   }
 
-  /** Deletes the share for good (the database overwrites what it deletes) and signs that it did. */
+  /** Deletes the share and signs a receipt. The database overwrites deleted data. */
   #deleteShare(row: GrantRow): DeletionReceipt {
     const { database, keys, clock, log } = this.#options;
     if (row.receipt !== null) return deletionReceiptSchema.parse(JSON.parse(row.receipt));
@@ -308,7 +305,7 @@ export class ProxyGrants {
       signature: toHex(signWithRequestKey(keys.signing, deletionStatement(row.grant_hash, deletedAt))),
     };
     database.prepare('UPDATE share_grant SET share_box = NULL, receipt = ? WHERE offer_id = ?').run(JSON.stringify(receipt), row.offer_id);
-    // The write-ahead log still holds the page with the share until it is cut.
+    // The share remains in the write-ahead log until the log is truncated.
     database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
     log({ event: 'share-deleted', data: { offerId: row.offer_id } });
     return receipt;
@@ -317,16 +314,16 @@ export class ProxyGrants {
 
 function grantRefused(reason: Sentence): AppError {
   return new AppError('PROXY_GRANT_REFUSED', {
-    what: say`The proxy does not take this grant: ${reason}.`,
-    consequence: 'The proxy did not keep the share.',
-    remedy: 'Make the grant for the offer as it is on the final chain, and send it again.',
+    what: say`The storage node refuses this offer: ${reason}.`,
+    consequence: 'The storage node did not keep the key share.',
+    remedy: 'Make the key shares for the offer as it is recorded, and send them again.',
   });
 }
 
 function grantNotLive(): AppError {
   return new AppError('PROXY_GRANT_NOT_LIVE', {
-    what: 'On the final chain the grant of this offer is not live: it has ended, was revoked, or the money is on its way back.',
-    consequence: 'The proxy does not transform for it.',
-    remedy: 'Look at the state of the offer; a consumer who paid and got nothing can ask for a refund there.',
+    what: 'This offer cannot be delivered: it has ended, was taken back, or is being refunded.',
+    consequence: 'The storage node does not deliver its data.',
+    remedy: 'Check the state of the offer. A buyer who paid and got nothing can ask for a refund there.',
   });
 }

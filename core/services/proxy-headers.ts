@@ -1,4 +1,4 @@
-/** Headers at a proxy: what receivers open a dataset with, kept under their hash for their owner. */
+/** Stores dataset headers at a proxy, by hash and owner. A receiver needs the header to decrypt a dataset. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { inTransaction } from '../adapters/home/service-database.ts';
@@ -15,7 +15,7 @@ import type { ChainEntity } from '../sharing/chain-reader.ts';
 import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../sharing/proxy-messages.ts';
 
 export interface HeaderLimits {
-  /** Headers that one pseudonym may leave here. */
+  /** Maximum number of headers for one pseudonym. */
   readonly ownerHeadersMax: number;
 }
 
@@ -24,9 +24,9 @@ interface HeadersOptions {
   readonly engine: PairingEngine;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
   readonly limits: HeaderLimits;
-  /** The live owner who signed. */
+  /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Any pseudonym, also one whose enrolment has expired. */
+  /** Accepts any pseudonym, even with an expired enrolment. */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
@@ -70,7 +70,7 @@ export class ProxyHeaders {
       throw new AppError('PROXY_HEADER_NOT_YOURS', {
         what: 'The context of the header names another chain, contract or owner.',
         consequence: 'The header was not stored.',
-        remedy: "Send it with the owner's pseudonym, to a proxy of the dataset's network.",
+        remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
       });
     inTransaction(database, () => {
       const count = database
@@ -78,9 +78,9 @@ export class ProxyHeaders {
         .get(owner.pseudonym, name);
       if (Number((count as { value: number }).value) >= limits.ownerHeadersMax)
         throw new AppError('PROXY_QUOTA_EXCEEDED', {
-          what: say`You have ${limits.ownerHeadersMax} headers at this proxy, which is as many as it keeps.`,
-          consequence: 'The header was not stored; those before it stay.',
-          remedy: 'Use another proxy.',
+          what: say`You have reached the limit of ${limits.ownerHeadersMax} headers at this storage node.`,
+          consequence: 'The header was not stored. Earlier headers are kept.',
+          remedy: 'Use another storage node.',
         });
       database
         .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
@@ -93,9 +93,9 @@ export class ProxyHeaders {
     const row = this.#options.database.prepare('SELECT header, context FROM header WHERE header_hash = ?').get(name);
     if (row === undefined)
       throw new AppError('PROXY_HEADER_UNKNOWN', {
-        what: 'The proxy does not have this header.',
-        consequence: 'Without it the file cannot be opened through this proxy.',
-        remedy: 'Ask another proxy, or ask the owner to send the header.',
+        what: 'The storage node does not have this header.',
+        consequence: 'Without it the file cannot be opened through this storage node.',
+        remedy: 'Ask another storage node, or ask the owner to send the header.',
       });
     const { header, context } = row as unknown as { header: Uint8Array; context: Uint8Array };
     return { version: proxyMessagesVersion, header: toHex(header), context: toHex(context) };
@@ -119,7 +119,7 @@ export function decoded<Value>(name: Sentence, decode: () => Value): Value {
 export function headerNotRecorded(): AppError {
   return new AppError('PROXY_HEADER_NOT_RECORDED', {
     what: 'The header is not the one that the final chain records for the dataset.',
-    consequence: 'The proxy does not transform it.',
+    consequence: 'The storage node does not re-encrypt it.',
     remedy: 'Send the header whose hash is in the data record; a dataset has exactly one.',
   });
 }

@@ -1,8 +1,7 @@
 /**
- * What a proxy does for offers of version 2 (docs/trade.md): it takes header, file and share before the offer, and signs a receipt for them.
- *
- * Invariants: a receipt is signed only when all that the buyer will need is here, and fits the final chain. While it binds, nothing of that is
- * deleted. A fragment is made for the buyer alone, once the sale is final. Time is the chain's: a clock that is wrong here deletes nothing.
+ * Offers of version 2 at a proxy (docs/trade.md). The proxy receives header, file and share before the offer, and signs a receipt.
+ * Invariants: it signs only when all three are stored and match the final chain. It keeps them while the receipt is binding, measured
+ * in chain time. It makes fragments only for the buyer, once the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -38,16 +37,16 @@ interface SalesOptions extends SaleMarket {
   readonly engine: PairingEngine;
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
-  /** Whether the whole file is here for its owner, and as long as the chain says. */
+  /** Whether the complete file is stored for its owner, with the recorded size. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
   readonly keys: ProxyKeys;
   readonly log: ServiceLog;
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Any pseudonym, also one that has expired or was revoked: a sold offer binds all the same. */
+  /** Accepts expired and revoked pseudonyms too, because a sold offer must still be delivered. */
   readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** For each signer, of requests that take much computing. */
+  /** Limits each signer's CPU-heavy requests. */
   readonly heavyLimiter: RateLimiter;
 }
 
@@ -94,7 +93,7 @@ export class ProxySales {
     app.post('/v2/fragments', async (request) => this.#fragment(request));
   }
 
-  /** Deletes the shares of all offers that have ended. Those of which the chain does not tell stay. */
+  /** Deletes the shares of offers that have ended. A share is kept if the chain gives no answer about its offer. */
   async deleteEnded(): Promise<void> {
     const { database, log } = this.#options;
     for (const row of database.prepare('SELECT * FROM sale_grant').all() as unknown as SaleRow[]) {
@@ -106,7 +105,7 @@ export class ProxySales {
         return;
       }
       database.prepare('DELETE FROM sale_grant WHERE offer_id = ?').run(row.offer_id);
-      // The write-ahead log still holds the page with the share until it is cut.
+      // The share remains in the write-ahead log until the log is truncated.
       database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
       log({ event: 'share-deleted', data: { offerId: row.offer_id } });
     }
@@ -125,7 +124,7 @@ export class ProxySales {
       throw new AppError(
         'PROXY_FILE_PROMISED',
         {
-          what: say`The proxy has promised to keep this file for offer ${row.offer_id}, until ${new Date(Number(until) * 1000)} at least.`,
+          what: say`The storage node has promised to keep this file for offer ${row.offer_id}, until ${new Date(Number(until) * 1000)} at least.`,
           consequence: 'Nothing was deleted: a buyer may need it.',
           remedy: 'Take the offer back if it is not sold, or ask again after that time.',
         },
@@ -134,10 +133,10 @@ export class ProxySales {
     }
   }
 
-  /** The second until which a receipt binds this proxy, as far as it is known now; null once it does not. */
+  /** The chain time until which a receipt binds this proxy, as currently known. Null if the obligation has ended. */
   async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
     const { trade } = this.#options;
-    // In this order: an offer that is not sold after its deadline never will be.
+    // Read the time before the offer. An offer that is still unsold after its deadline can never be sold.
     const now = await trade.blockSeconds();
     const offer = await trade.offer(BigInt(offer_id));
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
@@ -151,19 +150,19 @@ export class ProxySales {
   async #keep(request: FastifyRequest, offerName: string): Promise<Hex> {
     const { database, engine, shares, keys, network, trade, log } = this.#options;
     const owner = await this.#options.authenticateOwner(request);
-    takeFromRate(this.#options.heavyLimiter, owner.pseudonym, say`proxy`);
+    takeFromRate(this.#options.heavyLimiter, owner.pseudonym, say`storage node`);
     const body = readJsonBody(bodyBytes(request), saleGrantSchema);
-    const context = decoded(say`grant context`, () => decodeGrantContext(fromHex(body.context)));
-    if (context.offerId.toString() !== offerName) throw refused(say`it is for another offer than the address names`);
+    const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
+    if (context.offerId.toString() !== offerName) throw refused(say`its id differs from the one in the address`);
     const market = this.#marketOf(context);
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
     await requireFreeElsewhere(trade, asked, record.datasetId);
-    // Not before the dataset is known to be the signer's: reading the points of a grant takes a tenth of a second.
-    const grant = decoded(say`grant`, () => decodeGrant(engine, fromHex(body.grant)));
+    // Decoding a grant's points takes about 100 ms, so the ownership check comes first.
+    const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const named = market.proxies.map(({ signingKey }) => signingKey).join();
     if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)
-      throw refused(say`it is not for the proxies of this market`);
+      throw refused(say`it is not for the storage nodes of this market`);
     await this.#requireFiles(record);
     const grantHash = toHex(hashOfGrant(engine, context, grant));
     await this.#requireReplaceable(offerName, grantHash);
@@ -175,7 +174,7 @@ export class ProxySales {
            context = excluded.context, share_box = excluded.share_box`,
       )
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
-    // Only the stored grant protects the file: until now its owner could delete it.
+    // Check again, because the owner could delete the file until the grant was stored.
     await this.#requireFiles(record);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
@@ -186,8 +185,8 @@ export class ProxySales {
     if (market !== undefined) return market;
     throw new AppError('PROXY_MARKET_UNKNOWN', {
       what: 'The storage node does not know the market of this offer yet.',
-      consequence: 'The proxy signed nothing.',
-      remedy: 'Try again later. If this stays, tell the operator of the network.',
+      consequence: 'The storage node signed nothing.',
+      remedy: 'Try again later. If the problem persists, tell the operator of the network.',
     });
   }
 
@@ -199,54 +198,56 @@ export class ProxySales {
     return asked;
   }
 
-  /** The context has to say what the chain says: which dataset of the signer goes to whom. */
+  /** Checks owner, dataset and receiver of the grant context against the chain. */
   async #recordOf(context: GrantContext, asked: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
     const { chain, network } = this.#options;
     const { chainId } = network;
     const { offerId } = context;
-    if (context.chainId !== chainId || context.contract !== asked.market) throw refused(say`it is for another network`);
+    if (context.chainId !== chainId || context.contract !== asked.market) throw refused(say`it belongs to another network`);
     const granted = parseIdentity(context.ownerIdentity);
     if (granted.kind !== 'dataset' || tradeOfferId(asked.requestId, granted.datasetId) !== offerId)
-      throw refused(say`the offer is not one of this dataset for this request`);
+      throw refused(say`its id does not match this dataset and request`);
     const record = await chain.dataRecord(granted.datasetId);
     if (record?.owner !== owner.pseudonym) throw refused(say`the dataset is not recorded for the signer`);
-    if (context.ownerIdentity !== identityOfDataset(network, record))
-      throw refused(say`it grants another identity than that of the dataset`);
+    if (context.ownerIdentity !== identityOfDataset(network, record)) throw refused(say`its key is not for this dataset`);
     const receiver = formatIdentity({ kind: 'receive', chainId, contract: asked.market, pseudonym: asked.buyer, offerId });
-    if (context.receiverIdentity !== receiver) throw refused(say`it is for another receiver than the buyer`);
-    if (context.headerHash !== record.headerHash) throw refused(say`it names another header than the final chain`);
+    if (context.receiverIdentity !== receiver) throw refused(say`its receiver is not the buyer`);
+    if (context.headerHash !== record.headerHash) throw refused(say`its header is not the recorded one`);
     return record;
   }
 
-  /** Header and whole file have to be here. @throws AppError `PROXY_HEADER_UNKNOWN`, `PROXY_FILE_MISSING`, `PROXY_GRANT_REFUSED` */
+  /**
+   * Checks that the header and the complete file are stored.
+   * @throws AppError `PROXY_HEADER_UNKNOWN`, `PROXY_FILE_MISSING`, `PROXY_GRANT_REFUSED`
+   */
   async #requireFiles(record: ChainDataRecord): Promise<void> {
     const { engine, network, headers, hasFile } = this.#options;
     const reading = readHeader(engine, network, record, headers.stored(record.headerHash));
     if (reading.kind !== 'recorded') throw refused(say`the header of the dataset cannot be right: ${reading.reason}`);
     if (await hasFile(record)) return;
     throw new AppError('PROXY_FILE_MISSING', {
-      what: 'The proxy does not have the encrypted file of this dataset.',
+      what: 'The storage node does not have the encrypted file of this dataset.',
       consequence: 'It did not sign for it.',
-      remedy: 'Upload the file to this proxy, and send the grant again.',
+      remedy: 'Upload the file to this storage node, and send the offer again.',
     });
   }
 
-  /** Of an offer that is on the chain, the grant stays as it was offered: the buyer needs this very one. */
+  /** The grant of a recorded offer cannot be replaced, because the buyer needs exactly that grant. */
   async #requireReplaceable(offerName: string, grantHash: Hex): Promise<void> {
     const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerName);
     if (known === undefined || known.grant_hash === grantHash) return;
     const state = (await this.#options.trade.offer(BigInt(offerName)))?.state;
     if (state === undefined || state === 'unsold') return;
-    throw refused(say`the offer is on the chain with another one`);
+    throw refused(say`it is already recorded with another key`);
   }
 
   #row(offerName: string): SaleRow {
     const row = this.#options.database.prepare('SELECT * FROM sale_grant WHERE offer_id = ?').get(offerName);
     if (row !== undefined) return row as unknown as SaleRow;
     throw new AppError('PROXY_GRANT_UNKNOWN', {
-      what: 'The proxy has no grant for this offer.',
+      what: 'The storage node has no key share for this offer.',
       consequence: 'It cannot serve the offer.',
-      remedy: 'Ask the other proxies.',
+      remedy: 'Ask the other storage nodes.',
     });
   }
 
@@ -265,10 +266,10 @@ export class ProxySales {
     if (!isServed(offer, await trade.blockSeconds()))
       throw new AppError('PROXY_OFFER_NOT_SOLD', {
         what: 'On the final chain this offer is not sold, or it was paid more than 30 days ago.',
-        consequence: 'The proxy does not transform for it.',
+        consequence: 'The storage node does not deliver its data.',
         remedy: 'Buy the offer first, and wait until that is final.',
       });
-    takeFromRate(heavyLimiter, caller.pseudonym, say`proxy`);
+    takeFromRate(heavyLimiter, caller.pseudonym, say`storage node`);
     const fragment = await shares.fragment(row);
     log({ event: 'fragment-served', data: { offerId } });
     return fragment;
@@ -277,8 +278,8 @@ export class ProxySales {
 
 function refused(reason: Sentence): AppError {
   return new AppError('PROXY_GRANT_REFUSED', {
-    what: say`The proxy does not take this grant: ${reason}.`,
-    consequence: 'The proxy signed nothing.',
-    remedy: 'Make the grant for the request and the dataset as they are on the final chain, and send it again.',
+    what: say`The storage node refuses this offer: ${reason}.`,
+    consequence: 'The storage node signed nothing.',
+    remedy: 'Make the offer for the request and the dataset as they are recorded, and send it again.',
   });
 }

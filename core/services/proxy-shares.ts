@@ -1,4 +1,4 @@
-/** What a proxy does with the share of a re-encryption key: it opens the box in which the share lies, and makes fragments. */
+/** Decrypts a proxy's share of a re-encryption key from its message box, and makes fragments with it. */
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
@@ -38,23 +38,29 @@ export class ProxyShares {
     this.#options = options;
   }
 
-  /** Refuses a grant of which this proxy's share is not in the box. @throws AppError `PROXY_GRANT_COMMITMENTS`, `PROXY_GRANT_NOT_FOR_ME`, `PROXY_SHARE_REFUSED` */
+  /**
+   * Checks that the box holds this proxy's share of the grant.
+   * @throws AppError `PROXY_GRANT_COMMITMENTS`, `PROXY_GRANT_NOT_FOR_ME`, `PROXY_SHARE_REFUSED`
+   */
   async requireShare(context: GrantContext, grant: Grant, box: Uint8Array): Promise<void> {
     if (!commitmentsAgree(this.#options.engine, grant))
       throw new AppError('PROXY_GRANT_COMMITMENTS', {
-        what: 'The commitments W of the grant lie on no polynomial of the degree that its threshold allows.',
-        consequence: 'Some proxies together would open and others not; the proxy did not keep the share.',
-        remedy: 'Make the grant again with the Vouchsafe app or command line.',
+        what: 'The key shares of this offer do not fit together.',
+        consequence: 'Only some groups of storage nodes could deliver the data, so this node did not keep its share.',
+        remedy: 'Make the offer again with the Vouchsafe app or command line.',
       });
     if ((await this.#open(context, grant, box)) === null)
       throw new AppError('PROXY_SHARE_REFUSED', {
-        what: 'The share is not the one behind the commitment of this proxy in the grant.',
-        consequence: 'The proxy did not keep it and will not serve this offer.',
-        remedy: 'Seal the share of this proxy for its message key, as the network file gives it, and send it again.',
+        what: 'The key share is not the one that the offer names for this storage node.',
+        consequence: 'The storage node did not keep it and will not serve this offer.',
+        remedy: "Encrypt the key share for this storage node's message key from the network file, and send it again.",
       });
   }
 
-  /** The signed fragment of a kept share. @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED` */
+  /**
+   * Makes and signs a fragment from a stored share. It runs on the event loop, and the limit on requests in flight bounds the queue.
+   * @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED`
+   */
   async fragment({ grant_hash: grantHash, encoded_grant, context: encodedContext, share_box }: KeptShare): Promise<SignedFragment> {
     const { engine, parameters, keys, random, headers } = this.#options;
     const context = decodeGrantContext(encodedContext);
@@ -65,9 +71,9 @@ export class ProxyShares {
     const share = await this.#open(context, grant, share_box);
     if (share === null)
       throw new AppError('PROXY_SHARE_DAMAGED', {
-        what: 'The share that the proxy keeps for this offer does not open any more.',
-        consequence: 'No fragment was made; the other proxies are not affected.',
-        remedy: 'Ask the other proxies, or ask the owner to send the share again.',
+        what: 'The storage node cannot decrypt its key share for this offer.',
+        consequence: 'No fragment was made; the other storage nodes are not affected.',
+        remedy: 'Ask the other storage nodes, or ask the owner to send the share again.',
       });
     const fragment = encodeFragment(engine, createFragment(engine, parameters, context, grant, share, header, random));
     const signature = signWithRequestKey(keys.signing, fragmentStatement(grantHash, context.headerHash, fragment));
@@ -81,16 +87,16 @@ export class ProxyShares {
     };
   }
 
-  /** The share in the box, or null unless it is the one that the grant commits to for this proxy. */
+  /** Decrypts the share. Returns null if it does not match the grant's commitment for this proxy. */
   async #open(context: GrantContext, grant: Grant, box: Uint8Array): Promise<ProxyShare | null> {
     const { engine, keys } = this.#options;
     const ownKey = toHex(keys.signing.publicKey);
     const index = grant.proxies.findIndex((key) => toHex(key) === ownKey) + 1;
     if (index === 0)
       throw new AppError('PROXY_GRANT_NOT_FOR_ME', {
-        what: 'The grant does not name this proxy.',
-        consequence: 'The proxy did not keep the share.',
-        remedy: 'Send each share to the proxy that the grant names for it.',
+        what: 'The offer does not name this storage node.',
+        consequence: 'The storage node did not keep the key share.',
+        remedy: 'Send each key share to the storage node that the offer names for it.',
       });
     const plaintext = await openBox(keys.message, proxyShareLabel(context), box);
     if (plaintext === null) return null;

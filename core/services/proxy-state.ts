@@ -1,4 +1,4 @@
-/** The tables of a proxy, and its two keys. Shares are kept in the message boxes in which they came: sealed at rest by the proxy's message key. */
+/** The database tables and keys of a proxy. Shares stay in their message boxes, so the proxy's message key encrypts them at rest. */
 import { z } from 'zod';
 import { fromHex, toHex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -45,7 +45,7 @@ CREATE TABLE share_grant (
 const keysDocument = 'proxy-keys';
 const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
 
-/** Apart from the other keys: homes of version 1 have none. */
+/** A separate document, because homes of version 1 have no account. */
 const accountDocument = 'proxy-account';
 const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
 
@@ -57,7 +57,7 @@ export interface ProxyKeys {
   readonly account: ChainAccount;
 }
 
-/** Opens the proxy's keys; the first time, makes and seals them. */
+/** Loads the proxy's keys. The first call generates and seals them. */
 export async function openProxyKeys(documents: Documents, random: Random): Promise<ProxyKeys> {
   let stored = await documents.load(keysDocument, keysSchema);
   if (stored === undefined) {

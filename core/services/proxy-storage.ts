@@ -1,7 +1,7 @@
 /**
- * Where a proxy keeps its ciphertexts: on its disk or in a bucket (docs/storage-nodes.md). The choice is sealed in its home with the credentials.
- *
- * Invariant: a move copies first and changes the choice afterwards. It never empties a bucket, because two endpoints may lead to the same one.
+ * Selects a proxy's storage for ciphertexts: disk or bucket (docs/storage-nodes.md). The choice and the credentials are sealed in its
+ * home.
+ * Invariant: a move copies the files before it switches. It never empties a bucket, because two endpoints may lead to the same one.
  */
 import { createHash } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
@@ -61,7 +61,8 @@ export async function openBlobs(home: string, bucket: Bucket | null, log?: Servi
 }
 
 /**
- * Moves the files of a stopped proxy to a bucket, or to its disk (null). Repeating goes on. `lost` were missing or damaged before the move.
+ * Moves the files of a stopped proxy to a bucket, or to its disk (null). Repeating resumes the move. `lost` lists the files that were
+ * already missing or damaged.
  * @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
  */
 export async function moveStorage(
@@ -115,7 +116,7 @@ async function requireWorking(store: BlobStore, scratch: string): Promise<void> 
     throw unusable(say`The storage did not return or delete a test file correctly.`);
 }
 
-/** From the database, so that new credentials can replace revoked ones without asking with those. */
+/** Lists the files from the database, because the bucket's old credentials may be revoked. */
 function heldFiles(home: string): { readonly sha256: Hex; readonly size: number }[] {
   const path = join(home, 'proxy.sqlite');
   if (!existsSync(path)) return [];

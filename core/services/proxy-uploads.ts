@@ -1,9 +1,7 @@
 /**
- * Ciphertexts at a proxy: resumable upload (tus 1.0.0), quotas, and the check against the announced hash.
- *
- * Invariants: the id of an upload follows from its owner and hash, so either side may crash and go on
- * without having remembered anything; a chunk is written only after its signed digest was checked; a file
- * gets its place among the ciphertexts only after all of it hashed to its name.
+ * Ciphertexts at a proxy: resumable uploads (tus 1.0.0) and quotas. An upload's id derives from its owner and hash, so either side can
+ * resume after a crash.
+ * Invariant: a chunk is written only after its signed digest is checked. A file is stored only after its full hash is checked.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -30,7 +28,7 @@ import { requireSignedBody } from './request-authentication.ts';
 export interface UploadLimits {
   /** Bytes of one ciphertext. */
   readonly ciphertextBytesMax: number;
-  /** Bytes of one pseudonym, unfinished uploads at their full size. */
+  /** Quota of one pseudonym. Unfinished uploads count at their full size. */
   readonly ownerBytesMax: number;
   /** Bytes of all pseudonyms together. */
   readonly totalBytesMax: number;
@@ -38,9 +36,9 @@ export interface UploadLimits {
   readonly ownerUploadsMax: number;
   /** Bytes of the disk that stay free. */
   readonly freeBytesMin: number;
-  /** An upload that is not finished by then is dropped. */
+  /** An unfinished upload is dropped after this time. */
   readonly uploadLifetimeMs: number;
-  /** An upload of which nothing has arrived by then is dropped: announcing costs nothing, and reserves room. */
+  /** An upload without any data is dropped after this time, because announcing it is free but uses quota. */
   readonly uploadStartMs: number;
 }
 
@@ -51,17 +49,17 @@ interface UploadsOptions {
   readonly clock: Clock;
   readonly limits: UploadLimits;
   readonly log: ServiceLog;
-  /** The live owner who signed the request. */
+  /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** The same before the body is read; {@link requireSignedBody} follows. */
+  /** Authenticates the owner before the body is read. Call {@link requireSignedBody} afterwards. */
   readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Refuses to delete a file that somebody was promised. */
+  /** Throws if a receipt obliges the proxy to keep the file. */
   readonly requireFree: (sha256: Hex) => Promise<void>;
   /** Any enrolled pseudonym that signed the request. */
   readonly authenticateReader: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
-/** Ciphertexts and unfinished uploads of a proxy, and the room that its disk has left. */
+/** Ciphertexts, unfinished uploads and free disk space of a proxy. */
 export interface UploadStorage {
   readonly ciphertexts: number;
   readonly ciphertextBytes: number;
@@ -79,12 +77,12 @@ interface UploadRow {
 
 const uploadPath = '/v1/uploads';
 const idHeader = 'vouchsafe-upload-id';
-/** The fields of a request that tus reads. */
+/** The request headers that are passed to tus. */
 const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-metadata', 'content-type'];
-/** The fields of an answer of tus that are ours to give. */
+/** The response headers of tus that are passed to the client. */
 const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
 
-// The proxy makes the folder itself. The store would do it once more, without waiting, and end the process if that failed.
+// The proxy creates the folder itself. FileStore would do it again without awaiting the result, and a failure would crash the process.
 Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
 
 export class ProxyUploads {
@@ -95,7 +93,7 @@ export class ProxyUploads {
   readonly #finishing = new Map<string, Promise<void>>();
   /** Files that are being removed. A bucket still shows them meanwhile. */
   readonly #removing = new Map<Hex, Promise<void>>();
-  /** Uploads of which a chunk is being written, one entry a chunk. */
+  /** One entry for each chunk that is being written. */
   readonly #writing = new Set<UploadRow>();
 
   private constructor(options: UploadsOptions) {
@@ -115,7 +113,7 @@ export class ProxyUploads {
     });
   }
 
-  /** Opens the uploads and finishes what a crash interrupted. */
+  /** Opens the uploads and completes any work that a crash interrupted. */
   static async open(options: UploadsOptions): Promise<ProxyUploads> {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
@@ -134,11 +132,11 @@ export class ProxyUploads {
     app.head<Route>(route, async (request, reply) => {
       const upload = this.#uploadOf(request.params.id, await authenticateOwner(request));
       await this.#settled(upload.id);
-      // Every byte is here if storing the file has failed before.
+      // The upload may be complete already, if an earlier attempt to store the file failed.
       if ((await this.#written(upload)) === upload.size) await this.#finish(upload);
       return this.#passToTus(request, reply, upload.id);
     });
-    /** Uploads of requests whose chunk is on its way: nobody but an owner makes the proxy hold one in memory. */
+    /** The upload is looked up before its chunk is read, so only its owner can make the proxy buffer a chunk. */
     const announced = new WeakMap<FastifyRequest['raw'], UploadRow>();
     const announce = async (request: FastifyRequest<Route>) => {
       announced.set(request.raw, this.#uploadOf(request.params.id, await authenticateUploader(request)));
@@ -179,11 +177,11 @@ export class ProxyUploads {
     });
   }
 
-  /** What lies here; unfinished uploads count at their full size, as they do for the quota. */
+  /** Storage statistics. Unfinished uploads count at their full size, as they do for the quota. */
   async storage(): Promise<UploadStorage> {
     const { database, folder } = this.#options;
     const read = (sql: string) => database.prepare(sql).get() as { count: number; bytes: number };
-    // Two owners may hold the same file, which lies here once.
+    // Two owners may hold the same file, which is stored once.
     const kept = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM (SELECT DISTINCT sha256, size FROM ciphertext)');
     const coming = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM upload');
     const disk = await statfs(folder);
@@ -196,7 +194,7 @@ export class ProxyUploads {
     };
   }
 
-  /** Drops uploads whose time is over, and those that were announced and never begun. */
+  /** Drops uploads that have expired or never started. */
   async dropExpired(): Promise<void> {
     const { database, clock, limits } = this.#options;
     const createdBefore = (ms: number) =>
@@ -210,13 +208,13 @@ export class ProxyUploads {
     }
   }
 
-  /** Whether no byte has arrived; a file in its place among the ciphertexts already is one that a crash kept from being recorded. */
+  /** Whether no byte has arrived. If the blob store has the file, the upload finished but a crash prevented its database update. */
   async #isUnbegun(upload: UploadRow): Promise<boolean> {
     const written = await this.#written(upload);
     return written === 0 || (written === null && (await this.#options.blobs.size(upload.sha256)) !== upload.size);
   }
 
-  /** Bytes that have arrived; null where there is no file: never begun, or moved to its place. */
+  /** Bytes received. Null if the upload never started, or its file has moved to the blob store. */
   async #written(upload: UploadRow): Promise<number | null> {
     return stat(join(this.#options.folder, upload.id)).then(
       ({ size }) => size,
@@ -255,16 +253,16 @@ export class ProxyUploads {
     await this.#settled(id);
     await this.#removing.get(sha256);
     if ((await blobs.size(sha256)) === size) {
-      // Another owner may have brought it: from now on it stays until both have taken it away.
+      // Another owner may have uploaded the file. It now stays until both have deleted it.
       inTransaction(database, () => {
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
         this.#hold({ owner: owner.pseudonym, sha256, size });
       });
       throw new AppError('PROXY_CIPHERTEXT_EXISTS', {
-        what: 'The proxy has this file already.',
+        what: 'The storage node has this file already.',
         consequence: 'Nothing needs to be uploaded.',
-        remedy: 'Go on with the next step.',
+        remedy: 'Continue with the next step.',
       });
     }
     await this.#requireFreeDisk(size);
@@ -287,26 +285,26 @@ export class ProxyUploads {
       sum('SELECT SUM(size) AS value FROM upload WHERE owner = ? AND id <> ?', owner, id);
     const uploads = sum('SELECT COUNT(*) AS value FROM upload WHERE owner = ? AND id <> ?', owner, id);
     const refuse = (what: Sentence, remedy: Sentence): never => {
-      throw new AppError('PROXY_QUOTA_EXCEEDED', { what, consequence: 'Nothing was uploaded; what is stored stays.', remedy });
+      throw new AppError('PROXY_QUOTA_EXCEEDED', { what, consequence: 'Nothing was uploaded. Your stored files are kept.', remedy });
     };
     if (ofOwner + size > limits.ownerBytesMax)
       refuse(
-        say`The file has ${size} bytes; of your ${limits.ownerBytesMax} bytes at this proxy ${limits.ownerBytesMax - ofOwner} are free.`,
-        say`Remove ciphertexts that you no longer offer, or use another proxy.`,
+        say`The file has ${size} bytes. Your quota at this storage node is ${limits.ownerBytesMax} bytes, and ${limits.ownerBytesMax - ofOwner} are free.`,
+        say`Remove encrypted files that you no longer offer, or use another storage node.`,
       );
     if (uploads >= limits.ownerUploadsMax)
-      refuse(say`You have ${uploads} unfinished uploads at this proxy, which is as many as it takes.`, say`Finish or cancel one of them.`);
+      refuse(say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`, say`Finish or cancel one of them.`);
   }
 
-  /** What others announced takes no room before it is here: announcing costs nothing. */
+  /** Unfinished uploads do not count here. Announcing is free, so it must not use up the space of other owners. */
   #requireRoom(size: number): void {
     const { database, limits } = this.#options;
     const kept = database.prepare('SELECT SUM(size) AS value FROM (SELECT DISTINCT sha256, size FROM ciphertext)').get();
     if (Number((kept as { value: number | null }).value ?? 0) + size <= limits.totalBytesMax) return;
     throw new AppError('PROXY_QUOTA_EXCEEDED', {
-      what: 'The proxy has given away all the room that it offers.',
-      consequence: 'Nothing was uploaded; what is stored stays.',
-      remedy: 'Use another proxy, or ask the operator of this one for more room.',
+      what: 'The storage node is full.',
+      consequence: 'Nothing was uploaded. Your stored files are kept.',
+      remedy: 'Use another storage node, or ask the operator of this one for more room.',
     });
   }
 
@@ -316,7 +314,7 @@ export class ProxyUploads {
     if (disk.bavail * disk.bsize - bytes < limits.freeBytesMin) throw storageFull();
   }
 
-  /** The unfinished upload, if it is the signer's: to anybody else it does not exist. */
+  /** Returns the unfinished upload to its owner only. Other signers cannot learn that it exists. */
   #uploadOf(id: string, owner: ChainEntity): UploadRow {
     const row = this.#options.database
       .prepare('SELECT id, owner, sha256, size FROM upload WHERE id = ? AND owner = ?')
@@ -329,7 +327,7 @@ export class ProxyUploads {
     return sendTusAnswer(reply, await this.#askTus(request, id));
   }
 
-  /** Lets tus do its part; a refusal of tus becomes an AppError. */
+  /** Passes the request to tus, and converts a refusal to an AppError. */
   async #askTus(request: FastifyRequest, id: string): Promise<Response> {
     const headers = new Headers({ [idHeader]: id });
     for (const name of tusFields) {
@@ -357,9 +355,9 @@ export class ProxyUploads {
     return finishing;
   }
 
-  /** Waits until the upload's check, if one is running, is over. */
+  /** Waits for any running hash check of the upload. */
   async #settled(id: string): Promise<void> {
-    await this.#finishing.get(id)?.catch(() => undefined); // the request that finished the upload hears of a failure
+    await this.#finishing.get(id)?.catch(() => undefined); // the request that finished the upload reports the failure
   }
 
   async #checkAndStore(upload: UploadRow): Promise<void> {
@@ -371,12 +369,12 @@ export class ProxyUploads {
       await this.#drop(upload.id);
       throw new AppError('PROXY_UPLOAD_DIGEST_MISMATCH', {
         what: 'The uploaded file does not have the SHA-256 that was announced for it.',
-        consequence: 'The proxy dropped it; nothing was stored.',
+        consequence: 'The storage node dropped it; nothing was stored.',
         remedy: 'Upload it again. If this repeats, the file changed after it was encrypted: encrypt it again.',
       });
     }
     try {
-      // Another upload may have taken the last room.
+      // Another upload may have used the remaining space.
       if ((await blobs.size(upload.sha256)) === null) this.#requireRoom(upload.size);
     } catch (error) {
       await this.#drop(upload.id);
@@ -395,11 +393,11 @@ export class ProxyUploads {
     });
   }
 
-  /** Whether the file of a dataset is here for its owner, and stored with the length that the chain names. */
+  /** Whether the complete file is stored for its owner, with the recorded size. */
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
     if (this.#removing.has(ciphertextHash)) return false;
     const size = await this.#options.blobs.size(ciphertextHash);
-    // Asked last: the owner may delete the file while a bucket answers.
+    // Check ownership last, because the owner may delete the file while we wait for the bucket.
     return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
   }
 
@@ -425,10 +423,10 @@ export class ProxyUploads {
     if (!this.holds(owner, sha256)) throw uploadUnknown();
     await this.#options.requireFree(sha256);
     const held = database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ? RETURNING size').get(sha256, owner);
-    // After a crash here the blob is one that nobody holds, which the next start removes from a disk.
+    // A crash here leaves an orphaned blob. With disk storage, the next start removes it.
     if (held === undefined || database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) !== undefined) return;
     const removal = blobs.remove(sha256).catch((error: unknown) => {
-      // The owner can ask again.
+      // Restore the record, so the owner can retry the deletion.
       this.#hold({ sha256, owner, size: Number(held.size) });
       throw error;
     });
@@ -437,7 +435,7 @@ export class ProxyUploads {
   }
 }
 
-/** What tus keeps of an upload, in the database beside the owner and the quota. */
+/** Stores the upload state of tus in the proxy's database. */
 function uploadStates(database: DatabaseSync): Configstore {
   const read = database.prepare('SELECT state FROM upload WHERE id = ?');
   const write = database.prepare('UPDATE upload SET state = ? WHERE id = ?');
@@ -466,9 +464,9 @@ function announcedSize(field: string | string[] | undefined, bytesMax: number): 
     });
   if (size > bytesMax)
     throw new AppError('REQUEST_TOO_LARGE', {
-      what: say`The file has ${size} bytes; the proxy takes files up to ${bytesMax} bytes.`,
+      what: say`The file has ${size} bytes; the storage node takes files up to ${bytesMax} bytes.`,
       consequence: 'Nothing was uploaded.',
-      remedy: 'Split the dataset, or use a proxy that takes larger files.',
+      remedy: 'Split the dataset, or use a storage node that takes larger files.',
     });
   return size;
 }
@@ -488,7 +486,7 @@ function announcedHash(field: string | string[] | undefined): Hex {
 
 function uploadUnknown(): AppError {
   return new AppError('PROXY_UPLOAD_UNKNOWN', {
-    what: 'The proxy has no such upload or file of yours.',
+    what: 'The storage node has no such upload or file of yours.',
     consequence: 'Nothing was changed. An upload that was not finished in time has been dropped.',
     remedy: 'Begin the upload again.',
   });
@@ -496,9 +494,9 @@ function uploadUnknown(): AppError {
 
 function storageFull(): AppError {
   return new AppError('PROXY_STORAGE_FULL', {
-    what: 'The proxy cannot write the file: its disk is full.',
-    consequence: 'This part was not stored; what was uploaded before stays and the upload can go on later.',
-    remedy: 'Ask the operator of the proxy to make room, or use another proxy; then repeat the upload.',
+    what: 'The storage node cannot write the file: its disk is full.',
+    consequence: 'This part was not stored. Earlier parts are kept, and the upload can resume later.',
+    remedy: 'Ask the operator of the storage node to make room, or use another storage node; then repeat the upload.',
   });
 }
 
@@ -507,18 +505,18 @@ async function tusRefusal(answer: Response): Promise<AppError> {
   const reason = (await answer.text()).trim();
   if (answer.status === 409)
     return new AppError('PROXY_UPLOAD_OFFSET', {
-      what: 'The part does not begin where the upload has got to.',
-      consequence: 'It was not stored; what was uploaded before stays.',
-      remedy: 'Ask for the offset again and go on from there.',
+      what: 'The part does not begin at the current offset of the upload.',
+      consequence: 'It was not stored. Earlier parts are kept.',
+      remedy: 'Ask for the offset again and resume from there.',
     });
   if (answer.status >= 500)
     return new AppError('PROXY_WRITE_FAILED', {
-      what: 'The proxy could not write this part to its disk, which is full or failing.',
-      consequence: 'The part may be stored in part; the upload goes on from what is there.',
-      remedy: 'Repeat the upload later. If this repeats, tell the operator of the proxy.',
+      what: 'The storage node could not write this part to its disk, which is full or failing.',
+      consequence: 'This part may be incomplete. The upload resumes after the last stored byte.',
+      remedy: 'Repeat the upload later. If this repeats, tell the operator of the storage node.',
     });
   return new AppError('PROXY_UPLOAD_REFUSED', {
-    what: say`The upload is not one that the proxy takes: ${reason}.`,
+    what: say`The storage node refuses the upload: ${reason}.`,
     consequence: 'This part was not stored.',
     remedy: 'Upload with the Vouchsafe app or command line of this version.',
   });

@@ -1,7 +1,7 @@
 /**
- * A proxy as a service over HTTP: the semi-trusted cloud server of the paper (docs/formats.md, "Proxy over
- * HTTP"). It stores ciphertexts and headers, keeps shares of re-encryption keys, makes fragments while the
- * chain says so, and hands out the network's artifacts. It never holds plaintext.
+ * The proxy's HTTP service, the paper's semi-trusted cloud server (docs/formats.md, "Proxy over HTTP"). It stores ciphertexts, headers
+ * and shares of re-encryption keys. It makes fragments when the chain allows it, and serves the network's artifacts. It never holds
+ * plaintext.
  */
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
@@ -42,7 +42,7 @@ import { type EntityTerms, RequestAuthentication } from './request-authenticatio
 
 interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
   readonly signerRate: RateLimit;
-  /** For every signer, of grants and fragments. Each takes about 40 ms of computing, in which nobody else is answered. */
+  /** Limits each signer's grant and fragment requests. One of them blocks the event loop for about 40 ms. */
   readonly heavyRate: RateLimit;
 }
 
@@ -67,25 +67,25 @@ export interface ProxyConfig {
   readonly home: string;
   /** Sealed documents (the proxy's keys), opened with the operator's passphrase by the caller. */
   readonly documents: Documents;
-  /** Folder with the network's artifacts, each file named by the 64 digits of its SHA-256; without it none are handed out. */
+  /** Folder of the artifacts to serve, if any. Each file is named by its SHA-256 in hexadecimal. */
   readonly artifactsFolder?: string;
   readonly engine: PairingEngine;
   /** The network's public parameters; the caller has compared their hash with the network file. */
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex; readonly sharingMarket: Hex };
-  /** Where the network trades by version 2. */
+  /** Set if the network has a market of version 2. */
   readonly sales?: SaleMarket;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Text of the signed network file, for those who have an older one. */
+  /** Text of the signed network file, served to clients that have an older one. */
   readonly networkFile?: () => string;
   readonly limits?: Partial<ProxyLimits>;
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** Between two looks for shares that are not needed any more. */
+/** Interval for deleting the shares of ended offers. */
 const deletionMs = 24 * 3600 * 1000;
 
 const statuses = {
@@ -123,23 +123,21 @@ const statuses = {
   REQUEST_RANGE_REFUSED: 416,
 };
 
-/** What lies at a proxy. */
 export type ProxyStorage = UploadStorage & GrantStorage;
 
-/** A running proxy. */
 interface RunningProxy extends RunningService {
-  /** What lies here; a few counts of its database, cheap enough to be asked every second. */
+  /** Storage statistics from the database, cheap enough to poll every second. */
   storage(): Promise<ProxyStorage>;
 }
 
-/** Starts a proxy. Refuses by AppError what keeps it from running (port, home). */
+/** Starts a proxy. @throws AppError if the port or the home is unusable */
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
   const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
   try {
-    // A deleted share is to be overwritten, not only unlinked.
+    // Overwrite deleted shares on disk.
     database.exec('PRAGMA secure_delete = ON');
     const options = {
-      name: say`proxy`,
+      name: say`storage node`,
       listen: config.listen,
       limits: { ...defaultHttpLimits, ...config.httpLimits },
       clock: config.clock,
@@ -163,7 +161,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const blobs = await openBlobs(config.home, await bucketOf(config.documents), log);
   app.addHook('onClose', async () => blobs.close?.());
   const authentication = new RequestAuthentication({
-    serviceName: say`proxy`,
+    serviceName: say`storage node`,
     clock,
     replays: createReplayStore(database),
     signerRate: limits.signerRate,
@@ -229,7 +227,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   if (config.artifactsFolder !== undefined) {
     const artifacts = new DiskBlobStore(config.artifactsFolder);
-    // Public: whoever joins has no pseudonym yet, and checks the hash.
+    // These routes are public, because a new member has no pseudonym yet. The client checks the hash.
     for (const method of ['GET', 'HEAD'] as const)
       app.route<{ Params: { sha256: string } }>({
         method,

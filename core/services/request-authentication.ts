@@ -1,6 +1,6 @@
 /**
- * Who sent a request: the signature is checked against a key, the nonce is used up, and the signer's rate is
- * counted. Entities' keys come from the final chain at every request, so a revocation counts at once.
+ * Authenticates a request: checks the signature, consumes the nonce and applies the signer's rate limit. Keys are read from the final
+ * chain for every request, so a revocation takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import { bodyBytes, takeFromRate } from '../adapters/http/http-service.ts';
@@ -19,15 +19,15 @@ import type { Clock } from '../base/ports.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { ChainEntity, ChainReader } from '../sharing/chain-reader.ts';
 
-/** What a signer may do after its signature was checked. */
+/** The conditions that a signer must meet. */
 export interface EntityTerms {
-  /** Bits of roles of which the entity must hold at least one; 0 asks for none. */
+  /** Bit mask of roles. The entity needs at least one of them, unless the mask is 0. */
   readonly roles: number;
-  /** An expired enrolment still obtains keys of ids it owns (the protocol's rule). */
+  /** Accepts an expired pseudonym. The protocol still gives it the keys of the ids that it owns. */
   readonly expiredAllowed: boolean;
-  /** Also whoever was revoked: what was sold before is owed. */
+  /** Accepts a revoked pseudonym, which keeps the right to data that it bought. */
   readonly revokedAllowed?: boolean;
-  /** The body has not been read yet: the route checks it by {@link requireSignedBody} when it has. */
+  /** The body has not been read yet. The route must check it later with {@link requireSignedBody}. */
   readonly bodyFollows?: boolean;
 }
 
@@ -48,10 +48,7 @@ export class RequestAuthentication {
     this.#limiter = new RateLimiter(options.signerRate, options.clock);
   }
 
-  /**
-   * The key id that signed. `keyOf` gives the Ed25519 key of a key id, or throws.
-   * @throws AppError of the codes `REQUEST_*`
-   */
+  /** Returns the signer's key id. `keyOf` looks up the Ed25519 key of an id, or throws. @throws AppError `REQUEST_*` */
   async signer(request: FastifyRequest, keyOf: (keyId: Hex) => Promise<Hex> | Hex, bodyFollows = false): Promise<Hex> {
     const { clock, replays, serviceName } = this.#options;
     const signed = signable(request);
@@ -69,7 +66,7 @@ export class RequestAuthentication {
     if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
       throw new AppError('REQUEST_REPLAYED', {
         what: 'The request was received before.',
-        consequence: 'This copy was refused and changed nothing; the first one stands.',
+        consequence: 'This copy was refused and changed nothing. The first request is not affected.',
         remedy: 'Sign a new request. If you did not send it twice, somebody recorded and repeated it.',
       });
     return claim.keyId;
@@ -98,8 +95,8 @@ export class RequestAuthentication {
     if (!terms.expiredAllowed && BigInt(Math.floor(this.#options.clock.nowMs() / 1000)) > entity.expiry)
       throw new AppError('REQUEST_ENROLMENT_EXPIRED', {
         what: 'The enrolment of this pseudonym has expired.',
-        consequence: 'The request was refused and changed nothing; what you own stays yours, and its keys can still be obtained.',
-        remedy: 'Have the pseudonym enrolled again.',
+        consequence: 'The request was refused and changed nothing. Your data stays yours, and you can still get its keys.',
+        remedy: 'Enrol the pseudonym again.',
       });
     if (terms.roles !== 0 && (entity.roles & terms.roles) === 0)
       throw new AppError('REQUEST_ROLE_MISSING', {
@@ -111,7 +108,6 @@ export class RequestAuthentication {
   }
 }
 
-/** The error for whoever was revoked. */
 export function enrolmentRevoked(): AppError {
   return new AppError('REQUEST_ENROLMENT_REVOKED', {
     what: 'The enrolment of this pseudonym was revoked.',
@@ -120,7 +116,7 @@ export function enrolmentRevoked(): AppError {
   });
 }
 
-/** Refuses a body other than the one that was signed, where the signer was looked at before the body came. */
+/** Checks the body against its signed digest, for routes that authenticate before they read the body. */
 export function requireSignedBody(request: FastifyRequest): void {
   requireSignedDigest(signable(request));
 }

@@ -1,4 +1,4 @@
-/** Brings back requests, offers and purchases of version 2 from the chain. What restore.ts promises holds here. */
+/** Restores requests, offers and purchases of version 2 from the chain. The invariants of restore.ts apply here too. */
 
 import type { ChainHistory, PublishedRequest } from '../adapters/chain/chain-history.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';
@@ -59,7 +59,7 @@ export async function restoreSale(participant: Participant, { keys, item }: Keye
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
   if (outcome === undefined && (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) === undefined)
-    miss('offer', offerId, `The way on with offer ${offerId}`, 'Its dataset could not be restored.');
+    miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: false };
 }
 
@@ -74,7 +74,7 @@ export async function restoreBought(participant: Participant, { keys, item }: Ke
     const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found' });
   }
-  // It fetches and opens what was paid for already.
+  // This fetches and decrypts data that is already bought. It pays nothing.
   const { state } = await advanceBuying(participant, item, { buy: false, confirm: false }, signal ? { signal } : {});
   return { state, known };
 }

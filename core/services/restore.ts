@@ -1,9 +1,8 @@
 /**
- * Rebuilds the history of a home that was made anew from its phrase: what its pseudonyms did is read from the chain, what they own is fetched
- * from the proxies and opened with keys from the PKG. What mathematics does not give back is listed with the reason.
- *
- * Invariants: nothing is asked, offered, bought or paid. A document is saved only when everything that it stands for is here and was checked against the
- * chain, so that a restoration may be killed anywhere and repeated; documents that are there are left alone.
+ * Rebuilds a home's history from its recovery phrase, using the chain, the proxies and the PKG. It reports each item that it cannot
+ * restore.
+ * Invariants: it never publishes, buys or pays, and keeps existing documents. A document is saved only after its data is complete and
+ * checked against the chain. So an interrupted restore is safe to repeat.
  */
 
 import { existsSync } from 'node:fs';
@@ -38,23 +37,23 @@ import { openParticipant } from './participant-home.ts';
 import { restoreTerms } from './restore-terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './restore-trades.ts';
 
-/** Indices without an enrolment after which the search for pseudonyms ends. */
+/** The search for pseudonyms stops after this many consecutive indices without an enrolment. */
 const PSEUDONYM_GAP = 20;
 
 /** The steps of a restoration, in their order. */
 type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases';
 type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase';
 
-/** Something that is in the home now, and how far it has come. */
+/** An item that is now in the home, with its state. */
 interface RestoredItem {
   readonly kind: RestoredKind;
   readonly id: string;
   readonly state: string;
-  /** Whether it was there before. */
+  /** Whether the home had it before the restore. */
   readonly known: boolean;
 }
 
-/** Something that the chain speaks of and that is not in the home, or not all of it. */
+/** An item on the chain that could not be fully restored. */
 interface MissingItem {
   readonly kind: RestoredKind;
   readonly id: string;
@@ -62,22 +61,20 @@ interface MissingItem {
   readonly why: string;
 }
 
-/** What a restoration has found. */
 export interface RestoreReport {
   readonly restored: RestoredItem[];
   readonly missing: MissingItem[];
 }
 
-/** Watching and cancelling. */
 interface RestoreOptions {
   readonly signal?: AbortSignal;
-  /** Of a step's items, those that are done; `total` grows while pseudonyms are found. */
+  /** Counts the finished items of a step. `total` grows while pseudonyms are found. */
   readonly onProgress?: (progress: { readonly step: RestoreStep; readonly done: number; readonly total: number }) => void;
 }
 
 /**
- * Opens a home, rebuilds its history as far as that goes, and gives the open home. Harmless to repeat.
- * @throws AppError those of {@link openParticipant}, `CHAIN_UNREACHABLE`; the signal's reason. What a proxy or the PKG refuses is in the report.
+ * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report.
+ * @throws AppError those of {@link openParticipant}, `CHAIN_UNREACHABLE`; the signal's reason
  */
 export async function restoreHome(
   config: ParticipantConfig,
@@ -89,7 +86,7 @@ export async function restoreHome(
     await participant.checkNetwork();
     const isRenewed = await participant.renewNetwork(true);
     if ((await findPseudonyms(participant, report, options)) || isRenewed) {
-      // The open home knows its markets and pseudonyms from when it was opened.
+      // Reopen the home, because it reads its markets and pseudonyms only when it opens.
       await participant.close();
       participant = await openParticipant(config);
     }
@@ -111,7 +108,7 @@ export async function restoreHome(
 /** The part of a home's identity that a search on the chain may add to. */
 const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
 
-/** Notes the pseudonyms of the phrase that the chain knows, without asking the PKG for any; whether there were new ones. */
+/** Finds the phrase's pseudonyms on the chain and saves them, without the PKG. Returns whether any were new. */
 async function findPseudonyms({ chain, documents, keysOf }: Participant, report: RestoreReport, options: RestoreOptions): Promise<boolean> {
   const identity = await documents.load('identity', identityShape);
   const known = new Map(identity?.pseudonyms.map(({ index, address }) => [index, address]));
@@ -211,7 +208,7 @@ class Restoration {
     );
   }
 
-  /** Restores everything of one kind; what cannot be is noted with its reason, and the rest goes on. */
+  /** Restores all items of one kind. A failed item is reported and does not stop the others. */
   async #each<Item>(
     step: RestoreStep,
     kind: RestoredKind,
@@ -233,7 +230,7 @@ class Restoration {
         this.#report.restored.push({ kind, id, ...(await restore.call(this, keyed)) });
       } catch (error) {
         signal?.throwIfAborted();
-        // Without the chain nothing that follows can be known; anything else concerns this one.
+        // Without the chain, no further item can be restored. Other AppErrors affect only this item.
         if (!(error instanceof AppError) || error.code === 'CHAIN_UNREACHABLE') throw error;
         this.#miss(kind, id, `The ${kind} ${id}`, error.text.what);
       }
@@ -263,7 +260,7 @@ class Restoration {
     if (key === null || !belongs) throw notRestorable(say`The header that was recorded for it does not open with the key of its identity.`);
     if (folder === undefined) await this.#fetchDataset(keys, record, key, context);
     const found = folder ?? (await this.#ownFolder(datasetId));
-    if (found?.seed == null) throw notRestorable(say`Its folder is of an import that was interrupted, and says nothing of its seed.`);
+    if (found?.seed == null) throw notRestorable(say`Its folder comes from an interrupted import and lacks the seed.`);
     const work: ReadyDataset = {
       version: found.version,
       state: 'ready',
@@ -290,7 +287,7 @@ class Restoration {
     return { state: work.state, known: false };
   }
 
-  /** What is said of an own dataset in its folder, in either version; undefined if there is none. */
+  /** Reads the description in a dataset's folder, of either version. Undefined if there is none. */
   async #ownFolder(datasetId: Hex): Promise<OwnFolder | undefined> {
     const tables = await this.#participant.tables;
     if (holdsTable(tables.ownFolder(datasetId))) {
@@ -313,17 +310,17 @@ class Restoration {
       } catch (error) {
         if (!(error instanceof DecodeError)) throw error;
       }
-      throw notRestorable(say`Proxy ${number} gave another header than the recorded one.`);
+      throw notRestorable(say`The header from storage node ${number} is not the recorded one.`);
     });
   }
 
-  /** Ciphertext, payload, folder: unpacked and compared with the chain where received data is, then moved to the owner's datasets. */
+  /** Downloads, unpacks and checks a dataset like received data, then moves it to the owner's datasets. */
   async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
-    // No offer has this number: it has at most 248 bits, and an offer's is a hash of 256.
+    // This cannot collide with an offer id. A dataset id has at most 248 bits, and an offer id is a 256-bit hash.
     const offerId = BigInt(datasetId).toString();
     if (!existsSync(tables.receivedFolder(offerId))) {
       const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
@@ -335,7 +332,7 @@ class Restoration {
       : undefined;
     if (verdict?.ok === true) return;
     if (verdict !== undefined && this.#participant.network.contracts.sharingMarket === noContract)
-      throw notRestorable(say`What the proxies have is not what was recorded: ${verbatim(verdict.reason)}.`);
+      throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // Data of version 1.
     await (await this.#participant.firstFiles).unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
     const place = join(this.#home, 'datasets', datasetId.slice(2));
@@ -345,7 +342,7 @@ class Restoration {
     });
   }
 
-  /** What the first proxy gives that can; the last one's refusal when none can. */
+  /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons. */
   async #fromProxies<Result>(
     keys: PseudonymKeys,
     ask: (proxy: ReturnType<Participant['proxies']>[number], number: number) => Promise<Result>,
@@ -357,8 +354,8 @@ class Restoration {
       } catch (error) {
         this.#options.signal?.throwIfAborted();
         if (!(error instanceof AppError)) throw error;
-        reasons.push(say`proxy ${position + 1}: ${error.sentences.what}`);
+        reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
       }
-    throw notRestorable(say`No proxy has it: ${listed(reasons, ' ')}`);
+    throw notRestorable(say`No storage node has it: ${listed(reasons, ' ')}`);
   }
 }

@@ -1,4 +1,7 @@
-/** What an owner does in a network of version 2: import a table, record it, prove its readings, offer it. Every action may be repeated. */
+/**
+ * An owner's actions in a network of version 2: import a table, record it, prove its readings, offer it. Every action is safe to
+ * repeat.
+ */
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { proveSegments } from '../adapters/datasets/readings-ahead.ts';
@@ -41,7 +44,6 @@ import type { Participant } from './participant.ts';
 import { leaveTerms, termsOfDataset } from './terms-of-use.ts';
 import { tradeTools } from './trade-tools.ts';
 
-/** How a file becomes a dataset. */
 export interface TableChoice extends ImportChoices {
   readonly name?: string;
   readonly pseudonymIndex: number;
@@ -90,7 +92,10 @@ export async function importTable(participant: Participant, files: Inputs, choic
 export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.slice(2)}`;
 const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
 
-/** A dataset as version 2 has it. One of version 1 is imported again, once, from the file in its folder; its old trades keep the old one. */
+/**
+ * Returns a dataset in the format of version 2. A dataset of version 1 is imported again, once, from its stored file. Its earlier
+ * trades keep using the original.
+ */
 export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const work = await datasetNamed(participant, datasetId);
   if (work.version === 2) return work;
@@ -109,7 +114,7 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   return made;
 }
 
-/** Takes a dataset as far as it goes: commits, encrypts, uploads, records, fetches its key. */
+/** Advances a dataset: commits, encrypts, uploads, records, fetches its key. */
 export async function advanceTable(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const { clock, random, tools } = participant;
   const files = await participant.tables;
@@ -124,13 +129,13 @@ export async function readyTable(participant: Participant, datasetId: Hex): Prom
   throw new AppError('DATASET_NOT_READY', {
     what: say`The dataset "${work.name}" is not fully recorded yet.`,
     consequence: 'It cannot be offered yet.',
-    remedy: 'Publish the dataset first; that goes on from where it stopped.',
+    remedy: 'Publish the dataset first. Publishing resumes where it stopped.',
   });
 }
 
 /**
- * Proves every reading of these columns that was not proved yet, all unless given, and shows the proofs to the market. What was proved is kept. While the
- * chain is away the proofs are made all the same, and shown the next time.
+ * Proves the unproved readings of the columns at `positions` (default: all), and submits the proofs to the market. Proofs are stored.
+ * If the chain is offline, they are still made, and the next call submits them.
  * @throws AppError `CHAIN_UNREACHABLE`, after everything is proved
  */
 export async function proveReadings(
@@ -216,7 +221,7 @@ const seenSchema = z.strictObject({
 });
 
 /**
- * A request on the chain, or as this home saw it last while the chain is away: an owner tries and proves it then all the same.
+ * Reads a request from the chain. If the chain is offline, it returns the home's cached copy, so the owner can still check and prove.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`
  */
 export async function requestNamed(participant: Participant, requestId: Hex): Promise<KnownRequest> {
@@ -271,21 +276,21 @@ async function understood(request: TradeRequest, words: string): Promise<KnownRe
   throw new AppError(
     'REQUIREMENT_CONTRADICTS_CHAIN',
     {
-      what: 'The words of this request do not say what the contract asks for.',
+      what: 'The text of this request does not match its recorded conditions.',
       consequence: 'Nothing was proved, offered or sent for it.',
-      remedy: 'Leave it alone, or ask for it through another node.',
+      remedy: 'Ignore this request, or fetch it through another node.',
     },
     { data: { requestId: request.requestId } },
   );
 }
 
-/** A requirement tried on a dataset. */
+/** The result of checking a dataset against a requirement. */
 export interface Trial {
   readonly holds: boolean;
   readonly slots: readonly TriedSlot[];
 }
 
-/** Tries a request on the owner's data: nothing leaves the home. `chosen` are the columns for its slots; those with the titles asked for unless given. */
+/** Checks the owner's data against a request, locally. `chosen` names a column for each slot. By default, columns are matched by title. */
 export async function tryRequest(
   participant: Participant,
   requestId: Hex,
@@ -316,7 +321,7 @@ export async function draftSale(
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
-  // While the chain is away the draft waits; the contract asks for the enrolment again, and for the dataset's other offers.
+  // These checks are skipped while the chain is offline. The contract checks the enrolment and the dataset's other offers anyway.
   const unlessAway = (check: Promise<void>) =>
     check.catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -336,13 +341,16 @@ export async function draftSale(
   return work;
 }
 
-/** Many buyers or one exclusive buyer, never both: the market would refuse the offer after all work for it. @throws AppError `OFFER_EXCLUSIVE` */
+/**
+ * A dataset has many buyers or one exclusive buyer, never both. Checking early avoids work on an offer that the market would refuse.
+ * @throws AppError `OFFER_EXCLUSIVE`
+ */
 async function requireFree(participant: Participant, requestId: Hex, datasetId: Hex): Promise<void> {
   const { trade } = participant;
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
-  // The market knows each dataset alone; the same file may have been recorded twice.
+  // The same file may have been recorded twice, which the market cannot detect.
   const copies = await copiesOf(participant, datasetId);
-  // An offer whose time is over counts until somebody settles it.
+  // An expired offer counts until it is settled.
   for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
     const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
     if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
@@ -390,7 +398,7 @@ export async function saleNamed({ documents }: Participant, offerId: string): Pr
   return (await documents.load(saleDocument(offerId), saleWorkSchema)) ?? unknownHere(offerId);
 }
 
-/** Takes an offer as far as it goes: proves, grants, collects receipts, offers; settles it once its time is over. */
+/** Advances an offer: proves, makes the grant, collects receipts, submits. Settles the offer once it has expired. */
 export async function advanceSale(participant: Participant, offerId: string, watch: Watch = {}): Promise<SaleWork> {
   const work = await saleNamed(participant, offerId);
   const dataset = await readyTable(participant, work.datasetId);
@@ -409,7 +417,7 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
 }
 
-/** Offers with a proof that is given, whatever it shows: for whoever wants to see the contract refuse it. */
+/** Submits an offer with the given proof, unchecked. The demo uses this to show that the contract refuses it. */
 export async function sendSale(
   participant: Participant,
   requestId: Hex,
@@ -454,7 +462,7 @@ async function proveAnswer(
   const words = publishedWords({ ...answerOf(columns, positions), ...stated });
   if (words === null)
     throw new AppError('OFFER_WORDS_TOO_LONG', {
-      what: 'The titles of the columns that answer are too long for the market.',
+      what: 'The titles of the chosen columns are too long for the market.',
       consequence: 'Nothing was offered.',
       remedy: 'Import the file again with shorter titles.',
     });
@@ -484,7 +492,7 @@ function unknown(code: string, kind: Sentence, id: string): AppError {
     {
       what: say`There is no ${kind} ${id}.`,
       consequence: 'Nothing was changed.',
-      remedy: 'List what there is and use the id that is shown.',
+      remedy: 'Look up the id in the list, and try again.',
     },
     { data: { id } },
   );

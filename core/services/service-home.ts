@@ -1,6 +1,6 @@
 /**
- * The home folder of a service: `service.json` says what it is and where it listens, `network.json` which network it
- * serves, and a validator has `genesis.json`. Keys are in sealed documents beside them.
+ * Starts a service from its home folder. `service.json` holds its kind and listen address, and `network.json` its network. A validator
+ * has `genesis.json`. Keys are in sealed documents.
  */
 
 import { existsSync } from 'node:fs';
@@ -47,33 +47,33 @@ const listen = z.strictObject({
     .or(z.literal('sealed'))
     .optional(),
 });
-/** Where `service.json` has a service listen. */
+/** The listen address in `service.json`. */
 export type ServicePlace = z.infer<typeof listen>;
 const serviceSchema = z.discriminatedUnion('service', [
   z.strictObject({
     version: z.literal(1),
     service: z.literal('validator'),
     listen,
-    /** Where the other validators reach this one; what they are told is in the genesis document. */
+    /** The listen address for other validators. The public address is in the genesis document. */
     listenForPeers: z.strictObject({ host: z.string().max(255), port: z.int().min(0).max(65535) }),
   }),
   z.strictObject({ version: z.literal(1), service: z.literal('pkg'), listen, operatorKey: hexOfLength(32) }),
   z.strictObject({ version: z.literal(1), service: z.literal('proxy'), listen, artifactsFolder: z.string().max(4096) }),
 ]);
-/** What `service.json` holds. */
+/** The content of `service.json`. */
 type ServiceDescription = z.infer<typeof serviceSchema>;
 /** Kinds of service that have a home. */
 export type ServiceName = ServiceDescription['service'];
 
-/** A service that runs. */
+/** A running service. */
 export interface Running {
   readonly name: ServiceName;
   readonly url: string;
-  /** What lies at it, where it is a proxy. */
+  /** Proxies only. */
   readonly storage?: () => Promise<ProxyStorage>;
-  /** Where it stands, where it is a validator. */
+  /** Validators only. */
   readonly status?: () => OrderingStatus;
-  /** Writes its ledger as it is now to a new folder, where it is a validator. */
+  /** Validators only. Writes a snapshot of the ledger to a new folder. */
   readonly copyLedger?: (folder: string) => Promise<void>;
   stop(): Promise<void>;
 }
@@ -99,18 +99,18 @@ export async function readServiceDescription(home: string): Promise<ServiceDescr
   );
 }
 
-/** Starts the service whose home this is. `onFailure` is told of an error after which a validator does nothing more. */
+/** Starts the service in `home`. `onFailure` receives a validator's fatal error. */
 export async function startService(
   home: string,
   lock: DocumentLock,
   log: ServiceLog,
   onFailure: (error: unknown) => void = () => undefined,
 ): Promise<Running> {
-  await readServiceDescription(home); // before anything is asked of the passphrase
+  await readServiceDescription(home); // fail before the passphrase is checked
   return startOpened(await HomeStore.open(home, lock), log, onFailure);
 }
 
-/** Starts the service whose home is open already, since opening it with a passphrase takes its time; it is closed when the service stops. */
+/** Starts a service from an open home, which avoids a second slow unlock. The home is closed when the service stops. */
 export async function startOpened(
   store: HomeStore,
   log: ServiceLog,
@@ -130,9 +130,9 @@ export async function startOpened(
   }
 }
 
-/** Signatures that are known to hold, of all validators that run in this process. */
+/** The signature cache that all validators in this process share. */
 let verify: Verify | undefined;
-/** Blocks that were read lately, of the same. */
+/** The cache of decoded blocks, shared in the same way. */
 let blocks: ProposedBlocks | undefined;
 
 async function startOrderingValidator(
@@ -142,7 +142,7 @@ async function startOrderingValidator(
   log: ServiceLog,
   onFailure: (error: unknown) => void,
 ): Promise<Running> {
-  // Each kind is loaded when it is the one: a process that runs one service does not read the code of the others.
+  // Import on demand, so a process loads only the code of the services that it runs.
   const { start } = await import('./validator.ts');
   const { startRbftOrdering } = await import('../adapters/validator/rbft-ordering.ts');
   const { rememberingVerifier } = await import('../adapters/system/node-ed25519.ts');
@@ -199,7 +199,7 @@ async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, sto
   return { host, port, ...(publicHosts && { publicHosts }), ...(tls && { tls: tls === 'sealed' ? await sealedCertificate(store) : tls }) };
 }
 
-/** What a log says of an event: a proof is recorded on the chain, not there. */
+/** The log fields of an event. Proofs are left out, because the chain records them. */
 function loggedOf(event: OrderingEvent): Record<string, string | number> {
   if (event.kind !== 'misbehaviour') return { ...event };
   return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
@@ -266,11 +266,11 @@ async function startKeyed(
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => putAway(proxy) };
 }
 
-/** JSON, or undefined where the text is none. */
+/** Returns undefined for invalid JSON. */
 function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    return undefined; // the schema of the caller refuses it with its own words
+    return undefined; // the caller's schema reports the error
   }
 }

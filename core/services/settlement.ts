@@ -1,4 +1,4 @@
-/** The operator's statements, and the marks for what was paid outside. The marks are sealed in the operator's home. */
+/** The operator's monthly statements. Marks for payments made outside the network are sealed in the operator's home. */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';

@@ -43,7 +43,7 @@ export class StartingCoins {
     await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
   }
 
-  /** Pays each approved member who has enrolled. Gives how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */
+  /** Pays each approved member who has enrolled. Returns how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */
   async send(signal: AbortSignal): Promise<number> {
     const { members, inTurn } = this.#ports;
     let paid = 0;

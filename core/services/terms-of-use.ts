@@ -1,7 +1,6 @@
 /**
  * Terms of use: an owner attaches them to a dataset, and a buyer reads them and agrees.
- *
- * Invariant: a buyer's program sends no price before it holds the text that the offer names, and its user has agreed to that text.
+ * Invariant: the buyer's program pays only after it has the text that the offer names, and the user has agreed to it.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -71,11 +70,11 @@ export async function termsText(participant: Participant, hash: Hex, pseudonymIn
   throw new AppError('TERMS_OF_USE_MISSING', {
     what: 'No storage node gives the text of these terms of use.',
     consequence: 'Nothing can be bought under them until you can read them.',
-    remedy: 'Try again later. If this stays, tell the operator of the network.',
+    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
   });
 }
 
-/** Stores an own text at the proxies, before an offer or an entry names it. @throws AppError those of the proxies */
+/** Uploads the owner's custom terms to the proxies, before an offer or an entry refers to them. @throws AppError those of the proxies */
 export async function leaveTerms(participant: Participant, pseudonymIndex: number, hash: Hex | null): Promise<void> {
   if (hash === null || licenceOf(hash) !== null) return;
   const text = await termsText(participant, hash, pseudonymIndex);
@@ -89,7 +88,10 @@ export async function agreeToTerms(participant: Participant, offerId: string, te
   await participant.documents.save(agreedDocument(offerId), termsChoiceSchema, { version: 1, terms });
 }
 
-/** An owner can take an offer back and make it again with other terms, so this is asked just before paying. @throws AppError `TERMS_OF_USE_NOT_AGREED` */
+/**
+ * Call this just before paying, because an owner can withdraw an offer and repeat it with other terms.
+ * @throws AppError `TERMS_OF_USE_NOT_AGREED`
+ */
 export async function requireAgreed(participant: Participant, offerId: string, words: string): Promise<void> {
   const { terms } = statedIn(words);
   if (terms === null || terms === (await participant.documents.load(agreedDocument(offerId), termsChoiceSchema))?.terms) return;

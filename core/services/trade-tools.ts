@@ -1,4 +1,4 @@
-/** What the workflows of version 2 get from an open home. */
+/** Builds the dependencies of the version 2 workflows from an open home. */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import type { ContractCall } from '../sharing/chain.ts';
@@ -6,7 +6,7 @@ import type { TradeTools } from '../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
-/** The tools for the market with this address; for the newest unless given. */
+/** The tools for the market at `address`, by default the newest market. */
 export function tradeTools(participant: Participant, watch: Watch = {}, address = participant.network.contracts.tradeMarket): TradeTools {
   const { documents, network, engine, parameters, chain, pkg, keysOf, random } = participant;
   const market = network.markets.find((known) => known.address === address);
@@ -23,17 +23,17 @@ export function tradeTools(participant: Participant, watch: Watch = {}, address 
   return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, keysOf, random, transfer };
 }
 
-/** Whether this home trades by version 2. */
+/** Whether the network has a market of version 2. */
 export function tradesByVersion2({ network }: Pick<Participant, 'network'>): boolean {
   return network.markets.length > 0;
 }
 
-/** What is new is made by version 2 alone. @throws AppError `NETWORK_NOT_UPGRADED` */
+/** New trades need version 2. @throws AppError `NETWORK_NOT_UPGRADED` */
 export function requireUpgraded(participant: Pick<Participant, 'network'>): void {
   if (tradesByVersion2(participant)) return;
   throw new AppError('NETWORK_NOT_UPGRADED', {
     what: 'This network has no market for new requests and offers yet.',
-    consequence: 'Nothing was sent. Trades that have begun go on.',
-    remedy: 'Ask its operator to upgrade the network. Your program notices it by itself.',
+    consequence: 'Nothing was sent. Open trades continue.',
+    remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
   });
 }

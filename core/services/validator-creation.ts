@@ -1,6 +1,6 @@
 /**
- * Makes the home of a validator that is to join a network: its keys, its empty vote log, the genesis document, and `validator.json`, which
- * tells the operator who it is. Started, it follows the chain; it votes from the epoch on that an order of the operator makes it a member of.
+ * Creates the home of a new validator: keys, an empty vote log, the genesis document, and `validator.json` for the operator. The
+ * validator follows the chain once it starts, and votes after the operator has added it.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,31 +26,29 @@ import { type Network, readNetworkFile } from '../sharing/network-file.ts';
 import { writeServiceDescription } from './service-home.ts';
 import { makeValidatorKeys } from './validator-state.ts';
 
-/** How long a validator may take to say how its chain began. */
+/** Timeout for fetching the genesis document from a validator. */
 const answerMs = 10_000;
 
-/** What a new validator is to be. */
 interface ValidatorPlan {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** Of the network that it joins. */
   readonly genesis: GenesisDocument;
-  /** Where the other validators reach it; port 0 takes one that is free, for good. */
+  /** The address for other validators. Port 0 picks a free port and keeps it permanently. */
   readonly host: string;
   readonly port: number;
-  /** Where clients of this machine reach it; 0 takes any that is free, another one at each start. */
+  /** The port for local clients. 0 picks a free port at each start. */
   readonly rpcPort: number;
-  /** Address to listen on for the others; every one of this machine unless given, or `host` where that is the machine itself. */
+  /** The listen address for peers. Defaults to all interfaces, or to `host` if that is a loopback address. */
   readonly listenHost?: string;
 }
 
-/** Makes the home and gives what the operator needs. @throws AppError `VALIDATOR_PLAN_INVALID`, `HOME_*` */
+/** Creates the home and returns the content of `validator.json`. @throws AppError `VALIDATOR_PLAN_INVALID`, `HOME_*` */
 export async function createValidator(plan: ValidatorPlan): Promise<ListedValidator> {
   const { home, lock, genesis, host, rpcPort } = plan;
   const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
   if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
     throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Name a host and a port from 1 to 65535.');
-  // What an interrupted creation left is used.
+  // An interrupted creation is resumed.
   if ((await HomeStore.exists(home)) && !isUnfinishedValidator(home)) throw homeExists(home);
   const store = await HomeStore.openOrCreate(home, lock);
   try {
@@ -58,7 +56,8 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
     const listed = { ...names, host, port };
     await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
     await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
-    // Last: without it the folder is no home of a service. The name under which others reach a machine need not be one of its own addresses.
+    // Written last, because it marks the home as complete. The public host may not be a local address, so the listen address can
+    // differ.
     await writeServiceDescription(home, {
       version: 1,
       service: 'validator',
@@ -71,15 +70,15 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   }
 }
 
-/** Whether the home holds nothing but what this module writes before `service.json`. */
+/** Whether the home holds only the files that this module writes before `service.json`. */
 function isUnfinishedValidator(home: string): boolean {
   const written = ['home-key.sealed', 'validator-keys.sealed', voteLogName, 'genesis.json', 'validator.json'];
   return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));
 }
 
 /**
- * The beginning of the chain that `path` leads to: a genesis document, a network's folder that holds one, or a network file, whose
- * validators are asked. @throws AppError as {@link genesisOf}, `GENESIS_*`, `FILE_NOT_READABLE`
+ * Loads the genesis document. `path` is the document, a network's folder, or a network file whose validators are then asked.
+ * @throws AppError as {@link genesisOf}, `GENESIS_*`, `FILE_NOT_READABLE`
  */
 export async function genesisAt(path: string): Promise<GenesisDocument> {
   if (existsSync(path) && statSync(path).isDirectory()) return readGenesisFile(join(path, 'genesis.json'));
@@ -88,8 +87,8 @@ export async function genesisAt(path: string): Promise<GenesisDocument> {
 }
 
 /**
- * The beginning of a network's chain as one of its validators gives it: its hash is in the signed network file, so it does not matter
- * which. @throws AppError `CHAIN_WITHOUT_VALIDATORS`, `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`, `GENESIS_*`, `VALIDATOR_PLAN_INVALID`
+ * Fetches the genesis document from any validator, and checks it against the hash in the signed network file.
+ * @throws AppError `CHAIN_WITHOUT_VALIDATORS`, `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`, `GENESIS_*`, `VALIDATOR_PLAN_INVALID`
  */
 export async function genesisOf(network: Network): Promise<GenesisDocument> {
   requireValidators(network);
@@ -99,7 +98,7 @@ export async function genesisOf(network: Network): Promise<GenesisDocument> {
     try {
       const document = await new ValidatorClient(url, answerMs, network.authority).genesis();
       if (genesisHash(document) === expected) return document;
-      failures.push(planInvalid(say`${url} answers for another chain`, 'Ask the operator of the network for its present file.'));
+      failures.push(planInvalid(say`${url} answers for another chain`, 'Ask the operator for the current network file.'));
     } catch (error) {
       failures.push(error);
     }
@@ -112,7 +111,7 @@ function isNetworkFile(text: string): boolean {
     const content: unknown = JSON.parse(text);
     return typeof content === 'object' && content !== null && 'network' in content;
   } catch {
-    return false; // refused as a genesis document
+    return false; // the genesis parser reports the error
   }
 }
 
@@ -123,7 +122,7 @@ function jsonText(content: unknown): Uint8Array {
 function planInvalid(what: Sentence, remedy: string): AppError {
   return new AppError('VALIDATOR_PLAN_INVALID', {
     what: say`The validator cannot be made: ${what}.`,
-    consequence: 'No validator was made; what was in the folder is as before.',
+    consequence: 'No validator was created, and the folder is unchanged.',
     remedy,
   });
 }

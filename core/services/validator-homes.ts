@@ -1,4 +1,4 @@
-/** Fills the homes of a network's first validators, and the genesis document that names them. */
+/** Sets up the homes of a network's first validators, and writes the genesis document that lists them. */
 import { join } from 'node:path';
 import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -13,21 +13,20 @@ import type { ListedValidator } from '../ledger/validators.ts';
 import { type ServicePlace, writeServiceDescription } from './service-home.ts';
 import { makeValidatorKeys } from './validator-state.ts';
 
-/** Where a validator listens: for clients, and at which port for the other validators. */
+/** A validator's listen address for clients, and its port for peers. */
 interface ValidatorPlace {
   readonly rpc: ServicePlace;
   readonly peers: number;
 }
 
-/** What the validators are to be. */
 interface ValidatorHomesPlan {
-  /** Where the genesis document is written, last: before it is there, nothing counts. */
+  /** Path of the genesis document. It is written last and marks the set-up as complete. */
   readonly file: string;
   /** By group. */
   readonly homes: readonly (readonly HomeStore[])[];
-  /** One entry a validator, in the order of the homes. */
+  /** One entry per validator, in the order of the homes. */
   readonly places: readonly ValidatorPlace[];
-  /** Name or address under which the others reach them. */
+  /** The host at which the validators reach each other. */
   readonly host: string;
   readonly chainId: number;
   /** Wei by address. */
@@ -36,7 +35,7 @@ interface ValidatorHomesPlan {
   readonly operator: Hex;
 }
 
-/** Makes keys, vote log and description in every home; what an interrupted attempt made is taken up. */
+/** Creates keys, vote log and description in every home. Resumes an interrupted attempt. */
 export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<GenesisDocument> {
   const { file, homes, places, host, chainId, alloc, operator } = plan;
   let next = 0;
@@ -53,7 +52,7 @@ export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<Gene
         listenForPeers: { host: rpc.host, port: peers },
       });
       const listed = { ...names, host, port: peers };
-      // With it, the operator puts a validator back that was replaced.
+      // The operator needs this file to add a replaced validator again.
       await writeFileAtomically(join(home.folder, 'validator.json'), utf8(`${JSON.stringify(listed, null, 2)}\n`));
       members.push(listed);
     }

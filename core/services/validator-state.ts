@@ -1,4 +1,4 @@
-/** What a validator keeps: the key of its votes, the key that it shows to the others, the number of the log that belongs to the first, and an account. */
+/** A validator's sealed state: its consensus key, its transport key, and the id of its vote log. */
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -22,7 +22,7 @@ const keysSchema = z.strictObject({
   logId: hexOfLength(16),
 });
 
-/** What stands before the 32 bytes of a private Ed25519 key in PKCS #8 (RFC 8410). */
+/** The PKCS #8 prefix of a 32-byte private Ed25519 key (RFC 8410). */
 const privateKeyPrefix = fromHex('0x302e020100300506032b657004220420');
 
 /** The public halves of a validator's keys, as the genesis document names them. */
@@ -36,7 +36,7 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
   let stored = await documents.load(keysDocument, keysSchema);
   if (stored === undefined) {
     const files = filesIn(home);
-    // A log without a key is of a creation that was interrupted: nothing was ever signed into it.
+    // A log without a key comes from an interrupted creation, so it holds no votes.
     await files.remove(voteLogName);
     const logId = await FileVoteLog.create(files, random);
     stored = { version: 1, consensusKey: toHex(random.bytes(32)), transportKey: toHex(random.bytes(32)), logId: toHex(logId) };
@@ -45,7 +45,10 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
   return { key: publicKeyName(privateKey(stored.consensusKey)), transportKey: publicKeyName(privateKey(stored.transportKey)) };
 }
 
-/** Gives a restored validator an empty vote log. It asks the others what it signed before it signs again. @throws AppError `VALIDATOR_KEYS_MISSING` */
+/**
+ * Gives a restored validator an empty vote log. It fetches its earlier votes from its peers before it signs again.
+ * @throws AppError `VALIDATOR_KEYS_MISSING`
+ */
 export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {
   const stored = await storedKeys(documents, home);
   const logId = await FileVoteLog.create(filesIn(home), random, { isCut: true });

@@ -1,4 +1,4 @@
-/** The validator: a ledger in a folder, whose blocks an ordering decides with others, served as Ethereum JSON-RPC. */
+/** The validator service. It keeps a ledger in a folder, orders blocks with its peers, and serves Ethereum JSON-RPC. */
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ListenAddress } from '../adapters/http/http-service.ts';
@@ -26,7 +26,7 @@ import { PaceHistory } from '../ledger/pace.ts';
 import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../ledger/transaction.ts';
 import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
 
-/** Begins to order the blocks of a ledger that was opened; `onFailure` is told of what ends it. */
+/** Starts consensus on an open ledger. `onFailure` receives a fatal error. */
 export type StartOrdering = (
   ledger: OrderedLedger,
   surroundings: {
@@ -37,23 +37,22 @@ export type StartOrdering = (
   },
 ) => Promise<Ordering>;
 
-/** How to run a validator: for clients of this machine, unless it is given a certificate. */
+/** Without a certificate, a validator serves only local clients. */
 export interface ValidatorConfig extends Omit<ListenAddress, 'host'> {
   /** Folder of the ledger; made if it does not exist. */
   readonly folder: string;
   /** The network's genesis document, as read from JSON. */
   readonly genesis: unknown;
-  /** Checks validators' signatures; one that remembers unless given. */
+  /** Checks validators' signatures. Defaults to a caching verifier. */
   readonly verify?: Verify;
-  /** Begins to order the ledger's blocks. */
   readonly order: StartOrdering;
-  /** 127.0.0.1 unless given. */
+  /** Defaults to 127.0.0.1. */
   readonly host?: string;
-  /** Time of blocks; the machine's unless given. */
+  /** The clock for block times. Defaults to the system clock. */
   readonly clock?: Clock;
-  /** One line of text about something an operator should know. */
+  /** Receives log lines for the operator. */
   readonly log?: (line: string) => void;
-  /** Told once of a failure after which the validator makes no more blocks (the disk, mostly). */
+  /** Called once when a failure stops block production, usually a disk error. */
   readonly onFailure?: (error: unknown) => void;
 }
 
@@ -66,12 +65,12 @@ export interface Validator {
   /** Hash of the genesis block: the name of the network. */
   readonly genesisHash: Hex;
   status(): unknown;
-  /** Writes the ledger as it is now to a new folder, and goes on meanwhile. */
+  /** Writes a snapshot of the ledger to a new folder while the validator keeps running. */
   copyLedger(folder: string): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** By the number of their chain: every validator of this process is given the same transactions, and one of them recovers the sender. */
+/** Keyed by chain id. Validators in one process share a decoder, so each transaction's sender is recovered only once. */
 const decoders = new Map<number, TransactionDecoder>();
 
 /**
@@ -82,10 +81,10 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
   let isStopped = false;
   let replacing = Promise.resolve();
   let running: OpenValidator | null = null;
-  /** Goes on with the copy that is there now, under the same address. */
+  /** Restarts on the copied ledger, at the same address. */
   const replace = async ({ rpcUrl, stop }: OpenValidator): Promise<void> => {
     if (isStopped) return;
-    config.log?.('The copy of the ledger is whole: the validator starts again on it.');
+    config.log?.('The copy of the ledger is complete. The validator restarts with it.');
     running = null;
     await stop();
     running = await open({ ...config, port: Number(new URL(rpcUrl).port) }, onCopied);
@@ -114,7 +113,7 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
 
 type OpenValidator = Omit<Validator, 'webSocketUrl'>;
 
-/** A validator on the ledger that is in its folder now. Once there is a copy to take its place, `onCopied` is told, stops it and opens that. */
+/** Opens a validator on its current ledger. When a copy is ready to replace that ledger, `onCopied` must restart the validator. */
 async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) => void): Promise<OpenValidator> {
   const clock = config.clock ?? systemClock;
   const log = config.log ?? (() => undefined);
@@ -180,7 +179,7 @@ async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) =
       }
     },
   };
-  // After whoever opened it has it.
+  // Deferred, so that `open` returns before `onCopied` runs.
   void copy.installed.then(nextEvents).then(() => onCopied(opened));
   return opened;
 }
@@ -205,13 +204,13 @@ function serve(
   });
 }
 
-/** Where the ledger of the others is copied, while that in `store` follows them. */
+/** The target for a copy of the peers' ledger. Meanwhile `store` keeps following the chain. */
 function placeForCopy(copy: CopyFolder, store: LedgerStore, log: (line: string) => void) {
   const installed = Promise.withResolvers<void>();
   let isInstalled = false;
   const place: CopyPlace = {
     begin: (isWanted) => {
-      log('The ledger is far behind: that of the others is copied, while this one follows.');
+      log('The ledger is far behind. The validator copies it from the others and keeps following the chain meanwhile.');
       return copy.begin(store, isWanted);
     },
     discard: () => copy.discard(),
@@ -223,7 +222,7 @@ function placeForCopy(copy: CopyFolder, store: LedgerStore, log: (line: string) 
   return { place, installed: installed.promise, finish: () => (isInstalled ? copy.finish(store) : copy.discard()) };
 }
 
-/** Writes the ledger as it is now to a new folder, while blocks go on. */
+/** Writes a snapshot of the ledger to a new folder while the validator keeps running. */
 async function copyFrozen(store: LedgerStore, folder: string): Promise<void> {
   const frozen = store.freeze();
   try {
@@ -233,7 +232,7 @@ async function copyFrozen(store: LedgerStore, folder: string): Promise<void> {
   }
 }
 
-/** Says when the chain's time is ahead of this machine's clock, and when the clock has caught up. */
+/** Logs when the chain's time is ahead of this machine's clock, and when the clock has caught up. */
 function watchClock(ledger: Ledger, clock: Clock, log: (line: string) => void): void {
   let isBehind = false;
   const look = (): void => {

@@ -1,8 +1,7 @@
 /**
- * A folder whose new files become datasets by themselves, each by the preset for its columns.
- *
- * Invariant: a file is taken once. What was taken is saved under its name before the next one begins, and an import that was interrupted is looked
- * for among the datasets before the file is taken again.
+ * Imports new files from a folder automatically, each with the preset for its columns.
+ * Invariant: a file is imported only once. Its name is saved before the next import starts. After an interruption, the watcher looks
+ * for the file's dataset before it retries.
  */
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, parse } from 'node:path';
@@ -22,11 +21,11 @@ const documentName = 'watched-folder';
 const documentShape = z.strictObject({
   version: z.literal(1),
   folder: z.string().nullable(),
-  /** How long a file must not have changed. */
+  /** How long a file must stay unchanged before it is imported. */
   quietSeconds: z.int().min(1),
-  /** Files that are not looked at again. Those that were there before have no dataset. */
+  /** Files to skip. Files that existed before watching began have no dataset. */
   known: z.array(z.strictObject({ name: z.string(), datasetId: hexOfLength(32).nullable() })),
-  /** The import that has begun and is not among the known ones. */
+  /** The import in progress, which is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
 type Kept = z.infer<typeof documentShape>;
@@ -37,12 +36,12 @@ export interface WatchPorts {
   readonly documents: Documents;
   readonly clock: Clock;
   headerOf(path: string): Promise<readonly string[]>;
-  /** Imports a file, and has the dataset go on until it can be offered. */
+  /** Imports a file and starts publishing the dataset. */
   take(path: string, name: string, preset: Preset, options: TransferOptions): Promise<Hex>;
-  /** A dataset of that name which was imported since. */
+  /** Finds a dataset with this name that was imported since `sinceMs`. */
   find(name: string, sinceMs: number): Promise<Hex | undefined>;
   onChange(file: WatchedFile): void;
-  /** Told of a fault of the program, which does not end the watch. */
+  /** Receives unexpected errors. Watching continues. */
   onFault(error: unknown): void;
 }
 
@@ -50,7 +49,7 @@ export interface WatchedFile {
   readonly name: string;
   /** `changing`: it may still grow; `waiting`: there is no preset for its columns. */
   readonly state: 'changing' | 'waiting' | 'importing' | 'imported' | 'failed';
-  /** Whether it came while nobody watched: the home was locked, or the program closed. */
+  /** Whether the file arrived while the home was locked or the program was closed. */
   readonly cameUnwatched: boolean;
   readonly datasetId: Hex | null;
   readonly error: unknown;
@@ -60,7 +59,7 @@ export interface WatchedFile {
 interface Seen extends WatchedFile {
   readonly bytes: number;
   readonly modifiedMs: number;
-  /** Since when it has not changed. */
+  /** The time of its last known change. */
   readonly quietSinceMs: number;
   readonly header: readonly string[] | null;
 }
@@ -92,7 +91,7 @@ export class WatchedFolder {
     return new WatchedFolder(ports, { ...kept, known, begun: null });
   }
 
-  /** Looks at the folder every few seconds. */
+  /** Starts scanning the folder every few seconds. */
   begin(): void {
     if (!this.#closing.signal.aborted) this.#timer = setTimeout(() => void this.look().then(() => this.begin()), LOOK_MS);
   }
@@ -108,7 +107,7 @@ export class WatchedFolder {
     return [...this.#files.values()].toReversed();
   }
 
-  /** Watches a folder, or none. Files that are there already are left alone. Errors: AppError `FOLDER_UNREADABLE`. */
+  /** Sets the folder to watch, or null to stop. Existing files are ignored. @throws AppError `FOLDER_UNREADABLE` */
   async watch(folder: string | null): Promise<void> {
     const names = folder === null ? [] : await namesIn(folder);
     this.#running?.controller.abort(cancelled());
@@ -119,17 +118,17 @@ export class WatchedFolder {
     await this.#keep(({ quietSeconds }) => ({ ...off, folder, quietSeconds, known: names.map((name) => ({ name, datasetId: null })) }));
   }
 
-  /** Says how long a file must not have changed before it is taken. */
+  /** Sets how long a file must stay unchanged before it is imported. */
   async setQuiet(quietSeconds: number): Promise<void> {
     await this.#keep((kept) => ({ ...kept, quietSeconds }));
   }
 
-  /** A file that its owner has imported is not taken again. */
+  /** Marks a file as imported by hand, so the watcher skips it. */
   async note(path: string, datasetId: Hex): Promise<void> {
     if (dirname(path) === this.#kept.folder) await this.#know(basename(path), datasetId);
   }
 
-  /** Ends the import of a file. It is not tried again before it changes. */
+  /** Cancels the import of a file. It is retried only if the file changes. */
   cancel(name: string): void {
     if (this.#running?.name === name) this.#running.controller.abort(cancelled());
   }
@@ -141,7 +140,7 @@ export class WatchedFolder {
     await this.#saving;
   }
 
-  /** Takes the files that have come and no longer change, one after another. */
+  /** Imports the new files that have stopped changing, one at a time. */
   look(): Promise<void> {
     this.#looking = this.#looking.then(async () => {
       const { folder, quietSeconds } = this.#kept;
@@ -170,7 +169,7 @@ export class WatchedFolder {
       const nowMs = this.#ports.clock.nowMs();
       const before = this.#files.get(name);
       if (before === undefined || before.bytes !== bytes || before.modifiedMs !== modifiedMs) {
-        // The last change of a copy may be that of its original, so a file is looked at twice in any case.
+        // A copy may keep the modification time of its original, so every file must be seen in two scans.
         const quietSinceMs = Math.min(nowMs, modifiedMs);
         this.#set({ ...fresh, name, bytes, modifiedMs, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasLooked });
       } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= quietMs) ready.push(before);
@@ -200,7 +199,7 @@ export class WatchedFolder {
         this.#set({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
       await this.#know(name, await take(path, parse(name).name, preset, { signal, onProgress }));
     } catch (error) {
-      // What closing has ended begins again at the next start.
+      // An import that `close` aborted runs again at the next start.
       if (this.#closing.signal.aborted) return;
       await this.#keep((kept) => ({ ...kept, begun: null }));
       this.#set({ ...file, state: 'failed', error });
@@ -219,14 +218,14 @@ export class WatchedFolder {
     this.#ports.onChange(file);
   }
 
-  /** Saves one change after another. */
+  /** Saves changes one at a time. */
   #keep(change: (kept: Kept) => Kept): Promise<void> {
     const saved = this.#saving.then(async () => {
       const next = change(this.#kept);
       await this.#ports.documents.save(documentName, documentShape, next);
       this.#kept = next;
     });
-    this.#saving = saved.catch(() => undefined); // whoever asked has the error
+    this.#saving = saved.catch(() => undefined); // the caller receives the error
     return saved;
   }
 }
@@ -249,7 +248,7 @@ function cancelled(): DOMException {
   return new DOMException('cancelled', 'AbortError');
 }
 
-/** Files with data, without hidden ones. Errors: AppError `FOLDER_UNREADABLE`. */
+/** Lists the data files, except hidden ones. @throws AppError `FOLDER_UNREADABLE` */
 async function namesIn(folder: string): Promise<readonly string[]> {
   try {
     const entries = await readdir(folder, { withFileTypes: true });

@@ -137,7 +137,7 @@ describe('the command line', () => {
     const dataset = /dataset (0x[0-9a-f]{64})/.exec(await does(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('proxies', async () => {
       const errors = await isRefused(`dataset publish ${dataset} --home ${home()}`, 'SERVICE_UNREACHABLE');
-      expect(errors).toContain('The proxy 1 at ');
+      expect(errors).toContain('The storage node 1 at ');
       expect(await does(`dataset list --home ${home()}`)).toContain('encrypted');
     });
     const output = await does(`dataset publish ${dataset} --home ${home()}`);

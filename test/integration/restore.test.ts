@@ -200,9 +200,11 @@ describe('a lost home', () => {
     const late = await restoreHome({ home: at('ada-late'), lock });
     await late.participant.close();
     expect(late.report.missing.find(({ kind }) => kind === 'dataset')).toMatchObject({ id: datasetId });
-    expect(late.report.missing.find(({ kind }) => kind === 'dataset')?.why).toMatch(/No proxy has it: proxy 1: .*SHA-256 differs.*proxy 4/);
+    expect(late.report.missing.find(({ kind }) => kind === 'dataset')?.why).toMatch(
+      /No storage node has it: storage node 1: .*SHA-256 differs.*storage node 4/,
+    );
     expect(late.report.missing).toContainEqual(
-      expect.objectContaining({ what: `The way on with offer ${left}`, why: 'Its dataset could not be restored.' }),
+      expect.objectContaining({ what: `The next steps of offer ${left}`, why: 'Its dataset could not be restored.' }),
     );
   });
 

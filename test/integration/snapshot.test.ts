@@ -43,7 +43,7 @@ async function start(home: string): Promise<void> {
     genesis: network.genesis,
     verify,
     port: 0,
-    log: (line) => line.includes('copy of the ledger is whole') && copied.push(home),
+    log: (line) => line.includes('copy of the ledger is complete') && copied.push(home),
     onFailure: (error) => failures.push(error),
     order: (ledger, { onFailure, ...surroundings }) => {
       blocks ??= new ProposedBlocks(surroundings.keccak256);

@@ -40,10 +40,10 @@ describe('sentences', () => {
 describe('a language', () => {
   test('translates a sentence with its nested phrases and values', () => {
     const reason = say`it is longer than ${1_234_567} bytes`;
-    const sentence = say`The ${say`proxy ${2}`} gave an answer that cannot be read: ${reason}.`;
-    expect(inLanguage(sentence, 'en')).toBe('The proxy 2 gave an answer that cannot be read: it is longer than 1,234,567 bytes.');
+    const sentence = say`The ${say`storage node ${2}`} gave an answer that cannot be read: ${reason}.`;
+    expect(inLanguage(sentence, 'en')).toBe('The storage node 2 gave an answer that cannot be read: it is longer than 1,234,567 bytes.');
     expect(inLanguage(sentence, 'de')).toBe(
-      'Der Dienst Proxy 2 hat eine Antwort gegeben, die sich nicht lesen lässt: sie ist länger als 1.234.567 Bytes.',
+      'Der Dienst Speicherknoten 2 hat eine Antwort gegeben, die sich nicht lesen lässt: sie ist länger als 1.234.567 Bytes.',
     );
   });
 

@@ -18,9 +18,9 @@ const epochSchema: z.ZodType<LedgerEpoch> = z.object({
 export function requireValidators({ chain }: Network): void {
   if (chain.genesisHash === null)
     throw new AppError('CHAIN_WITHOUT_VALIDATORS', {
-      what: 'This network uses a chain that was there before it, and has no validators of its own.',
+      what: 'This network uses an external chain and has no validators of its own.',
       consequence: 'Nothing was asked and nothing was changed.',
-      remedy: 'Whoever runs that chain decides who makes its blocks.',
+      remedy: 'The operators of that chain decide who makes its blocks.',
     });
 }
 

@@ -55,8 +55,8 @@ export function chainFailure(error: unknown): unknown {
           ? say`The chain does not answer: ${fault.reason}.`
           : silent
             ? 'The chain does not answer.'
-            : say`The chain does not answer with anything that can be used (${String((error as { code?: unknown }).code)}).`,
-      consequence: 'What was waiting to be sent is kept and is sent when the chain is back.',
+            : say`The answer of the chain cannot be used (${String((error as { code?: unknown }).code)}).`,
+      consequence: 'Pending transactions are kept, and are sent when the chain is back.',
       remedy: fault === null ? 'Check that the validator runs and that its address is right, then repeat the step.' : fault.remedy,
     },
     { cause: error },
@@ -259,7 +259,7 @@ function insufficientFunds(account: string, purpose: Sentence, cause: unknown): 
     {
       what: say`The account ${account} does not hold enough coins for ${purpose}.`,
       consequence: 'Nothing was sent.',
-      remedy: 'Have the account funded by the network operator, then repeat the step.',
+      remedy: 'Ask the network operator for coins, then repeat the step.',
     },
     { data: { account }, cause },
   );
@@ -269,9 +269,9 @@ function limitReached(reason: string, cause: unknown): AppError {
   return new AppError(
     'CHAIN_LIMIT_REACHED',
     {
-      what: say`The node takes no more of this account now: ${reason.replace(/\.$/, '')}.`,
+      what: say`The node accepts no more transactions from this account now: ${reason.replace(/\.$/, '')}.`,
       consequence: 'The chain is unchanged.',
-      remedy: 'Wait until what was sent before is final, or have the account funded by the network operator; then repeat the step.',
+      remedy: 'Wait until your earlier transactions are final, or ask the network operator for coins. Then repeat the step.',
     },
     { data: { reason }, cause },
   );

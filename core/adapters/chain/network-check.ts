@@ -36,7 +36,7 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
   if ((await ask('entityRegistry', entityRegistry, 'enrolmentAccount')) !== pkg.enrolmentAddress)
     yield say`its registry trusts another enrolment account`;
   if ((await ask('entityRegistry', entityRegistry, 'development')) !== String(network.development))
-    yield say`its registry says otherwise whether this is a development network`;
+    yield say`its registry disagrees on whether this is a development network`;
   if ((await ask('dataRecords', dataRecords, 'registry')) !== entityRegistry) yield say`its data records belong to another registry`;
   if (sharingMarket !== noContract)
     yield* marketDifferences(
@@ -47,9 +47,9 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
     );
   for (const { address, verifier, circuits, threshold, proxies } of network.markets) {
     yield* marketDifferences(ask, contracts, { contract: 'tradeMarket', address, verifier }, circuits);
-    if ((await ask('tradeMarket', address, 'threshold')) !== String(threshold)) yield say`its market needs another number of proxies`;
+    if ((await ask('tradeMarket', address, 'threshold')) !== String(threshold)) yield say`its market needs another number of storage nodes`;
     if ((await ask('tradeMarket', address, 'proxies')) !== proxies.map(({ account }) => account).join(','))
-      yield say`its market takes the receipts of other proxies`;
+      yield say`its market takes the receipts of other storage nodes`;
   }
 }
 

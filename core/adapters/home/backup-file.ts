@@ -303,9 +303,9 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
       }
       const { files } = manifest;
       const expected = files[position];
-      if (expected === undefined) throw contentInvalid(say`it goes on with ${shown(name)} after the last file of its manifest`);
+      if (expected === undefined) throw contentInvalid(say`it has ${shown(name)} after the last file of its manifest`);
       if (expected.path !== name || expected.size !== size)
-        throw contentInvalid(say`where its manifest names ${expected.path} it has ${shown(name)}, or of another size`);
+        throw contentInvalid(say`its manifest expects ${expected.path}, but the entry ${shown(name)} differs in name or size`);
       position++;
       const bytes = checkedBytes(expected, entry, () => contentInvalid(say`${expected.path} has another SHA-256 than its manifest says`));
       await sink.file(expected, watched(bytes), manifest);
@@ -418,7 +418,7 @@ function shown(name: string): string {
 }
 
 const untouched = say`Nothing was restored, and the backup was not changed.`;
-const anotherCopy = say`Use another copy of the backup, or an earlier one; the 24 words restore what chain and proxies hold.`;
+const anotherCopy = say`Use another copy of the backup, or an earlier one. Your recovery phrase restores the data that the network holds.`;
 
 function notReadable(path: string, cause: unknown): AppError {
   const reason = (cause as NodeJS.ErrnoException).code ?? 'unknown';
@@ -435,7 +435,7 @@ function notReadable(path: string, cause: unknown): AppError {
 
 function notABackup(): AppError {
   return new AppError('BACKUP_NOT_A_BACKUP', {
-    what: 'The file is not a backup of Vouchsafe: its first bytes are not those of one.',
+    what: 'The file is not a backup of Vouchsafe.',
     consequence: untouched,
     remedy: 'Choose the file that was saved as a backup.',
   });
@@ -464,7 +464,7 @@ function wrongPassphrase(): AppError {
 function damaged(defect: FileDefect, chunk: number, cause?: unknown): AppError {
   const what = {
     truncated: say`The backup ends early: a part of the file is missing.`,
-    trailing: say`The backup goes on after its end: something was appended to the file.`,
+    trailing: say`The backup is too long: something was appended to the file.`,
     changed: say`The backup was changed after it was saved (in its part ${chunk}), or its disk is failing.`,
   }[defect];
   return new AppError('BACKUP_DAMAGED', { what, consequence: untouched, remedy: anotherCopy }, { data: { defect, chunk }, cause });

@@ -13,9 +13,9 @@ export function homeDocuments(home: HomeStore): Documents {
         throw new AppError(
           'DOCUMENT_NOT_SAVED',
           {
-            what: say`The document ${name} could not be opened again as it is now (${placesOf(error)}).`,
+            what: say`The document ${name} would be unreadable after saving (${placesOf(error)}).`,
             consequence: 'It was not saved; its last saved state is unchanged.',
-            remedy: 'Repeat the step with shorter names and words. If that does not help, report the fault.',
+            remedy: 'Repeat the step with shorter names and texts. If that does not help, report the fault.',
           },
           { data: { name } },
         );

@@ -45,7 +45,7 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
   for (;;) {
     const passphrase = await readPassphrase(request);
     if (request.fd !== undefined || passphrase === (await readSecretLine({ ...request, prompt: 'The same again: ' }))) return passphrase;
-    (request.terminal?.output ?? stderr).write('These were two different ones. Nothing was locked yet.\n');
+    (request.terminal?.output ?? stderr).write('The passphrases do not match. Nothing was locked yet.\n');
   }
 }
 

@@ -15,7 +15,7 @@ function blobMissing(): AppError {
   return new AppError('NOT_FOUND', {
     what: 'There is no file with this hash here.',
     consequence: 'Nothing was changed.',
-    remedy: 'Ask another proxy of the network, or the one who was to upload it.',
+    remedy: 'Ask another storage node, or the owner of the file.',
   });
 }
 

@@ -95,8 +95,8 @@ export class BucketBlobStore implements BlobStore {
     this.#onFailure?.(reason);
     throw new AppError('PROXY_BUCKET_FAILED', {
       what: say`The storage node cannot use its bucket (${verbatim(reason)}).`,
-      consequence: 'This step was not done. What was saved before is safe.',
-      remedy: 'Try again later. If this stays, the operator of the node must check endpoint, region, bucket and credentials.',
+      consequence: 'This step was not done. Files that were saved before are safe.',
+      remedy: 'Try again later. If the problem persists, the operator of the node must check endpoint, region, bucket and credentials.',
     });
   };
 }

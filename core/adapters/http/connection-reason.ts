@@ -15,6 +15,6 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string' || silence.test(error.code)) return null;
   const remedy = unknownAuthority.test(error.code)
     ? say`This computer does not trust the issuer of the certificate. If your company issued it, add its authority to the system's certificates.`
-    : say`Check the network and the clock of this machine. A certificate that is over is renewed by the operator of the service.`;
+    : say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`;
   return { reason: verbatim(error.message), remedy };
 }

@@ -234,7 +234,7 @@ function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyReq
       throw new AppError(
         'SERVICE_BUSY',
         {
-          what: say`The ${name} is working on as many requests as it takes at once.`,
+          what: say`The ${name} is busy with too many requests.`,
           consequence: 'The request was not begun and changed nothing.',
           remedy: 'Send it again in a moment.',
         },
@@ -255,7 +255,7 @@ function rateLimited(name: Sentence, waitSeconds: number): AppError {
   return new AppError(
     'REQUEST_RATE_LIMITED',
     {
-      what: say`The ${name} got more requests from you than it takes.`,
+      what: say`The ${name} got too many requests from you.`,
       consequence: 'The request was not begun and changed nothing.',
       remedy: say`Send it again in ${waitSeconds} s.`,
     },
@@ -281,7 +281,7 @@ function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
 function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void {
   if (!hosts.includes(request.headers.host?.toLowerCase() ?? ''))
     throw new AppError('REQUEST_HOST_REFUSED', {
-      what: 'The request names a host that this service is not.',
+      what: 'The request is addressed to another host.',
       consequence: 'It was refused and changed nothing.',
       remedy: "Use the service's own address, as the network file gives it.",
     });
@@ -305,13 +305,13 @@ function asAppError(error: unknown, options: HttpServiceOptions): AppError | nul
   const code = (error as { code?: unknown } | null)?.code;
   if (code === 'FST_ERR_CTP_BODY_TOO_LARGE')
     return new AppError('REQUEST_TOO_LARGE', {
-      what: say`The body of the request is larger than the ${options.name} takes at this address.`,
+      what: say`The body of the request is larger than the ${options.name} accepts at this address.`,
       consequence: 'It was refused and changed nothing.',
       remedy: 'Send less at a time.',
     });
   if (typeof code === 'string' && code.startsWith('FST_ERR_') && ((error as { statusCode?: number }).statusCode ?? 500) < 500)
     return new AppError('REQUEST_MALFORMED', {
-      what: say`The request is not one that the ${options.name} reads: ${(error as Error).message}.`,
+      what: say`The ${options.name} cannot read the request: ${(error as Error).message}.`,
       consequence: 'It was refused and changed nothing.',
       remedy: 'Send it with the Vouchsafe app or command line of this version.',
     });
@@ -340,8 +340,8 @@ function errorAnswer(error: unknown, options: HttpServiceOptions): { status: num
     body: {
       error: {
         code: 'SERVICE_FAILED',
-        what: say`The ${options.name} met an error of its own.`,
-        consequence: 'The request may not have been carried out; repeating it does nothing twice.',
+        what: say`The ${options.name} had an internal error.`,
+        consequence: 'The request may not have been carried out. It is safe to repeat.',
         remedy: "Send it again. If it fails again, the service's operator finds the reason in its log.",
       },
     },
@@ -412,7 +412,7 @@ export function readJsonBody<Value>(body: Uint8Array, schema: z.ZodType<Value>):
 
 function malformedBody(reason: string): AppError {
   return new AppError('REQUEST_MALFORMED', {
-    what: say`The body of the request is not what this address takes: ${reason}.`,
+    what: say`The body of the request is invalid for this address: ${reason}.`,
     consequence: 'It was refused and changed nothing.',
     remedy: 'Send it with the Vouchsafe app or command line of this version.',
   });

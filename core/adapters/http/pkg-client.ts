@@ -177,7 +177,7 @@ export class PkgClient {
     throw new AppError('PKG_ENROLMENT_INVALID', {
       what: "An enrolment from the PKG is not for the pseudonym asked for, or not signed by the network's enrolment account.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy: 'Check that the network file belongs to this PKG; else tell the operator of the network.',
+      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
     });
   }
 
@@ -245,7 +245,7 @@ export class PkgClient {
 
 function keyInvalid(): AppError {
   return new AppError('PKG_KEY_INVALID', {
-    what: 'What the PKG sent is not the key of this identity under the public parameters of the network.',
+    what: 'The key from the PKG does not match this identity and the public parameters of the network.',
     consequence: 'It was thrown away; no money was put at risk.',
     remedy: 'Ask again. If this repeats, the PKG runs with another master secret: tell the operator of the network.',
   });

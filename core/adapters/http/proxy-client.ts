@@ -57,7 +57,7 @@ export class ProxyClient {
     this.#connection = new ServiceConnection({
       url,
       authority,
-      serviceName: say`proxy ${index}`,
+      serviceName: say`storage node ${index}`,
       clock,
       random,
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
@@ -103,7 +103,7 @@ export class ProxyClient {
       if (error instanceof AppError && error.code === 'PROXY_CIPHERTEXT_EXISTS') return;
       throw error;
     }
-    if (!(await this.hasCiphertext(sha256))) throw this.#connection.malformed(say`it took the whole file and does not have it`);
+    if (!(await this.hasCiphertext(sha256))) throw this.#connection.malformed(say`it accepted the whole file but does not have it`);
   }
 
   /** Whether the proxy has the ciphertext. */
@@ -257,7 +257,7 @@ export class ProxyClient {
     const { signer, index } = this.#options;
     if (signer !== undefined) return signer;
     throw new AppError('PROXY_NEEDS_PSEUDONYM', {
-      what: say`Proxy ${index} answers this to enrolled pseudonyms only, and none was chosen.`,
+      what: say`Storage node ${index} answers this to enrolled pseudonyms only, and none was chosen.`,
       consequence: 'Nothing was sent.',
       remedy: 'Choose the pseudonym that is to sign.',
     });
@@ -269,7 +269,7 @@ export class ProxyClient {
       {
         what: say`The ${what} from ${this.#connection.serviceName} is for something else, or not signed by the key that the network file names for it.`,
         consequence: say`The ${what} was not used.`,
-        remedy: 'Use the other proxies, and tell the operator of the network.',
+        remedy: 'Use the other storage nodes, and tell the operator of the network.',
       },
       { data: { service: english(this.#connection.serviceName) } },
     );

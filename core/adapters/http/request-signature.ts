@@ -112,7 +112,7 @@ export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, cl
   const { components, parameters } = parseSignatureInput(inputField);
   const expected = componentsOf(request.headers);
   if (components.length !== expected.length || components.some((name, position) => name !== expected[position]))
-    throw malformed(say`The signature covers (${components.join(' ')}) where (${expected.join(' ')}) is due.`);
+    throw malformed(say`The signature covers (${components.join(' ')}) instead of (${expected.join(' ')}).`);
   if (parameters.size !== parameterNames.length || parameterNames.some((name) => !parameters.has(name)))
     throw malformed(say`The signature's parameters are not ${parameterNames.join(', ')}.`);
   const created = parameters.get('created');
@@ -130,7 +130,7 @@ export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, cl
   if (Math.abs(nowMs - createdMs) > signatureWindowMs)
     throw new AppError('REQUEST_STALE', {
       what: say`The request was signed at ${timeOf(createdMs)}; the service's clock says ${timeOf(nowMs)}.`,
-      consequence: 'It was refused and changed nothing: a request counts for five minutes.',
+      consequence: 'It was refused and changed nothing: a request is valid for five minutes.',
       remedy: 'Send it again. If this repeats, set the clock of your computer.',
     });
   return { keyId, nonce, createdMs };

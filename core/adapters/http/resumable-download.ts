@@ -87,7 +87,7 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
       {
         what: say`The file that the ${connection.serviceName} sent is not the one that was asked for: its SHA-256 differs.`,
         consequence: 'It was thrown away; nothing was opened and nothing was paid.',
-        remedy: 'Get it from another proxy. If all give the same wrong file, the one who uploaded it is at fault.',
+        remedy: 'Get it from another storage node. If all send the same wrong file, its owner is at fault.',
       },
       { data: { service: english(connection.serviceName), sha256 } },
     );

@@ -41,7 +41,7 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
       'SERVICE_CERTIFICATE_UNUSABLE',
       {
         what: say`The certificate ${certificate} cannot be used with the key ${privateKey}: ${verbatim(cause instanceof Error ? cause.message : String(cause))}.`,
-        consequence: 'No service was started with it; one that runs goes on with the certificate that it has.',
+        consequence: 'No service was started with it. A running service keeps its current certificate.',
         remedy: 'Put both there as PEM files that this user may read, or name others.',
       },
       { cause },

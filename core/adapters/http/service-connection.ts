@@ -213,7 +213,7 @@ export class ServiceConnection {
           fault === null
             ? say`The ${this.serviceName} at ${this.#base} does not answer.`
             : say`The ${this.serviceName} at ${this.#base} does not answer: ${fault.reason}.`,
-        consequence: 'The step waits; what was sent before is kept, and repeating the step does nothing twice.',
+        consequence: 'The step waits. Data that was already sent is kept, and the step is safe to repeat.',
         remedy: fault === null ? 'Check that the service runs and that this computer reaches it, then repeat the step.' : fault.remedy,
       },
       { data: { service: english(this.serviceName), url: this.#base }, cause },

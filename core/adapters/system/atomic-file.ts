@@ -103,7 +103,7 @@ export function writeFailure(path: string, cause: unknown): unknown {
     full ? 'DISK_FULL' : 'DISK_NOT_WRITABLE',
     {
       what: full ? say`There is no room on the disk to write ${path}.` : say`${path} cannot be written (${reason}).`,
-      consequence: 'The file was not written; what had that name before is unchanged.',
+      consequence: 'The file was not written. An existing file with that name is unchanged.',
       remedy: full
         ? 'Free space or choose another folder, then repeat the step.'
         : 'Check that the folder exists and may be written to, then repeat the step.',

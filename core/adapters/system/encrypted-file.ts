@@ -221,7 +221,7 @@ function sourceChanged(how: 'longer' | 'shorter' | 'other', expectedBytes: numbe
     'FILE_SOURCE_CHANGED',
     {
       what,
-      consequence: 'Nothing was encrypted: a commitment to one content must not travel with another.',
+      consequence: 'Nothing was encrypted, because the data would not match its record.',
       remedy: 'Import the file again and encrypt the new dataset; keep the file unchanged meanwhile.',
     },
     { data: { expectedBytes, readBytes } },

@@ -54,7 +54,7 @@ function heldAt(port: number, host = '127.0.0.1'): Promise<Server | null> {
 
 function noneFree(count: number): AppError {
   return new AppError('PORTS_NOT_FREE', {
-    what: say`Not even ${count} ports between ${portsFrom} and ${portsTo} can be opened on this machine.`,
+    what: say`Fewer than ${count} ports between ${portsFrom} and ${portsTo} can be opened on this machine.`,
     consequence: 'Nothing was made.',
     remedy: 'Check what keeps programs from listening here, such as a firewall or a sandbox, and try again.',
   });

@@ -72,8 +72,11 @@ describe('checking a network file against its chain', () => {
     ['development network', (n) => ({ ...n, development: false })],
     ['no contract', (n) => withMarket(n, ({ address }) => ({ address: other(address) }))],
     ['another verifier', (n) => withMarket(n, ({ verifier }) => ({ verifier: other(verifier) }))],
-    ['another number of proxies', (n) => withMarket(n, ({ threshold }) => ({ threshold: threshold + 1 }))],
-    ['receipts of other proxies', (n) => withMarket(n, (m) => ({ proxies: m.proxies.map((p) => ({ ...p, account: other(p.account) })) }))],
+    ['another number of storage nodes', (n) => withMarket(n, ({ threshold }) => ({ threshold: threshold + 1 }))],
+    [
+      'receipts of other storage nodes',
+      (n) => withMarket(n, (m) => ({ proxies: m.proxies.map((p) => ({ ...p, account: other(p.account) })) })),
+    ],
     ['requirement with another key', (n) => withMarket(n, ({ circuits }) => ({ circuits: otherKey(circuits) }))],
   ];
   test.each(changes)('%s: is refused', async (what, change) => {

@@ -161,7 +161,7 @@ describe('a proxy that hangs', () => {
     expect(notices).toEqual([]);
 
     await expect(clients[0]?.info()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
-    expect(notices).toEqual(['The proxy 1 has not answered for 5 seconds.']);
+    expect(notices).toEqual(['The storage node 1 has not answered for 5 seconds.']);
   });
 });
 

@@ -47,7 +47,7 @@ test('creates no market if the change is already applied', () => {
 
 test.each<[Partial<ProxyChange>, string]>([
   [{ retire: [url(9)] }, 'no storage node at'],
-  [{ retire: [url(2)] }, 'at least 3 proxies'],
+  [{ retire: [url(2)] }, 'at least 3 storage nodes'],
   [{ threshold: 0 }, 'between 1 and'],
   [{ join: [{ ...file(5), networkSigner: repeated('0b', 32) }] }, 'another network'],
   [{ join: [file(5, { url: 'http://127.0.0.1:1' })] }, 'cannot reach'],

@@ -118,7 +118,7 @@ describe('ciphertexts at a proxy', () => {
 
     writeFileSync(join(world.folder, 'proxy', 'ciphertexts', file.sha256.slice(2)), systemRandom.bytes(file.bytes));
     const again = client.downloadCiphertext({ sha256: file.sha256, bytes: file.bytes, destination: join(world.folder, 'again') });
-    await expect(again).rejects.toMatchObject({ code: 'DOWNLOAD_HASH_MISMATCH', data: { service: 'proxy 1' } });
+    await expect(again).rejects.toMatchObject({ code: 'DOWNLOAD_HASH_MISMATCH', data: { service: 'storage node 1' } });
     expect(readdirSync(world.folder).filter((name) => name.startsWith('again'))).toEqual([]);
   });
 
@@ -205,7 +205,7 @@ describe('ciphertexts at a proxy', () => {
     await client.uploadCiphertext(first);
     await expect(client.uploadCiphertext(sourceFile(400))).rejects.toMatchObject({
       code: 'PROXY_QUOTA_EXCEEDED',
-      text: { what: 'The proxy 1 says: The file has 400 bytes; of your 1000 bytes at this proxy 300 are free.' },
+      text: { what: 'The storage node 1 says: The file has 400 bytes. Your quota at this storage node is 1000 bytes, and 300 are free.' },
     });
     const other = freshPseudonym();
     world.enrolOnChain(other, entityRoles.owner);
@@ -286,7 +286,7 @@ describe('ciphertexts at a proxy', () => {
     const client = await world.proxyClient(url, owner);
     await expect(client.uploadCiphertext(sourceFile(10))).rejects.toMatchObject({
       code: 'PROXY_STORAGE_FULL',
-      text: { what: 'The proxy 1 says: The proxy cannot write the file: its disk is full.' },
+      text: { what: 'The storage node 1 says: The storage node cannot write the file: its disk is full.' },
     });
   });
 

@@ -93,7 +93,7 @@ if (process.platform === 'linux')
 
     test('asks for a new passphrase twice, until both entries match', async () => {
       const screen = await type('correct hörse\rcorect hörse\rcorrect hörse\rcorrect hörse\r', 'new');
-      expect(screen).toContain('These were two different ones');
+      expect(screen).toContain('The passphrases do not match');
       expect(screen).toContain('digest equal');
     });
 
