@@ -3,10 +3,10 @@ import type { JsonRpcProvider } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
-/** Code that answers with the time of the block that it runs in: TIMESTAMP, stored at 0, and those 32 bytes returned. */
+/** EVM code that returns the current block's time: it stores TIMESTAMP at offset 0 and returns those 32 bytes. */
 const ANSWER_BLOCK_TIME = '0x4260005260206000f3';
 
-/** Tells the time of a chain. Each question may fail with `CHAIN_UNREACHABLE`. */
+/** Reads a chain's time. Every method may throw `CHAIN_UNREACHABLE`. */
 export class BlockClock {
   readonly #provider: JsonRpcProvider;
   readonly #known = new Map<number, number>();

@@ -1,4 +1,4 @@
-/** What a pseudonym did on chain, from events and calldata: all that a home which was lost can be rebuilt from. */
+/** Reads a pseudonym's history from events and calldata, to rebuild a lost home. */
 
 import { Contract, zeroPadValue } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -7,18 +7,17 @@ import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-/** Calldata is looked through for a salt up to here: far beyond what the contracts' own calls take. */
+/** Limit of the search for a salt in calldata. The contracts' own calls are far smaller. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
 
-/** A requirement that was published. */
+/** A published requirement of version 1. */
 export interface Publication {
   readonly requestId: Hex;
-  /** Wei that was paid in with it. */
+  /** In wei. */
   readonly escrow: bigint;
   readonly blockNumber: number;
 }
 
-/** A dataset that was recorded. */
 export interface RecordedDataset {
   readonly datasetId: Hex;
   /** Unix seconds as its owner stated them. */
@@ -34,22 +33,21 @@ export interface PublishedRequest {
   readonly transactionHash: Hex;
 }
 
-/** The history of pseudonyms at the final state of the chain; everything oldest first. Throws AppError `CHAIN_UNREACHABLE`. */
+/** The history of pseudonyms on the final chain, oldest first. Every method may throw `CHAIN_UNREACHABLE`. */
 export interface ChainHistory {
   publications(publisher: Hex): Promise<Publication[]>;
   records(owner: Hex): Promise<RecordedDataset[]>;
   offersMade(owner: Hex): Promise<bigint[]>;
   /** Offers whose price the consumer has locked. */
   acceptances(consumer: Hex): Promise<bigint[]>;
-  /** Requests of version 2, the offers that were made, and those that were bought. Nothing in a network that has no market for them. */
+  /** Requests, offers and purchases of version 2. The lists are empty if the network has no such market. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   sales(owner: Hex): Promise<bigint[]>;
   bought(buyer: Hex): Promise<bigint[]>;
-  /** 32 bytes in the calldata of a transaction for which `fits` holds: a salt is published only there. Null when there are none. */
+  /** Searches a transaction's calldata for 32 bytes that satisfy `fits`, or returns null. Salts are published nowhere else. */
   saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
 }
 
-/** The history over one provider. */
 export function createChainHistory(provider: ChainProvider, { contracts: addresses, markets, chain }: Network): ChainHistory {
   const open = (name: 'sharingMarket' | 'dataRecords') => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('sharingMarket'), open('dataRecords')];
@@ -95,7 +93,7 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
     saltIn: asking(async (transactionHash, fits) => {
       const transaction = await provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);
-      // Somebody may have brought a signed record through a contract of theirs: the salt is then deeper inside.
+      // Try every offset, because another contract may have relayed the signed record.
       for (let offset = 4; offset + 32 <= calldata.length; offset++) {
         const salt = toHex(calldata.subarray(offset, offset + 32));
         if (fits(salt)) return salt;
@@ -105,7 +103,7 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
   };
 }
 
-/** Each once: an offer that was unsold can be made again. */
+/** Removes duplicates, because an unsold offer can be made again. */
 function offerIds(events: readonly ContractEvent[]): bigint[] {
   return [...new Set(events.map(({ args }) => BigInt(args.offerId)))];
 }

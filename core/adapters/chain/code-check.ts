@@ -1,4 +1,4 @@
-/** Whether a contract on the chain is one that this program knows: its code, apart from the values that were set when it was deployed. */
+/** Checks that a deployed contract has code that this program knows. Immutables, which are set at deployment, are ignored. */
 import type { JsonRpcProvider } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { ContractName } from '../../sharing/chain.ts';

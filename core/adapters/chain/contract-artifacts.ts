@@ -3,18 +3,17 @@ import { Interface, type InterfaceAbi } from 'ethers';
 import type { ContractName } from '../../sharing/chain.ts';
 import { builtArtifacts } from '../proving/built-artifacts.ts';
 
-/** A compiled contract. */
 interface ContractArtifact {
   readonly abi: Interface;
   /** Creation bytecode with prefix, without constructor arguments. */
   readonly bytecode: string;
   /** Code on the chain with prefix, immutables as zeros. */
   readonly deployedBytecode: string;
-  /** Where the immutables are: first byte and length. */
+  /** Offset and length of each immutable. */
   readonly immutables: readonly (readonly [number, number])[];
 }
 
-/** Contracts that are not deployed: in the genesis state of a chain of our own. */
+/** Contracts in the genesis state of our own chain, which need no deployment. */
 export type GenesisContractName = 'misbehaviourRecords';
 
 const fileNames: Record<ContractName | GenesisContractName, string> = {
@@ -26,7 +25,7 @@ const fileNames: Record<ContractName | GenesisContractName, string> = {
   misbehaviourRecords: 'MisbehaviourRecords',
 };
 
-/** Loads the contract's artifact. @throws AppError `RESOURCES_MISSING` where set-up has not built it, `RESOURCES_CHANGED` */
+/** @throws AppError `RESOURCES_MISSING` if set-up has not built the contract, `RESOURCES_CHANGED` */
 export function loadContractArtifact(name: ContractName | GenesisContractName): ContractArtifact {
   const text = new TextDecoder().decode(builtArtifacts.read(`contracts/${fileNames[name]}.json`));
   const artifact = JSON.parse(text) as Omit<ContractArtifact, 'abi'> & { readonly abi: InterfaceAbi };

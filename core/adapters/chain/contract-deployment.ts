@@ -1,6 +1,6 @@
 /**
- * Deploys a network's contracts in their order: registry, records, verifier (its list of verifying keys filled and
- * sealed), market. Nothing refers to an address before it has code, and the market only to a sealed verifier.
+ * Deploys a network's contracts in order: registry, records, verifier, market. The verifier's list of keys is filled and sealed before
+ * the market refers to it.
  */
 import { ContractFactory, Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';
@@ -13,7 +13,6 @@ import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
-/** What a deployment needs. */
 interface Deployment {
   readonly provider: ChainProvider;
   /** The account that deploys and may fill the verifier's list until it is sealed. */
@@ -31,7 +30,7 @@ interface Deployment {
 
 type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep'> & { readonly confirmations?: number };
 
-/** Deploys the contracts of a new network and gives the addresses. A failure leaves unused contracts behind and nothing that names them. */
+/** Deploys the contracts of a new network and returns their addresses. A failure leaves only unused contracts behind. */
 export async function deployContracts(deployment: Deployment): Promise<Record<Exclude<ContractName, 'sharingMarket'>, Hex>> {
   const { enrolmentAccount, parametersHash, development } = deployment;
   const deploy = deployerOf(deployment);
@@ -40,7 +39,7 @@ export async function deployContracts(deployment: Deployment): Promise<Record<Ex
   return { entityRegistry, dataRecords, ...(await deployNextMarket(deployment, { entityRegistry, dataRecords })) };
 }
 
-/** Deploys verifier and market for registry and records that are there. */
+/** Deploys a verifier and a market for the existing registry and records. */
 export async function deployNextMarket(
   deployment: Deployment,
   known: { readonly entityRegistry: Hex; readonly dataRecords: Hex },
@@ -49,7 +48,7 @@ export async function deployNextMarket(
   return { groth16Verifier, tradeMarket: await deployMarket(deployment, { ...known, groth16Verifier }) };
 }
 
-/** Deploys a market for contracts that are there. */
+/** Deploys a market that uses existing contracts. */
 export function deployMarket(
   deployment: Deployer & Pick<Deployment, 'proxies' | 'threshold'>,
   { entityRegistry, dataRecords, groth16Verifier }: Readonly<Record<'entityRegistry' | 'dataRecords' | 'groth16Verifier', Hex>>,
@@ -57,7 +56,7 @@ export function deployMarket(
   return deployerOf(deployment)('tradeMarket', entityRegistry, dataRecords, groth16Verifier, deployment.proxies, deployment.threshold);
 }
 
-/** A verifier that takes proofs of these circuits and no others. */
+/** Deploys a verifier that accepts proofs of these circuits only. */
 async function deployVerifier(deployment: Deployment): Promise<Hex> {
   const { provider, deployerKey, verifyingKeys, onStep } = deployment;
   const verifier = await deployerOf(deployment)('groth16Verifier');

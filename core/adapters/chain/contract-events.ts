@@ -1,4 +1,4 @@
-/** Events of contracts over Ethereum JSON-RPC, and the errors of a chain that does not answer. */
+/** Reads contract events over Ethereum JSON-RPC, and converts connection failures to AppErrors. */
 
 import { type Contract, type Filter, type JsonRpcProvider, type Log, type LogDescription, Result } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
@@ -6,9 +6,9 @@ import { systemClock } from '../system/system-clock.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
-/** Blocks that a log query spans at first. */
+/** The initial block range of a log query. */
 const LOG_BLOCKS_MAX = 10_000;
-/** How nodes say that a query spans too many blocks or finds too many events. They share no error code for it. */
+/** Matches the errors for a query with too many blocks or events. Nodes have no common error code for this. */
 const tooWide =
   /range|(?:blocks?|results|logs|response).*(?:exceed|limit|large)|(?:more than|too many|limited to|at most|max).*(?:block|results|logs)/i;
 
@@ -20,15 +20,15 @@ export interface ContractEvent {
   readonly args: Result;
 }
 
-/** Bytes as ethers gives them, in lower case. */
+/** Normalizes a hex value from ethers to lower case. */
 export const hex = (value: unknown): Hex => String(value).toLowerCase() as Hex;
 
-/** The newest block that nothing can undo any more. */
+/** The number of the newest final block. */
 export async function finalBlock(provider: JsonRpcProvider, confirmations: number): Promise<number> {
   return Math.max(0, (await provider.getBlockNumber()) - confirmations);
 }
 
-/** Unix seconds by which a transaction sent now would be judged: the newest block's, or this machine's where the chain has been idle. */
+/** Estimates the Unix time that a transaction sent now would see. It uses the newest block, or the local clock if the chain is idle. */
 export async function newestSeconds(provider: JsonRpcProvider): Promise<bigint> {
   const newest = (await provider.getBlock('latest'))?.timestamp ?? 0;
   return BigInt(Math.max(newest, Math.floor(systemClock.nowMs() / 1000)));
@@ -69,7 +69,7 @@ export async function logsUpTo(provider: ChainProvider, filter: Filter, last: nu
   return found.flat();
 }
 
-/** Nothing checks that texts on the chain are UTF-8, and ethers throws when one that is not is read. Here it is empty. */
+/** Strings on the chain may be invalid UTF-8, which makes ethers throw. This replaces them with empty strings. */
 function argumentsOf({ args, fragment }: LogDescription): Result {
   const values = fragment.inputs.map((_, index) => {
     try {
@@ -89,7 +89,7 @@ export function topicOf(contract: Contract, event: string): string {
   return fragment.topicHash;
 }
 
-/** A question to the chain whose failures are errors for users. */
+/** Wraps a chain query so that its failures become AppErrors. */
 export function asking<Arguments extends unknown[], Answer>(
   ask: (...values: Arguments) => Promise<Answer>,
 ): (...values: Arguments) => Promise<Answer> {

@@ -1,4 +1,4 @@
-/** Asks a validator who orders the blocks of its network. */
+/** Fetches the current validator list from a node. */
 import { makeError } from 'ethers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -14,7 +14,7 @@ const epochSchema: z.ZodType<LedgerEpoch> = z.object({
   validators: z.array(z.array(listedValidatorSchema)),
 });
 
-/** Refuses a network whose chain others run. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */
+/** Refuses a network on an external chain. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */
 export function requireValidators({ chain }: Network): void {
   if (chain.genesisHash === null)
     throw new AppError('CHAIN_WITHOUT_VALIDATORS', {
@@ -24,7 +24,7 @@ export function requireValidators({ chain }: Network): void {
     });
 }
 
-/** The present epoch as one node says it is. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
+/** The current epoch, as one node reports it. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
 export async function askValidators(provider: ChainProvider, network: Network): Promise<LedgerEpoch> {
   requireValidators(network);
   try {

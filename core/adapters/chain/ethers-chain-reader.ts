@@ -1,4 +1,4 @@
-/** The final chain read over Ethereum JSON-RPC: {@link ChainReader} with ethers. */
+/** Implements {@link ChainReader} with ethers: reads the final chain over Ethereum JSON-RPC. */
 import { Contract, type JsonRpcProvider } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -23,10 +23,7 @@ type Read = (contract: ContractName, method: string, ...values: readonly unknown
 
 const hex = (value: unknown): Hex => String(value).toLowerCase() as Hex;
 
-/**
- * A reader over one provider. `confirmations` is the network's: with 0 every block is final, else reads are
- * made that many blocks below the newest.
- */
+/** Reads the state `confirmations` blocks below the newest. With 0, every block is final. */
 export function createEthersChainReader(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
   const contracts = new Map<ContractName, Contract>();
   const contractOf = (name: ContractName): Contract => {
@@ -35,11 +32,11 @@ export function createEthersChainReader(provider: JsonRpcProvider, addresses: Co
     return known;
   };
 
-  /** Runs the reads of one answer at one block. */
+  /** Runs all reads of one query against the same block. */
   async function atFinalBlock<Answer>(answer: (read: Read) => Promise<Answer>): Promise<Answer> {
     const answering = async (): Promise<Answer> => {
       const newest = await provider.getBlockNumber();
-      // Our own chain answers for its newest block; where blocks can be undone, older state is asked by number.
+      // On our own chain the latest block is final. On a chain that can reorganize, read an older block by number.
       const blockTag = confirmations === 0 ? 'latest' : Math.max(0, newest - confirmations);
       return answer((name, method, ...values) =>
         contractOf(name)

@@ -1,4 +1,4 @@
-/** The connection to a chain over Ethereum JSON-RPC, by one of several nodes that answer for it. */
+/** An Ethereum JSON-RPC connection to a chain, with failover between its nodes. */
 
 import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,20 +20,20 @@ import { tellSlowService } from '../http/slow-services.ts';
 
 /** How long a node may take to answer; ethers would wait five minutes. */
 const answerMsMax = 60_000;
-/** The same where another node can be asked instead; and for the last that is asked, since all may be busy. */
+/** Shorter timeouts if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
 
-/** Questions that are answered with an object, a list, or null. */
+/** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
 
-/** ethers passes on what Node says of a connection that failed; here it is an error of the network as any other. */
+/** ethers rethrows Node's connection errors unchanged. This converts them to ordinary network errors. */
 function networkFailure(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof TypeError || 'shortMessage' in error || !('code' in error)) return error;
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
 }
 
-/** A busy node names seconds in `Retry-After`, which ethers takes for milliseconds. False if the wait is too long for this request. */
+/** Waits for `Retry-After`, whose seconds ethers misreads as milliseconds. Returns false if the wait is too long for this request. */
 async function waitAsTold(request: FetchRequest, response: FetchResponse): Promise<boolean> {
   const waitMs = 1000 * Number(/^\d+$/.exec(response.headers['retry-after'] ?? '')?.[0] ?? 0);
   if (waitMs >= request.timeout) return false;
@@ -42,20 +42,23 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
 }
 
 /**
- * Asks one node as long as it answers, so that what was written is read, and the next one from then on when it does not.
- * Trusts no cache (nonces go stale with instant blocks) and does not ask for the network again.
+ * Stays with one node so that reads see earlier writes, and switches to the next when it fails. Caching is off, because nonces go stale
+ * with instant blocks. Network detection is off too.
  */
 export class ChainProvider extends JsonRpcProvider {
   readonly #nodes: readonly FetchRequest[];
-  /** The connections to each node. ethers leaves one open whose answer it gave up, and the process would not end before the node does. */
+  /**
+   * One connection pool per node, which we close ourselves. ethers leaves timed-out connections open, and they would keep the process
+   * alive.
+   */
   readonly #agents: readonly Agent[];
   /** No event of the network is older than this block. */
   readonly firstBlock: number;
   #current = 0;
-  /** For the request that is sent next. */
+  /** Timeout of the next request. */
   #answerMs = answerMsMax;
 
-  /** `batches`: whether requests made together share one; for what does not change. */
+  /** `batches` combines concurrent requests. Use it only for data that does not change. */
   constructor(
     rpcUrls: readonly string[],
     chainId: number,
@@ -73,7 +76,7 @@ export class ChainProvider extends JsonRpcProvider {
     });
   }
 
-  /** Asks the next node from now on: this one answers, but does not get on. */
+  /** Switches to the next node, for example when the current one answers but makes no progress. */
   askAnother(): void {
     this.#current = (this.#current + 1) % this.#nodes.length;
   }
@@ -106,13 +109,13 @@ export class ChainProvider extends JsonRpcProvider {
           }
         }
         if (tried >= triesMax) throw networkFailure(error);
-        // Requests that failed together move on together, by one.
+        // Concurrent failures switch the node only once.
         if (this.#current === asked) this.askAnother();
       }
     }
   }
 
-  /** ethers looks for fields in whatever a node gives, and stumbles over text as over a fault of its own: here it is the node's. */
+  /** ethers fails with an internal error if a node returns text instead of an object. This reports it as the node's fault. */
   override async _perform(request: PerformActionRequest): Promise<unknown> {
     const answer: unknown = await super._perform(request);
     if (answeredWithObjects.has(request.method) && typeof answer !== 'object')
@@ -121,7 +124,7 @@ export class ChainProvider extends JsonRpcProvider {
   }
 }
 
-/** The chain of a network, by the nodes that its file names or by `rpcUrl`. */
+/** Connects to the nodes in the network file, or to `rpcUrl`. */
 export function providerOf(
   { chain, authority, firstBlock }: Pick<Network, 'chain' | 'authority' | 'firstBlock'>,
   rpcUrl?: string,

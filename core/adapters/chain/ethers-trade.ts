@@ -1,4 +1,4 @@
-/** The market of version 2 read over Ethereum JSON-RPC: {@link TradeReader} with ethers. */
+/** Implements {@link TradeReader} with ethers: reads the market of version 2 over Ethereum JSON-RPC. */
 
 import { Contract, type Result, zeroPadValue } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
@@ -16,7 +16,7 @@ const integer = (value: unknown): bigint => BigInt(String(value));
 const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`;
 const zeroAddress = `0x${'0'.repeat(40)}`;
 
-/** A reader of all markets that the network has at the time of a question. */
+/** A reader of all markets. Each query uses the network's current list of markets. */
 export function createEthersMarkets(provider: ChainProvider, held: { readonly network: Network }): Markets {
   const { contracts, chain } = held.network;
   return acrossMarkets(
@@ -25,7 +25,7 @@ export function createEthersMarkets(provider: ChainProvider, held: { readonly ne
   );
 }
 
-/** A reader of one market over one provider; `confirmations` is the network's. */
+/** A reader of one market. `confirmations` comes from the network file. */
 export function createEthersTrade(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): TradeReader {
   const open = (name: 'tradeMarket' | 'dataRecords') => new Contract(addressOf(addresses, name), loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('tradeMarket'), open('dataRecords')];
@@ -72,7 +72,7 @@ export function createEthersTrade(provider: ChainProvider, addresses: ContractAd
     soldOffers: asking(async () => {
       const last = new Map((await events([[topic('Bought'), topic('Ended')]])).map(({ args, event }) => [integer(args.offerId), event]));
       const sold: TradeOffer[] = [];
-      // One after the other: anybody may trade, so there may be any number.
+      // Read sequentially, because the number of offers is unbounded.
       for (const [offerId, event] of last) {
         const found = event === 'Bought' ? await offer(offerId) : null;
         if (found?.state === 'sold') sold.push(found);

@@ -1,6 +1,6 @@
 /**
- * Sends transactions over Ethereum JSON-RPC with ethers. Signing and simulation happen here; what is sent, and that it
- * is stored before, is the outbox's affair (core/sharing/outbox.ts).
+ * Simulates, signs and sends transactions over Ethereum JSON-RPC with ethers. The outbox (core/sharing/outbox.ts) decides what to send,
+ * and stores it first.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Interface, isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
@@ -20,30 +20,30 @@ import { connectionFault } from '../http/connection-reason.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-/** How often a waiting transaction is asked for. */
+/** Polling interval for a pending transaction. */
 const POLL_MS = 100;
-/** Polls after which a transaction that the chain does not show is handed over again. */
+/** A transaction that is still missing after this many polls is sent again. */
 const POLLS_PER_DELIVERY = 50;
-/** Polls after which another node is asked: this one may be cut off from the others. */
+/** Switch nodes after this many polls, because the current node may be cut off from the others. */
 const POLLS_PER_NODE = 100;
 /** Gas above the estimate, in percent: state may change between simulation and inclusion. */
 const GAS_MARGIN_PERCENT = 25n;
-/** Most that one transaction may cost in fees, in wei: what a node asks beyond that is not signed. */
+/** The fee limit of one transaction. A more expensive transaction is not signed. */
 const FEE_WEI_MAX = 10n ** 18n / 4n;
 
-/** EIP-1474: the request exceeds a limit of the node; a validator of our own answers so where a quota is used up. */
+/** EIP-1474: the request exceeds a limit of the node. Our validators return it when a quota is used up. */
 const LIMIT_EXCEEDED = -32_005;
 
-/** Words of nodes for a call that was executed and failed. */
+/** Matches the messages of nodes for a call that ran and failed. */
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
 
 /**
- * An unreachable node as an AppError, and so one that answers with an error or with something else than a chain would say:
- * it is behind, overloaded, or a page that asks to log in to the network. Anything else is passed on.
+ * Converts a connection failure, an RPC error or an invalid answer to an AppError. The node may be behind, overloaded, or hidden by a
+ * login page. Other errors pass through.
  */
 export function chainFailure(error: unknown): unknown {
   if (error instanceof AppError) return error;
-  // Only ethers' own errors have a short message, and whatever they complain of came from the node or the way there.
+  // Only errors of ethers have `shortMessage`. They come from the node or the connection.
   if (!(error instanceof Error && 'shortMessage' in error)) return error;
   const silent = isError(error, 'NETWORK_ERROR') || isError(error, 'TIMEOUT') || isError(error, 'SERVER_ERROR');
   const fault = connectionFault(error.cause);
@@ -64,8 +64,8 @@ export function chainFailure(error: unknown): unknown {
 }
 
 /**
- * The contract's own reason for a revert, by name and arguments, or the node's message; undefined for any other failure. ethers calls
- * every error of a simulated call a revert, also one of a node that is behind or overloaded.
+ * Returns the decoded revert reason or the node's message, and undefined for other failures. ethers reports every failed simulation as
+ * a revert, even if the node is only behind or overloaded.
  */
 function revertReason(error: unknown, abis: readonly Interface[]): string | undefined {
   if (!isError(error, 'CALL_EXCEPTION')) return undefined;
@@ -183,8 +183,9 @@ export class EthersTransactionSender implements TransactionSender {
 }
 
 /**
- * Sends one transaction of a wallet that is connected to a provider, and gives its receipt when it is final. Not durable:
- * for an operator's own steps. Throws `CHAIN_INSUFFICIENT_FUNDS`, `CHAIN_TRANSACTION_REJECTED`, `CHAIN_UNREACHABLE`.
+ * Sends a transaction from a connected wallet and returns its final receipt. It does not survive a crash, so use it only for operator
+ * actions.
+ * @throws AppError `CHAIN_INSUFFICIENT_FUNDS`, `CHAIN_TRANSACTION_REJECTED`, `CHAIN_UNREACHABLE`
  */
 export async function sendAndWait(
   provider: ChainProvider,
@@ -209,15 +210,14 @@ export async function signWith(wallet: Wallet, request: TransactionRequest): Pro
   return { raw, hash: hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
 }
 
-/** Waits until a transaction that a node signed itself is in a block; asks again and again, for the reason given at {@link finalReceipt}. */
+/** Polls until a transaction that the node signed is in a block. {@link finalReceipt} explains why it polls. */
 export async function waitUntilIncluded(provider: ChainProvider, hash: string): Promise<void> {
   while ((await provider.getTransactionReceipt(hash)) === null) await delay(POLL_MS);
 }
 
 /**
- * Hands a signed transaction to the chain, again when it is not seen there, and gives its final receipt; null when its
- * nonce was used by another. It asks again and again: ethers' own waiting listens for the next block, which on a chain
- * that makes blocks on demand may never come.
+ * Sends a signed transaction, resends it if needed, and returns its final receipt. Returns null if another transaction used its nonce.
+ * It polls because ethers waits for the next block, which an idle chain may never make.
  */
 async function finalReceipt(
   provider: ChainProvider,
@@ -231,7 +231,7 @@ async function finalReceipt(
     if (receipt) {
       if (confirmations === 0 || (await provider.getBlockNumber()) >= receipt.blockNumber + confirmations) return receipt;
     } else if ((await provider.getTransactionCount(transaction.from, 'latest')) > transaction.nonce) {
-      // Asked again: the receipt may have appeared between the two questions.
+      // Check again, because the receipt may have appeared between the two queries.
       if (!(await provider.getTransactionReceipt(transaction.hash))) return null;
     } else {
       if (poll > 0 && poll % POLLS_PER_NODE === 0) provider.askAnother();
@@ -248,7 +248,7 @@ async function broadcast(provider: ChainProvider, transaction: SignedTransaction
     const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
     const message = String(answer?.message ?? (error as Error).message);
     if (answer?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
-    // The chain has this transaction already, or its nonce is used: the receipt and the nonce, asked next, tell which.
+    // The chain already has this transaction, or its nonce is used. The next poll finds out which.
     if (!/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message)) throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Reads from the chain which validators were proven to have broken the rules of the consensus. */
+/** Reads the chain's records of validators that provably broke the consensus rules. */
 import { Contract } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { misbehaviourAddress } from '../../ledger/misbehaviour.ts';
@@ -7,26 +7,26 @@ import type { ChainProvider } from './ethers-provider.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
 const pageSize = 100n;
-/** Blocks whose events are asked for at once. */
+/** The block range of one log query. */
 const logBlocksMax = 10_000;
 const kinds = ['two-prepares', 'two-commits', 'two-proposals', 'amnesia'] as const;
 
-/** One record. Of amnesia, height and view are those of the COMMIT that was forgotten. */
+/** For amnesia, height and view refer to the forgotten COMMIT. */
 export interface RecordedMisbehaviour {
-  /** Whose signatures prove it. */
+  /** The signer of the conflicting messages. */
   readonly accused: Hex;
   readonly kind: (typeof kinds)[number];
   readonly epoch: bigint;
   readonly height: bigint;
   readonly view: bigint;
-  /** Seconds since 1970-01-01 UTC of the block that recorded it. */
+  /** Time of the recording block, in Unix seconds. */
   readonly recordedAt: bigint;
-  /** The block that recorded it, and the transaction in it that brought the proof. */
+  /** The block and the transaction that recorded the proof. */
   readonly blockNumber: number;
   readonly transactionHash: Hex;
 }
 
-/** All records, the oldest first; none on a chain that keeps none. @throws AppError `CHAIN_UNREACHABLE` */
+/** All records, oldest first. Empty if the chain keeps no such records. @throws AppError `CHAIN_UNREACHABLE` */
 export async function recordedMisbehaviour(provider: ChainProvider): Promise<RecordedMisbehaviour[]> {
   try {
     if ((await provider.getCode(misbehaviourAddress)) === '0x') return [];
@@ -62,7 +62,10 @@ export async function recordedMisbehaviour(provider: ChainProvider): Promise<Rec
 
 type RecordPlace = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>;
 
-/** Where the records were made, by the events of the contract, which numbers both alike. The newest blocks are looked through first. */
+/**
+ * Finds the block and transaction of each record from the contract's events, which carry the record's number. Searches the newest
+ * blocks first.
+ */
 async function placesOf(provider: ChainProvider, contract: Contract, count: number): Promise<RecordPlace[]> {
   const topics = contract.interface.encodeFilterTopics('MisbehaviourRecorded', []);
   const places: RecordPlace[] = [];

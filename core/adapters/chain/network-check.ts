@@ -1,7 +1,6 @@
 /**
- * Compares a network file with the chain that its address leads to: chain id, genesis, contracts and how they are tied
- * together, public parameters, and the list of verifying keys. A node that serves another chain, or contracts that take
- * other proofs, is found before anything is signed for it.
+ * Checks a chain against the network file: chain id, genesis, contracts and their links, public parameters, and verifying keys. This
+ * detects a wrong chain or wrong contracts before anything is signed.
  */
 import { Contract, concat, type JsonRpcProvider, keccak256, toBeHex } from 'ethers';
 import { AppError } from '../../base/app-error.ts';

@@ -1,4 +1,4 @@
-/** An event as people read it in the timeline of a trade. */
+/** Converts a contract event to an entry in a trade's timeline. */
 import type { TimelineEntry } from '../../sharing/timeline.ts';
 import type { ContractEvent } from './contract-events.ts';
 

@@ -1,4 +1,4 @@
-/** Who paid whom in the trades that have ended, read from the events of a network's markets. */
+/** Reads the payments of finished trades from the events of a network's markets. */
 import { Contract, type Result } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -58,7 +58,7 @@ function paymentsOfVersion1(events: readonly ContractEvent[]): PaymentInBlock[] 
     }));
 }
 
-/** Finds the arguments of an event by one of them. */
+/** Indexes the events called `name` by their argument `field`. */
 function indexOf(events: readonly ContractEvent[], name: string, field: string): (id: unknown) => Result {
   const known = new Map(events.filter(({ event }) => event === name).map(({ args }) => [args[field], args]));
   return (id) => {

@@ -1,4 +1,4 @@
-/** What an operator asks of one validator: where it stands, how fast its blocks become final, and why one is. Nothing that it says is trusted. */
+/** A client for one validator's status, block timings and certificates. Its answers are untrusted. */
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
@@ -14,7 +14,7 @@ import { ServiceConnection } from '../http/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 
-/** Bytes of an encoded block or certificate that is looked at. */
+/** Size limit of an encoded block or certificate. */
 const encodedBytesMax = 8_388_608;
 const answerBytesMax = 33_554_432;
 
@@ -57,7 +57,7 @@ const statusSchema = z.object({
   strangers: z.object({ refused: count, fault: fault.nullable() }),
   nowMs: z.int(),
 });
-/** Where a validator says that it stands: {@link import('../validator/rbft-ordering.ts').OrderingStatus} on the other side. */
+/** A validator's reported status, the wire form of {@link import('../validator/rbft-ordering.ts').OrderingStatus}. */
 export type ValidatorStatus = z.infer<typeof statusSchema>;
 
 const waits = z.object({ count, totalMs: z.number().min(0), leastMs: z.number().min(0), greatestMs: z.number().min(0) });
@@ -95,7 +95,6 @@ const receiptsSchema = z
   )
   .nullable();
 
-/** What a transaction of a block did. */
 export interface TransactionResult {
   readonly hash: Hex;
   readonly succeeded: boolean;
@@ -103,22 +102,20 @@ export interface TransactionResult {
   readonly logs: number;
 }
 
-/** A fault for whoever shows it. */
+/** A fault, ready for display. */
 export interface ToldFault extends ErrorText<Said> {
   readonly code: string;
   readonly data: ErrorData;
 }
 
-/** A fault of a status, for whoever shows it. */
 export function toldFault({ code, sentences, data }: z.infer<typeof fault>): ToldFault {
   return { code, ...sentences, data };
 }
 
-/** One validator, by its JSON-RPC. Every question ends with SERVICE_UNREACHABLE or SERVICE_ANSWER_MALFORMED if it is not answered. */
+/** Every method may throw `SERVICE_UNREACHABLE` or `SERVICE_ANSWER_MALFORMED`. */
 export class ValidatorClient {
   readonly #connection: ServiceConnection;
 
-  /** `timeoutMs`: how long it may take to answer. */
   constructor(url: string, timeoutMs: number, authority?: NetworkAuthority) {
     this.#connection = new ServiceConnection({
       url,
@@ -130,7 +127,7 @@ export class ValidatorClient {
     });
   }
 
-  /** What its chain began with; whose that is only its hash tells. @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION` */
+  /** The validator's genesis document. The caller must check its hash. @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION` */
   async genesis(): Promise<GenesisDocument> {
     return parseGenesisDocument(await this.#ask('vouchsafe_genesis', [], z.unknown()));
   }
@@ -139,23 +136,23 @@ export class ValidatorClient {
     return this.#ask('vouchsafe_status', [], statusSchema);
   }
 
-  /** What it remembers of blocks that became final at a time or later. */
+  /** The timings that it has kept for blocks that became final since `fromMs`. */
   pace(fromMs: number): Promise<Pace> {
     return this.#ask('vouchsafe_pace', [fromMs], paceSchema);
   }
 
-  /** A final block with its certificate; null for one that is not final there, and for the genesis block. */
+  /** A final block with its certificate. Null for the genesis block, and if the block is not final at this validator. */
   async certifiedBlock(height: number) {
     const found = await this.#ask('vouchsafe_certifiedBlock', [height], certifiedBlockSchema);
     return found === null ? null : certifiedBytes(found);
   }
 
-  /** The height of the block that an epoch, from 1, began after; null for one that has not begun there. */
+  /** The height of the last block before `epoch` (1 or higher). Null if this validator has not reached that epoch. */
   async epochStart(epoch: number): Promise<number | null> {
     return (await this.#ask('vouchsafe_validators', [epoch], epochSchema))?.startHeight ?? null;
   }
 
-  /** What the transactions of a final block did, in their order; null if there is no such block there. */
+  /** The results of a final block's transactions, in order. Null if this validator lacks the block. */
   async outcomes(height: number): Promise<TransactionResult[] | null> {
     const receipts = await this.#ask('eth_getBlockReceipts', [`0x${height.toString(16)}`], receiptsSchema);
     return (

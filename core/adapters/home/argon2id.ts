@@ -9,5 +9,5 @@ const nativePassphraseHash: SealingPorts['passphraseHash'] = {
     hashRaw(password, { salt, memoryCost: cost.memoryKibibytes, timeCost: cost.passes, parallelism: cost.lanes, outputLen: 32 }),
 };
 
-/** Everything that sealing takes, from this machine. */
+/** The system's implementations of the sealing ports. */
 export const systemSealing: SealingPorts = { aead: nodeAead, passphraseHash: nativePassphraseHash, random: systemRandom };

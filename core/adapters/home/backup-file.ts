@@ -1,10 +1,7 @@
 /**
- * The backup file: a tar under the STREAM encryption of core/crypto/file-stream.ts, whose random key is sealed under a passphrase in a
- * header before it. docs/formats.md, "Backups".
- *
- * Invariants: written beside its place and renamed when complete. The first entry is a manifest that names every other one with size and
- * SHA-256 in order; a reader hands nothing on before the manifest is checked whole, and refuses whatever differs from it by name.
- * One chunk and the manifest are in memory, however large the backup is.
+ * The backup file (docs/formats.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. Its header holds the random
+ * key, sealed under a passphrase. Only the manifest and one chunk are in memory at a time.
+ * Invariant: the reader validates the manifest first, and refuses any entry whose name, order, size or SHA-256 differs from it.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -45,36 +42,37 @@ const chunkBytes = 1 << 20;
 
 const manifestName = 'manifest.json';
 const manifestBytesMax = 64 << 20;
-/** Whose home is saved, and the keys that open its documents. */
+/** The kind of home, and the keys that open its documents. */
 export interface BackupOwner {
   readonly kind: HomeKind;
   readonly homeKey: Hex;
-  /** Of a network. */
+  /** For a network: the key of each home, by folder. */
   readonly homes?: Readonly<Record<string, Hex>>;
 }
 
-/** A file to be saved: the same bytes every time they are asked for. */
+/** A file to save. Every read must return the same bytes. */
 export interface BackupInput extends BackupEntry {
   bytes(): AsyncIterable<Uint8Array>;
 }
 
-/** Cancelling and watching; bytes of the files. */
+/** Progress is counted in bytes of the files. */
 export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
-/** Who takes what a backup holds. */
+/** Receives the contents of a backup. */
 export interface BackupSink {
-  /** The manifest is good; nothing has been handed on yet. */
+  /** Called with the validated manifest, before the first file. */
   begin(manifest: BackupManifest): Promise<void>;
-  /** The next file. `bytes` throws at its end unless they are those of the manifest, and must be read to the end. */
+  /** Called for each file. Read `bytes` to the end, where it throws if the content differs from the manifest. */
   file(entry: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): Promise<void>;
 }
 
 /**
- * Writes a backup to `path`, replacing what has that name only when the new one is whole.
- * @throws AppError `BACKUP_SOURCE_CHANGED`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`; the signal's reason
+ * Writes a backup to `path`. An existing file is replaced only when the new one is complete.
+ * @throws AppError `BACKUP_SOURCE_CHANGED`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`; the
+ * signal's reason
  */
 export async function writeBackup(
   path: string,
@@ -115,9 +113,9 @@ export async function writeBackup(
 }
 
 /**
- * Reads a whole backup and hands it to `sink`; when it returns, every byte was authenticated and every file is the one of the manifest.
- * @throws AppError `BACKUP_NOT_A_BACKUP`, `BACKUP_NEWER_VERSION`, `BACKUP_WRONG_PASSPHRASE`, `BACKUP_DAMAGED`, `BACKUP_CONTENT_INVALID`,
- * `FILE_NOT_READABLE`; what the sink throws; the signal's reason
+ * Streams a backup to `sink`. On return, every byte is authenticated and every file matches the manifest.
+ * @throws AppError `BACKUP_NOT_A_BACKUP`, `BACKUP_NEWER_VERSION`, `BACKUP_WRONG_PASSPHRASE`, `BACKUP_DAMAGED`,
+ * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`; the sink's errors; the signal's reason
  */
 export async function readBackup(path: string, passphrase: string, sink: BackupSink, options: BackupOptions = {}): Promise<BackupManifest> {
   const input = await openBackup(path);
@@ -162,11 +160,11 @@ async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[],
     tar.destroy(error instanceof Error ? error : new Error(String(error)));
     throw error;
   });
-  filling.catch(() => undefined); // whoever reads the tar hears of it below
+  filling.catch(() => undefined); // the error is rethrown below
   try {
     yield* tar as AsyncIterable<Uint8Array>;
   } catch (error) {
-    // The reason of the one who filled it, not that of the stream that was cut off.
+    // Prefer the writer's error to that of the aborted stream.
     await filling;
     throw error;
   } finally {
@@ -187,7 +185,7 @@ async function addEntry(
     sink.once('error', reject);
     sink.once('close', () => reject(new Error('the archive was abandoned')));
   });
-  ended.catch(() => undefined); // awaited below; until then a failure is not an unhandled one
+  ended.catch(() => undefined); // awaited below; this avoids an unhandled rejection
   for await (const piece of bytes) {
     if (!sink.write(piece)) await Promise.race([once(sink, 'drain'), ended]);
     onWritten(piece.length);
@@ -196,7 +194,7 @@ async function addEntry(
   await ended;
 }
 
-/** The bytes, with `refusal` thrown as soon as they are more than the entry says, or at the end if they are others. */
+/** Yields the bytes. Throws `refusal` as soon as they exceed the entry's size, or at the end if they do not match the entry. */
 async function* checkedBytes(
   { size, sha256 }: Pick<BackupEntry, 'size' | 'sha256'>,
   bytes: AsyncIterable<Uint8Array>,
@@ -213,7 +211,7 @@ async function* checkedBytes(
   if (read !== size || toHex(hash.digest()) !== sha256) throw refusal();
 }
 
-/** The sealed chunks; each is used before the next is asked for. */
+/** Yields the sealed chunks. The caller must finish with each chunk before it asks for the next. */
 async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSealer): AsyncGenerator<Uint8Array> {
   const chunk = new Uint8Array(chunkBytes);
   const room = new Uint8Array(chunkBytes + aeadTagBytes);
@@ -226,7 +224,7 @@ async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSea
   };
   for await (const piece of plaintext)
     for (let offset = 0; offset < piece.length; ) {
-      // Only what follows a full chunk shows that it is not the last one.
+      // A full chunk is sealed only when more data arrives, because it could be the last chunk.
       if (filled === chunkBytes) yield seal(false);
       const part = piece.subarray(offset, offset + chunkBytes - filled);
       chunk.set(part, filled);
@@ -243,7 +241,7 @@ async function* openChunks(
   opener: FileOpener,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
-  // A fresh one for every chunk would cost more in pages from the kernel than the decryption does.
+  // Reuse one buffer. Allocating one per chunk would cost more than the decryption.
   const room = new Uint8Array(chunkBytes + aeadTagBytes);
   let offset = start;
   do {
@@ -259,7 +257,7 @@ async function* openChunks(
   } while (offset < end);
 }
 
-/** Reads the tar against its manifest. */
+/** Reads the tar and checks it against its manifest. */
 async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, options: BackupOptions): Promise<BackupManifest> {
   let read = 0;
   const counted = async function* (): AsyncGenerator<Uint8Array> {
@@ -311,7 +309,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
       await sink.file(expected, watched(bytes), manifest);
     }
   } catch (error) {
-    // What kept the chunks from opening, rather than how the archive took it.
+    // Prefer the decryption error to the tar error that it caused.
     if (failure !== undefined) throw failure;
     if (error instanceof Error && !isAppError(error) && isTarRefusal(error)) throw contentInvalid(say`it is not a whole archive`);
     throw error;
@@ -328,7 +326,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
   return manifest;
 }
 
-/** Whether the error is what tar-stream says of bytes that are no archive. */
+/** Whether tar-stream refused the bytes as an invalid archive. */
 function isTarRefusal({ message }: Error): boolean {
   return /^(Invalid tar header|Invalid header|Header exceeds max size|Unexpected end of data)/.test(message);
 }
@@ -347,7 +345,7 @@ async function readManifest({ name, size }: Header, bytes: AsyncIterable<Uint8Ar
   if (version.success && version.data.version > manifestVersionMax) throw newerVersion(version.data.version, manifestVersionMax);
   const parsed = manifestShape.safeParse(value);
   if (parsed.success) return parsed.data;
-  // The manifest holds the home's key: only the place of the fault is repeated.
+  // The manifest holds the home's key, so the error names the field but not its value.
   const [issue] = parsed.error.issues;
   throw contentInvalid(say`its manifest is not one of this format (${issue?.path.join('.') || (issue?.message ?? 'malformed')})`);
 }
@@ -396,7 +394,7 @@ async function openBackup(path: string): Promise<FileHandle> {
   }
 }
 
-/** The bytes at a place, fewer where the file ends; into the beginning of `room` if it is given. */
+/** Reads at `position`, into `room` if it is given. Returns fewer bytes at the end of the file. */
 async function readAt(input: FileHandle, position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {
   const bytes = room?.subarray(0, Math.max(0, length)) ?? new Uint8Array(Math.max(0, length));
   let filled = 0;
@@ -412,7 +410,7 @@ async function readAt(input: FileHandle, position: number, length: number, room?
   return bytes.subarray(0, filled);
 }
 
-/** A name from a file that may be hostile, fit to be shown. */
+/** Makes an untrusted name safe to display. */
 function shown(name: string): string {
   return JSON.stringify(name.slice(0, 100));
 }

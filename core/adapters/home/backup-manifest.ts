@@ -1,6 +1,6 @@
 /**
- * What a backup says about itself in its first entry: whose home it holds, and every file with size and SHA-256.
- * docs/formats.md, "Backups".
+ * The manifest is the first entry of a backup (docs/formats.md, "Backups"). It names the kind of home, and lists every file with size
+ * and SHA-256.
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../../base/bytes.ts';
@@ -15,7 +15,7 @@ const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
 
 const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
-/** Of a dataset of version 1, or a table. Commitment and proofs of a table are made again. */
+/** The files of a table or a dataset of version 1. A table's commitment and proofs are left out, because they can be recomputed. */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
@@ -24,10 +24,7 @@ const homeName = '(?:operator|pkg|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][
 /** Files of the database of a ledger. */
 const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|log))';
 
-/**
- * What a backup of each kind of home may hold, and what it must hold. Nothing else is taken: no absolute path, no `..`, no name that a
- * system could take for another one.
- */
+/** The allowed and required files for each kind of home. This excludes absolute paths, `..`, and names that a file system could confuse. */
 const homeKinds = {
   person: {
     paths: pathsOf(documentPath, `datasets/[0-9a-f]{64}/${folderFile}`, `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`, ciphertextPath),
@@ -50,7 +47,6 @@ const homeKinds = {
     needed: ['network.json', 'operator/documents/operator', 'pkg/documents/pkg-authority', 'pkg/service.json'],
   },
 } as const;
-/** Whose home a backup holds. */
 export type HomeKind = keyof typeof homeKinds;
 
 function pathsOf(...patterns: readonly string[]): RegExp {
@@ -66,7 +62,7 @@ const fileShape = z.strictObject({
 });
 const facts = {
   createdAtMs: z.int().min(0),
-  /** Opens the documents; sealed under the new home's own lock when they are restored. */
+  /** The key of the documents. A restore seals it under the new home's lock. */
   homeKey: hash32,
   files: z.array(fileShape).max(filesMax),
 };
@@ -97,21 +93,20 @@ export const manifestShape = z
 
 /** One file of a home as a backup names it. */
 export type BackupEntry = z.infer<typeof fileShape>;
-/** What a backup holds, in the order of its entries. */
+/** Lists the files in the order of the archive. */
 export type BackupManifest = z.infer<typeof manifestShape>;
 
-/** Whose home a backup with this manifest holds. */
 export function kindOfBackup(manifest: { readonly version: number; readonly kind?: HomeKind }): HomeKind {
   return manifest.kind ?? 'person';
 }
 
-/** The document that a file of a backup is, and the folder of its home where there are several; null for other files. */
+/** Parses a backup path into the document's name and, for a network, its home folder. Null if the file is not a document. */
 export function documentAt(path: string): { readonly home: string; readonly name: string } | null {
   const [, home = '', name] = /^(?:([^/]+)\/)?documents\/([^/]+)$/.exec(path) ?? [];
   return name === undefined ? null : { home, name };
 }
 
-/** Opens the documents of the home that a file belongs to. */
+/** The document key of the home that contains `path`. */
 export function keyOfDocuments(manifest: BackupManifest, path: string): Hex | undefined {
   return manifest.version === 3 ? manifest.homes[path.split('/')[0] as string] : manifest.homeKey;
 }
@@ -125,7 +120,7 @@ export function isValidatorHome(folder: string): boolean {
   return folder.startsWith('validator-');
 }
 
-/** Whether a file tells that a person's home has a table, which older programs do not know. */
+/** Whether the file marks a table, which older versions cannot read. */
 export function isTable(path: string): boolean {
   return path.endsWith('/table.json');
 }
@@ -135,7 +130,7 @@ export function isBackupPath(kind: HomeKind, path: string): boolean {
   return homeKinds[kind].paths.test(path);
 }
 
-/** Bytes of the tar of a manifest's files without the manifest. */
+/** The size of the files in tar format, excluding the manifest. */
 export function tarBytes(files: readonly { readonly size: number }[]): number {
   return files.reduce((sum, { size }) => sum + entryBytes(size), 2 * tarBlockBytes);
 }

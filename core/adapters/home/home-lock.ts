@@ -1,7 +1,6 @@
 /**
- * One process a home: an exclusive lock that the kernel holds for us (SQLite's lock on a file of the
- * home) and drops when the process ends, however it ends. So a dead process never blocks its home, and
- * no process number has to be guessed about.
+ * Allows only one process per home, using SQLite's exclusive file lock. The kernel releases the lock when the process exits or crashes,
+ * so there are no stale locks.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +8,6 @@ import { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
-/** Name of the file in a home whose lock it is. */
 export const lockFileName = 'home.lock';
 /** SQLITE_BUSY: somebody else holds the lock. */
 const busy = 5;
@@ -38,11 +36,11 @@ export function isHeldByAnother(error: unknown): boolean {
   return (error as { errcode?: number } | null)?.errcode === busy;
 }
 
-/** Takes the lock that the file at `path` stands for, without waiting; makes the file. Throws SQLite's error. */
+/** Locks the file at `path` without waiting, and creates it if needed. Throws SQLite's error. */
 export function lockFile(path: string): HomeLock {
   const held = new DatabaseSync(path);
   try {
-    // Without a journal in memory, SQLite writes one before it takes the lock, which fails on a full disk.
+    // Keep the journal in memory. Otherwise SQLite writes a journal file before it locks, which fails on a full disk.
     held.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     held.close();
@@ -71,7 +69,7 @@ function inUse(folder: string, cause: unknown): AppError {
   );
 }
 
-/** Who holds the lock of a file, where the system tells: Linux lists locks by the file's inode, and what a process runs. */
+/** Finds the process that holds a file's lock. This works only on Linux, which lists locks by inode. */
 function holderOf(path: string): { readonly id: number; readonly command: string } | null {
   try {
     const { ino } = statSync(path);
@@ -81,7 +79,7 @@ function holderOf(path: string): { readonly id: number; readonly command: string
     const command = readFileSync(`/proc/${id}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
     return { id, command: command.length > commandLengthMax ? `${command.slice(0, commandLengthMax)}…` : command };
   } catch {
-    return null; // another system, or the process has just ended
+    return null; // not Linux, or the process has just exited
   }
 }
 

@@ -1,10 +1,8 @@
 /**
- * The home directory of a person or a service: one sealed file a document, each replaced atomically.
- * A random home key seals the documents; the passphrase (or a key from the keychain) only wraps the
- * home key, so saving costs no Argon2id and changing the passphrase rewrites one small file.
- *
- * Invariants: one process a home (home-lock.ts). Folder 0700, files 0600. A document on disk is always
- * a whole version of itself, whenever the process dies.
+ * The home of a person or a service, with one sealed file per document. A random home key seals the documents. The passphrase or
+ * keychain only wraps that key, so saving needs no Argon2id.
+ * Invariants: documents are replaced atomically. One process uses a home at a time (home-lock.ts). The folder has mode 0700, files
+ * 0600.
  */
 import { chmod, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -26,27 +24,27 @@ import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
 
 const homeKeyName = 'home-key';
 const suffix = '.sealed';
-/** Readings of a home that another process writes to, until two are equal. */
+/** Maximum attempts to read a consistent snapshot while another process writes. */
 const readingsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
 
 const homeKeyDocument = z.object({ version: z.literal(1), key: z.string().refine((text) => isHex(text) && text.length === 66) });
 
-/** Everything of a home that is sealed, at one moment. */
+/** All sealed documents of a home at one moment. */
 interface HomeSnapshot {
-  /** Opens the documents. */
+  /** The key of the documents. */
   readonly key: Uint8Array;
   /** Sealed documents by name. */
   readonly documents: ReadonlyMap<string, Uint8Array>;
 }
 
-/** An open home. Close it when done; nothing is buffered, so a process may also simply end. */
+/** An open home. Close it when done. Nothing is buffered, so exiting without closing loses no data. */
 export class HomeStore {
   readonly folder: string;
   readonly #ports: SealingPorts;
   readonly #lock: HomeLock;
   readonly #key: Uint8Array;
-  /** Writes run one after another, so that the last one asked for is the one that stays. */
+  /** Writes are serialized, so the last call wins. */
   #writing: Promise<unknown> = Promise.resolve();
   #closed = false;
 
@@ -76,7 +74,7 @@ export class HomeStore {
     await requireOwnFolder(folder);
     await writing(folder, async () => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      await chmod(folder, 0o700); // the folder may have been there with other rights
+      await chmod(folder, 0o700); // an existing folder may have other permissions
     });
     return HomeStore.#locked(folder, async (homeLock) => {
       if (await HomeStore.exists(folder)) throw homeExists(folder);
@@ -100,7 +98,7 @@ export class HomeStore {
   }
 
   /**
-   * Opens the home in `folder` for a backup, also while another process uses it: nothing is locked or changed.
+   * Opens a home for a backup without locking or changing it, so another process may be using it.
    * @throws AppError `HOME_MISSING`, those of openDocument; `snapshot` throws `HOME_BUSY`
    */
   static async openForBackup(folder: string, lock: DocumentLock, ports = systemSealing): Promise<Pick<HomeStore, 'folder' | 'snapshot'>> {
@@ -110,7 +108,7 @@ export class HomeStore {
   }
 
   /**
-   * Makes a home of a folder with the documents of a {@link HomeSnapshot}, each under its {@link documentFile}: locks their key with `lock`.
+   * Turns a folder of restored documents into a home by sealing their key with `lock`. The files must be named by {@link documentFile}.
    * @throws AppError `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
    */
   static async adopt(folder: string, lock: DocumentLock, key: Uint8Array, ports = systemSealing): Promise<void> {
@@ -140,16 +138,16 @@ export class HomeStore {
     return parseDocument(name, schema, await openDocument(this.#ports, name, { key: this.#key }, sealed));
   }
 
-  /** Saves a document; when the promise resolves it is on disk for good. Errors: `DISK_FULL`, `DISK_NOT_WRITABLE`, `SEALED_TOO_LARGE`. */
+  /** Saves a document durably. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`, `SEALED_TOO_LARGE` */
   async write(name: string, value: unknown): Promise<void> {
     this.#requireOpen(name);
-    // Sealed here and now: the caller may change the value while earlier writes are under way.
+    // Seal immediately, because the caller may change the value while earlier writes are pending.
     const sealing = sealDocument(this.#ports, name, { key: this.#key }, value);
-    sealing.catch(() => undefined); // awaited in its turn; until then a failure is not an unhandled one
+    sealing.catch(() => undefined); // awaited below; this avoids an unhandled rejection
     await this.#inTurn(async () => writeFileAtomically(pathOf(this.folder, name), await sealing));
   }
 
-  /** Removes a document for good; absent ones too. */
+  /** Removes a document durably, if it exists. */
   async remove(name: string): Promise<void> {
     this.#requireOpen(name);
     await this.#inTurn(async () => {
@@ -164,7 +162,7 @@ export class HomeStore {
     return documentNames(this.folder);
   }
 
-  /** Every document as it is on disk between two writes, for a backup: what is written later is in none of them. */
+  /** Reads all documents between two writes, for a consistent backup. */
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
       assert(!this.#closed, 'the home is open');
@@ -179,7 +177,7 @@ export class HomeStore {
     return Math.floor((await stat(pathOf(this.folder, name))).mtimeMs);
   }
 
-  /** Waits for what is being written, forgets the key and lets others use the home. */
+  /** Waits for pending writes, forgets the key and releases the lock. */
   async close(): Promise<void> {
     await this.#writing;
     this.#closed = true;
@@ -194,12 +192,11 @@ export class HomeStore {
 
   #inTurn<T>(step: () => Promise<T>): Promise<T> {
     const turn = this.#writing.then(step);
-    this.#writing = turn.catch(() => undefined); // the caller hears of it; the next write starts afresh
+    this.#writing = turn.catch(() => undefined); // the caller receives the error, and the next write still runs
     return turn;
   }
 }
 
-/** The folder holds a home of somebody. */
 export function homeExists(folder: string): AppError<'HOME_EXISTS'> {
   return new AppError(
     'HOME_EXISTS',
@@ -221,9 +218,9 @@ function pathOf(folder: string, name: string): string {
   return join(folder, documentFile(name));
 }
 
-/** A home's files must not mix with others, least of all replace the `network.json` of a network that was made there. */
+/** A home needs its own folder. Otherwise it could overwrite other files, such as a network's `network.json`. */
 async function requireOwnFolder(folder: string): Promise<void> {
-  // What is no readable folder is refused, with its reason, when the home is made; so is a home that exists.
+  // An unreadable folder or an existing home gets its own error later, when the home is created.
   const files = await readdir(folder).catch(() => []);
   const isLeftByInterruption = (file: string) => file.startsWith(lockFileName) || file.endsWith(partialSuffix);
   if (files.every(isLeftByInterruption) || (await HomeStore.exists(folder))) return;
@@ -265,7 +262,7 @@ async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
   return documents;
 }
 
-/** The documents between two writes of another process: nothing was written between two readings that are equal, as sealing is randomized. */
+/** Rereads the documents until two reads are equal. Sealing is randomized, so equal reads prove that nothing was written in between. */
 async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Array>> {
   let before = await readDocuments(folder);
   for (let reading = 0; reading < readingsMax; reading++) {
@@ -313,7 +310,7 @@ async function readHomeKey(folder: string, ports: SealingPorts, lock: DocumentLo
   return fromHex(parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key);
 }
 
-/** Where a value is not as its schema asks. Zod's own message may quote the value, which is secret. */
+/** The paths of the invalid fields. Zod's own message may quote the value, which is secret. */
 export function placesOf(error: z.ZodError): string {
   return error.issues.map((issue) => issue.path.join('.') || 'the whole').join(', ');
 }

@@ -1,6 +1,6 @@
 /**
- * How a program without a window gets a secret: from a file descriptor (for services) or typed at a terminal without echo. Never from an argument
- * or the environment, which other processes can read.
+ * Reads secrets from a file descriptor, or from a terminal without echo. Arguments and environment variables are never used, because
+ * other processes can read them.
  */
 import { readSync } from 'node:fs';
 import { stderr, stdin } from 'node:process';
@@ -12,13 +12,12 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { wordsOf } from '../../base/typed-text.ts';
 import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 
-/** Longest line that is taken from a descriptor: every character may have 4 bytes. */
+/** Line limit for a descriptor. A character has up to 4 bytes. */
 const lineBytesMax = 4 * passphraseLengthMax + 2;
 
 export interface PassphraseRequest {
   /** Read the next line of this descriptor instead of asking. */
   readonly fd?: number;
-  /** What is asked at the terminal. */
   readonly prompt?: string;
   readonly terminal?: Terminal;
 }
@@ -40,7 +39,7 @@ export async function readPassphrase(request: PassphraseRequest = {}): Promise<s
   return passphrase;
 }
 
-/** Reads a passphrase that will lock something. A person types it twice, because nobody sees what was typed. Errors as {@link readPassphrase}. */
+/** Reads a new passphrase. A terminal asks twice, because the input is hidden. Throws like {@link readPassphrase}. */
 export async function readNewPassphrase(request: PassphraseRequest = {}): Promise<string> {
   for (;;) {
     const passphrase = await readPassphrase(request);
@@ -49,7 +48,7 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
   }
 }
 
-/** Reads a recovery phrase, which may stand on several lines. Errors as {@link readPassphrase}. */
+/** Reads a recovery phrase, which may span several lines. Throws like {@link readPassphrase}. */
 export async function readPhrase(request: PassphraseRequest = {}): Promise<string> {
   let text = await readPassphrase(request);
   while (wordsOf(text).length < phraseWordCount) {
@@ -74,14 +73,14 @@ function readLine(fd: number): string {
   const buffer = new Uint8Array(lineBytesMax);
   let length = 0;
   try {
-    // Byte by byte: what follows the line belongs to whoever reads next.
+    // Read byte by byte, to leave the following lines for the next call.
     while (readSync(fd, buffer, length, 1, null) === 1 && buffer[length] !== 0x0a) {
       if (++length === buffer.length) throw tooLong();
     }
     return new TextDecoder('utf-8', { fatal: true }).decode(buffer.subarray(0, length)).replace(/\r$/, '');
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
-    // The cause of text that is none would quote nothing useful.
+    // The decoding error adds nothing useful, so it is not attached.
     if (cause instanceof TypeError) throw unavailable(say`the first line of file descriptor ${fd} is not UTF-8 text`);
     throw unavailable(say`file descriptor ${fd} cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown`})`, cause);
   } finally {
@@ -89,7 +88,7 @@ function readLine(fd: number): string {
   }
 }
 
-/** Keys that were pressed, or pasted, before they were asked for. */
+/** Keys that were typed or pasted before the prompt. */
 const typedAhead: [text: string | undefined, key: Key][] = [];
 
 function ask(prompt: string, { input, output }: Terminal): Promise<string> {
@@ -112,7 +111,7 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
     };
     const end = (settle: () => void): void => {
       isDone = true;
-      // The rest of what was pasted arrives before this runs.
+      // The rest of the pasted text arrives before this runs.
       queueMicrotask(() => {
         input.off('keypress', onKey);
         input.setRawMode(wasRaw);
@@ -122,7 +121,7 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
       });
     };
     emitKeypressEvents(input);
-    input.setRawMode(true); // no echo: the terminal hands over each key instead of showing it; before asking, as some type fast
+    input.setRawMode(true); // turn echo off before the prompt, because the user may type at once
     output.write(prompt);
     input.on('keypress', onKey);
     for (const [text, key] of typedAhead.splice(0)) onKey(text, key);
@@ -130,7 +129,7 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
   });
 }
 
-/** A line that is typed unseen, with the keys that edit lines elsewhere. */
+/** A hidden input line that supports the usual editing keys. */
 class EditedLine {
   readonly #characters: string[] = [];
   #cursor = 0;
@@ -157,7 +156,7 @@ class EditedLine {
 
   press(text: string | undefined, { name, ctrl, meta, sequence }: Key): void {
     const edit = this.#edits[`${ctrl ? 'ctrl-' : ''}${name ?? ''}`];
-    // A key that writes nothing sends a sequence that begins with Escape.
+    // A non-printing key sends a sequence that begins with Escape.
     if (edit !== undefined) edit();
     else if (text !== undefined && !ctrl && !meta && text >= ' ' && !sequence?.startsWith('\u001b')) {
       this.#characters.splice(this.#cursor, 0, text);

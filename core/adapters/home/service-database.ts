@@ -1,7 +1,6 @@
 /**
- * The durable state of one service: a SQLite file in its home, written with full synchronization, so
- * that what a service has acknowledged survives `kill -9` and a power cut. The file carries its format in
- * `user_version`; a newer one is refused, an older one is brought up to date step by step.
+ * A service's SQLite database. Writes are fully synchronized, so acknowledged data survives `kill -9` and a power cut. `user_version`
+ * holds the format. A newer format is refused, and an older one is migrated.
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +12,7 @@ import { say, verbatim } from '../../base/sentence.ts';
 /** Milliseconds that a statement waits for another process that holds the file. */
 const busyTimeoutMs = 2000;
 
-/** Opens (or makes) `fileName` in `home`. `migrations[k]` brings format k to format k + 1; their number is the current format. */
+/** Opens or creates `fileName` in `home`. `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`. */
 export function openServiceDatabase(home: string, fileName: string, migrations: readonly string[]): DatabaseSync {
   mkdirSync(home, { recursive: true, mode: 0o700 });
   const path = join(home, fileName);
@@ -51,10 +50,10 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
   return database;
 }
 
-/** Copies the database at `path` as it is at one moment to the new file `target`, also while its service uses it. @throws AppError `HOME_UNREADABLE` */
+/** Writes a snapshot of the database to the new file `target`, even while its service runs. @throws AppError `HOME_UNREADABLE` */
 export async function copyServiceDatabase(path: string, target: string): Promise<void> {
   const url = pathToFileURL(path);
-  // A database without a log is in use by nobody. Read as immutable it needs no files beside it, for which the disk may have no room.
+  // A database without a write-ahead log is not in use. Opening it as immutable creates no extra files, so it works on a full disk.
   if (!existsSync(`${path}-wal`)) url.searchParams.set('immutable', '1');
   try {
     const database = new DatabaseSync(url, { readOnly: true });

@@ -1,4 +1,4 @@
-/** The part of tar-stream that is used; the package brings no types. */
+/** Types for the parts of tar-stream that we use. The package has none. */
 declare module 'tar-stream' {
   import type { Readable, Writable } from 'node:stream';
 
@@ -14,7 +14,7 @@ declare module 'tar-stream' {
   }
 
   export interface Pack extends Readable {
-    /** Begins an entry; it ends when as many bytes as the header says have been written. */
+    /** Begins an entry. It ends after the number of bytes given in the header. */
     entry(header: Header): Writable;
     finalize(): void;
   }

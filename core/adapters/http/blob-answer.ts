@@ -1,10 +1,10 @@
-/** A blob as an HTTP answer: whole, or one range of it (RFC 9110, section 14), so that a download can be resumed. */
+/** Serves a blob over HTTP. Range requests (RFC 9110, section 14) let a download resume. */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import type { BlobStore, ByteRange } from './blob-store.ts';
 
-/** The SHA-256 in an address, 64 digits without prefix. Refuses by `NOT_FOUND`. */
+/** Parses the SHA-256 in a URL: 64 digits without prefix. @throws AppError `NOT_FOUND` */
 export function blobNameOf(text: string): Hex {
   const name = `0x${text}`;
   if (!isHex(name) || name.length !== 66) throw blobMissing();
@@ -24,7 +24,7 @@ export async function sendBlob(request: FastifyRequest, reply: FastifyReply, blo
   const size = await blobs.size(sha256);
   if (size === null) throw blobMissing();
   const range = rangeOf(request.headers.range, size);
-  // Before the headers, which would not fit an error.
+  // Open the blob before setting the headers, which would be wrong for an error response.
   const bytes = request.method === 'HEAD' ? undefined : await blobs.read(sha256, range ?? undefined);
   reply
     .header('accept-ranges', 'bytes')

@@ -1,7 +1,6 @@
 /**
- * Ciphertexts and artifacts, each under the SHA-256 of its content. bucket-blob-store.ts keeps them at an S3-compatible service.
- *
- * Invariant: a blob that is there is whole; its name was checked against its bytes before it got it.
+ * Stores ciphertexts and artifacts under their SHA-256. bucket-blob-store.ts is the implementation for S3.
+ * Invariant: a stored blob is complete, and its hash was checked before it was stored.
  */
 
 import { createReadStream } from 'node:fs';
@@ -18,15 +17,15 @@ export interface ByteRange {
 }
 
 export interface BlobStore {
-  /** Bytes of the blob, or null if it is not there. */
+  /** Size in bytes, or null if the blob does not exist. */
   size(sha256: Hex): Promise<number | null>;
-  /** The bytes of the blob, which is there. */
+  /** The blob must exist. */
   read(sha256: Hex, range?: ByteRange): Promise<Readable>;
-  /** Takes over the local file at `path`, whose SHA-256 the caller has checked. Durable when it returns; the file is gone from `path`. */
+  /** Moves the local file at `path` into the store, durably. The caller must have checked its SHA-256. */
   adopt(sha256: Hex, path: string): Promise<void>;
   /** Removes the blob if it is there. */
   remove(sha256: Hex): Promise<void>;
-  /** For removing strays. A bucket has no list: it may hold files that are newer than a restored database. */
+  /** Used to remove orphaned blobs. Buckets omit it, because they may hold files that are newer than a restored database. */
   list?(): Promise<Hex[]>;
   close?(): void;
 }

@@ -18,7 +18,7 @@ export interface Bucket {
   readonly endpoint: string;
   readonly region: string;
   readonly name: string;
-  /** The names of all objects begin with it. */
+  /** Prefix of all object names. */
   readonly prefix: string;
   /** Whether the bucket's name is part of the host instead of the path. */
   readonly virtualHosted: boolean;
@@ -29,7 +29,7 @@ export interface Bucket {
 /** An upload holds four parts in memory. */
 const PART_BYTES = 8 * 2 ** 20;
 
-/** Every method throws AppError `PROXY_BUCKET_FAILED`, and tells `onFailure` the reason. */
+/** On failure, every method calls `onFailure` and throws AppError `PROXY_BUCKET_FAILED`. */
 export class BucketBlobStore implements BlobStore {
   readonly #client: S3Client;
   readonly #object: (sha256: Hex) => { readonly Bucket: string; readonly Key: string };
@@ -88,7 +88,7 @@ export class BucketBlobStore implements BlobStore {
     this.#client.destroy();
   }
 
-  /** Keeps the error's name only. Members read this, and a service's own words can quote the access key. */
+  /** Keeps only the error's name. Members see this error, and the service's message can contain the access key. */
   readonly #fail = (error: unknown): never => {
     const { name, code = name } = error as NodeJS.ErrnoException;
     const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;

@@ -1,11 +1,11 @@
-/** Why nobody was reached, where more is known than that nobody answers: a web proxy, a certificate, a name that leads nowhere. */
+/** Explains connection failures that come from a web proxy, a certificate or an unknown host name. */
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { WebProxyError } from './web-proxy-agent.ts';
 
 const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
 const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/;
 
-/** The reason and what to do about it; null where there is none but silence. */
+/** Returns the reason and a remedy, or null if no specific cause is known. */
 export function connectionFault(error: unknown): { readonly reason: Sentence; readonly remedy: Sentence } | null {
   if (error instanceof WebProxyError)
     return {

@@ -1,9 +1,7 @@
 /**
- * The HTTP server under every service: Fastify with named limits, closed to browsers, with errors in the
- * one form of docs/formats.md. Bodies reach a route as bytes, because a signature covers bytes.
- *
- * Invariant: nothing is queued without a bound. Connections, requests in flight, header and body sizes,
- * the time to send them, and the requests of one client all have a limit, and over it there is an answer.
+ * The Fastify server that the services share. It refuses browsers and sends errors as in docs/formats.md. Routes get raw bodies,
+ * because signatures cover bytes.
+ * Invariant: no queue is unbounded. Connections, requests in flight, sizes, times and each client's rate all have limits.
  */
 import { Server as SecureServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -20,20 +18,23 @@ import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '
 export interface ListenAddress {
   /** For example `127.0.0.1`. */
   readonly host: string;
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly tls?: ServiceCertificate;
-  /** Further `host[:port]` names under which clients reach the service, for example behind a reverse proxy. The first is the one that they are told. */
+  /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first is the advertised one. */
   readonly publicHosts?: readonly string[];
 }
 
 export interface HttpLimits {
   readonly connectionsMax: number;
-  /** Of one network, so that one client does not keep all others out. */
+  /** Per client address (see `networkOf`), so one client cannot lock out the others. */
   readonly addressConnectionsMax: number;
-  /** A request counts from when it is read, so that slow senders take no place; one with a body above {@link smallBodyBytesMax} from its header. */
+  /**
+   * A request counts once its body is read, so slow senders occupy no slot. On routes that allow more than {@link smallBodyBytesMax},
+   * it counts as soon as its headers arrive.
+   */
   readonly requestsInFlightMax: number;
-  /** Of one network. */
+  /** Per client address. */
   readonly addressInFlightMax: number;
   readonly headerBytesMax: number;
   /** Bytes of a body, unless a route allows more. */
@@ -43,9 +44,9 @@ export interface HttpLimits {
   /** Time in which a client must have sent its whole request. */
   readonly requestTimeoutMs: number;
   readonly keepAliveTimeoutMs: number;
-  /** A connection on which nothing moves for so long is closed. */
+  /** An idle connection is closed after this time. */
   readonly idleTimeoutMs: number;
-  /** For every network, before a signature is looked at. */
+  /** Per client address, applied before the signature check. */
   readonly addressRate: RateLimit;
 }
 
@@ -63,12 +64,12 @@ export const defaultHttpLimits: HttpLimits = {
   addressRate: { burst: 400, perSecond: 100 },
 };
 
-/** An error as it travels; docs/formats.md, "Services over HTTP". */
+/** The wire format of an error (docs/formats.md, "Services over HTTP"). */
 interface ErrorBody {
   readonly error: { readonly code: string } & ErrorText<Said>;
 }
 
-/** Something that a service did, for its operator. Never holds a secret, a name or a key's bytes. */
+/** A log entry for the operator. It never holds a secret, a real name or a key's bytes. */
 export interface ServiceEvent {
   readonly event: string;
   readonly data: Readonly<Record<string, string | number | boolean>>;
@@ -78,34 +79,32 @@ export interface ServiceEvent {
 export type ServiceLog = (event: ServiceEvent) => void;
 
 interface HttpServiceOptions {
-  /** As messages name it: "PKG", "proxy". */
+  /** The name in messages, such as "PKG" or "storage node". */
   readonly name: Sentence;
   readonly listen: ListenAddress;
   readonly limits: HttpLimits;
   readonly clock: Clock;
   readonly log: ServiceLog;
-  /** HTTP status of error codes of the service; others are 400. */
+  /** The HTTP status of each error code. The default is 400. */
   readonly statuses: Readonly<Record<string, number>>;
 }
 
-/** A running service. */
 export interface RunningService {
   /** Base address, without a slash at the end. */
   readonly url: string;
-  /** Ends the service after the requests in flight; may be called again. */
+  /** Stops the service after the requests in flight. Safe to call twice. */
   stop(): Promise<void>;
 }
 
-/** Bodies up to here may lie in memory for as many requests as there are connections. Routes that take more look at the signer first. */
+/** Every connection may buffer a body of this size. Routes that accept more must authenticate first. */
 const smallBodyBytesMax = 256 * 1024;
 
-/** Bytes of a refused body that are read for the sake of the answer. */
+/** A refused body is drained up to this size, so the client can read the response. */
 const droppedBodyBytesMax = 16 * 2 ** 20;
 
-/** Names under which a machine reaches itself. */
 export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
 
-/** Base address under which clients reach a service that listens there. */
+/** The public base URL for a listen address. */
 export function addressFor({
   host,
   port,
@@ -200,10 +199,10 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   return app;
 }
 
-/** Secured connections that one network may begin, with all services of a process together: each costs it some milliseconds. */
+/** Limits TLS handshakes per client address, across all services of the process. Each costs a few milliseconds of CPU time. */
 const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
 
-/** Closes connections of a network that has `max` open already, or begins too many. */
+/** Drops new connections from an address that already has `max` open, or connects too often. */
 export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: number): void {
   const open = new Map<string, number>();
   const isSecure = app.server instanceof SecureServer;
@@ -223,7 +222,7 @@ export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: numb
   });
 }
 
-/** Counts a request until its answer is sent or its client is gone; refuses by `SERVICE_BUSY` when too many are in flight. */
+/** Counts a request until it is answered or its client disconnects. Throws `SERVICE_BUSY` if too many are in flight. */
 function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
   let inFlight = 0;
   const inFlightOf = new Map<string, number>();
@@ -263,7 +262,7 @@ function rateLimited(name: Sentence, waitSeconds: number): AppError {
   );
 }
 
-/** Counts a request against its signer, and refuses by `REQUEST_RATE_LIMITED` over the limit. */
+/** Counts a request against its signer's rate limit. @throws AppError `REQUEST_RATE_LIMITED` */
 export function takeFromRate(limiter: RateLimiter, client: string, serviceName: Sentence): void {
   const waitSeconds = limiter.take(client);
   if (waitSeconds > 0) throw rateLimited(serviceName, waitSeconds);
@@ -277,7 +276,7 @@ function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
   return [...own, ...(listen.publicHosts ?? [])];
 }
 
-/** A browser page must not reach a service, neither by its origin nor by a name that it made resolve to this machine. */
+/** Keeps web pages out: refuses cross-origin requests, and unknown host names (DNS rebinding). */
 function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void {
   if (!hosts.includes(request.headers.host?.toLowerCase() ?? ''))
     throw new AppError('REQUEST_HOST_REFUSED', {
@@ -299,7 +298,7 @@ function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void 
     });
 }
 
-/** Fastify's own refusals, in our words. */
+/** Converts Fastify's own errors to AppErrors. */
 function asAppError(error: unknown, options: HttpServiceOptions): AppError | null {
   if (error instanceof AppError) return error;
   const code = (error as { code?: unknown } | null)?.code;
@@ -318,7 +317,7 @@ function asAppError(error: unknown, options: HttpServiceOptions): AppError | nul
   return null;
 }
 
-/** HTTP status and body of an error; what is not an {@link AppError} is logged and shown as SERVICE_FAILED. */
+/** HTTP status and body of an error. Anything but an {@link AppError} is logged and reported as SERVICE_FAILED. */
 function errorAnswer(error: unknown, options: HttpServiceOptions): { status: number; body: ErrorBody; retryAfterSeconds: number | null } {
   const known = asAppError(error, options);
   if (known !== null) {
@@ -352,13 +351,13 @@ function errorAnswer(error: unknown, options: HttpServiceOptions): { status: num
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, options: HttpServiceOptions): FastifyReply {
   const { status, body, retryAfterSeconds } = errorAnswer(error, options);
   if (retryAfterSeconds !== null) reply.header('retry-after', String(retryAfterSeconds));
-  // What is left of a body is read and dropped, so that the client gets to read the answer; a larger one is cut off.
+  // Drain the rest of the body so the client can read the response. If the body is too large, close the connection instead.
   const length = Number(request.headers['content-length'] ?? Number.POSITIVE_INFINITY);
   if (!request.raw.complete && length > droppedBodyBytesMax) reply.header('connection', 'close');
   return reply.code(status).type('application/json; charset=utf-8').send(body);
 }
 
-/** Listens. Refuses by `SERVICE_PORT_TAKEN` or `SERVICE_NOT_LISTENING`. */
+/** Starts listening. @throws AppError `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING` */
 export async function startHttpService(
   app: FastifyInstance,
   options: HttpServiceOptions,
@@ -396,7 +395,7 @@ export async function startHttpService(
   };
 }
 
-/** The JSON body of a request, checked. Refuses by `REQUEST_MALFORMED`, naming the field. */
+/** Parses and validates a JSON body. @throws AppError `REQUEST_MALFORMED`, naming the field */
 export function readJsonBody<Value>(body: Uint8Array, schema: z.ZodType<Value>): Value {
   let parsed: unknown;
   try {
@@ -418,7 +417,7 @@ function malformedBody(reason: string): AppError {
   });
 }
 
-/** The bytes of a request's body; none is empty. */
+/** Empty if the request has no body. */
 export function bodyBytes(request: FastifyRequest): Uint8Array {
   return Buffer.isBuffer(request.body) ? request.body : new Uint8Array();
 }

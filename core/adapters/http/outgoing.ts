@@ -1,7 +1,6 @@
 /**
- * Every outgoing HTTP connection of a network comes from here: services, uploads and JSON-RPC.
- *
- * Invariant: a network's own authority is trusted for that network's host, on that network's connections. The process never trusts it.
+ * Opens all outgoing HTTP connections of a network: to services, for uploads and for JSON-RPC.
+ * Invariant: a network's own authority is trusted only for that network's host and connections, never process-wide.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
@@ -20,14 +19,14 @@ interface OutgoingRequest {
   readonly method: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
-  /** Also ends the reading of the answer. */
+  /** Also aborts reading the response. */
   readonly signal: AbortSignal;
 }
 
 /** The settings of Node's default agent. */
 const pooling = { keepAlive: true, timeout: 5_000 };
 const sharedAgents = new Map<string, HttpAgent>();
-/** By the authority's certificate. Making one parses every trusted certificate. */
+/** Cached by the authority's certificate, because creating a context parses every trusted certificate. */
 const contexts = new Map<string, SecureContext>();
 let trustsSystem = false;
 

@@ -46,7 +46,7 @@ import { pseudonymSigner, type RequestSigner } from './request-signature.ts';
 import { ServiceConnection } from './service-connection.ts';
 
 interface PkgClientOptions extends Destination {
-  /** What the network file pins. */
+  /** Values that the network file pins. */
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly enrolmentAddress: Hex };
   readonly clock: Clock;
   readonly random: Random;
@@ -74,7 +74,7 @@ export class PkgClient {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info' }, pkgInfoSchema);
   }
 
-  /** Applies; the same application again gives the same answer. `applicant` signs with the application's own key. */
+  /** Submits an application. Safe to repeat. `applicant` signs with the application's own key. */
   async apply(applicant: RequestSigner, application: Omit<ApplicationRequest, 'version'>): Promise<ApplicationStatus> {
     return this.#connection.requestJson(
       { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...application }, signer: applicant },
@@ -114,7 +114,7 @@ export class PkgClient {
     return (await this.#connection.requestJson(request, pseudonymListSchema)).pseudonyms;
   }
 
-  /** For the operator: the PKG's signed revocations of all pseudonyms of revoked persons, to bring to the chain. */
+  /** For the operator: signed revocations for all pseudonyms of revoked members, ready to submit to the chain. */
   async revocations(operator: RequestSigner): Promise<RevocationList['revocations']> {
     const request = { method: 'GET', path: '/v1/revocations', signer: operator, answerBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, revocationListSchema)).revocations;
@@ -135,8 +135,8 @@ export class PkgClient {
   }
 
   /**
-   * Has fresh pseudonyms enrolled: proves possession of each one's chain key, and checks that what comes back
-   * is signed by the enrolment account for exactly these. @throws AppError `PKG_ENROLMENT_INVALID`, `PKG_*`
+   * Enrols fresh pseudonyms, proving possession of each chain key. Checks that the enrolment account signed exactly these pseudonyms.
+   * @throws AppError `PKG_ENROLMENT_INVALID`, `PKG_*`
    */
   async enrol(
     applicant: RequestSigner,
@@ -190,7 +190,7 @@ export class PkgClient {
       const signer = verifyTypedData(contractDomain(chainId, entityRegistry), enrolmentTypes, enrolment, signature);
       return same && signer.toLowerCase() === enrolmentAddress;
     } catch {
-      return false; // ethers throws for a signature that no key can have made
+      return false; // ethers throws on a malformed signature
     }
   }
 
@@ -216,7 +216,10 @@ export class PkgClient {
     throw keyInvalid();
   }
 
-  /** The data-encryption key of a sold offer, which the PKG opened and this side checks. @throws AppError `PKG_KEY_INVALID`, `PKG_*` */
+  /**
+   * Asks the PKG to open a sold offer's header, and returns the verified data-encryption key. @throws AppError `PKG_KEY_INVALID`,
+   * `PKG_*`
+   */
   async opening(
     keys: PseudonymKeys,
     offerId: bigint,

@@ -1,4 +1,4 @@
-/** A client of one proxy (docs/formats.md, "Proxy over HTTP"). What the proxy signs is checked against the key that the network file pins. */
+/** A client of one proxy (docs/formats.md, "Proxy over HTTP"). It checks the proxy's signatures against the key in the network file. */
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
@@ -27,7 +27,7 @@ import { uploadFile } from './resumable-upload.ts';
 import { ServiceConnection } from './service-connection.ts';
 
 interface ProxyClientOptions extends Destination {
-  /** Which proxy of the network, from 1; for messages. */
+  /** The proxy's number in messages, from 1. */
   readonly index: number;
   /** Ed25519 key that the network file pins. */
   readonly signingKey: Hex;
@@ -76,7 +76,7 @@ export class ProxyClient {
   }
 
   /**
-   * Uploads a ciphertext, going on where an earlier try stopped; done at once if the proxy has it.
+   * Uploads a ciphertext, or resumes an earlier attempt. Returns at once if the proxy has the file.
    * @throws AppError `PROXY_QUOTA_EXCEEDED`, `PROXY_STORAGE_FULL`, `PROXY_UPLOAD_DIGEST_MISMATCH`, `REQUEST_*`, `SERVICE_*`
    */
   async uploadCiphertext(file: {
@@ -99,19 +99,18 @@ export class ProxyClient {
         onProgress,
       });
     } catch (error) {
-      // An earlier try may have finished it, its answer lost; or another brought the same file. Now this owner holds it.
+      // An earlier attempt or another owner has uploaded the file. The proxy now keeps it for this owner.
       if (error instanceof AppError && error.code === 'PROXY_CIPHERTEXT_EXISTS') return;
       throw error;
     }
     if (!(await this.hasCiphertext(sha256))) throw this.#connection.malformed(say`it accepted the whole file but does not have it`);
   }
 
-  /** Whether the proxy has the ciphertext. */
   async hasCiphertext(sha256: Hex): Promise<boolean> {
     const answer = await this.#connection.exchange({ method: 'HEAD', path: ciphertextPath(sha256), signer: this.#signer() });
     if (answer.status === 200) return true;
     if (answer.status === 404) return false;
-    // An answer to HEAD has no body; the GET says why it is refused.
+    // A HEAD response has no body, so repeat the request as GET to learn the error.
     await this.#connection.request({
       method: 'GET',
       path: ciphertextPath(sha256),
@@ -121,7 +120,7 @@ export class ProxyClient {
     return true;
   }
 
-  /** Downloads a ciphertext, going on where an earlier try stopped. @throws AppError `DOWNLOAD_HASH_MISMATCH`, `NOT_FOUND`, … */
+  /** Downloads a ciphertext, or resumes an earlier attempt. @throws AppError `DOWNLOAD_HASH_MISMATCH`, `NOT_FOUND`, … */
   async downloadCiphertext(file: FileRequest): Promise<void> {
     await downloadFile(this.#connection, { ...file, path: ciphertextPath(file.sha256), signer: this.#signer() });
   }
@@ -131,7 +130,7 @@ export class ProxyClient {
     await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}` });
   }
 
-  /** Leaves an encoded header and source context under its hash. */
+  /** Stores an encoded header and source context under their hash. */
   async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
       method: 'PUT',
@@ -151,7 +150,7 @@ export class ProxyClient {
     return { header: fromHex(stored.header), context: fromHex(stored.context) };
   }
 
-  /** Hands the proxy the grant, which is final on chain, and its share in a box (`proxyShareLabel`). */
+  /** Sends the grant and this proxy's share in a message box (`proxyShareLabel`). The grant must be final on chain. */
   async putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
       method: 'PUT',
@@ -219,8 +218,8 @@ export class ProxyClient {
   }
 
   /**
-   * Has the share of a grant that is over deleted; gives the proxy's signed receipt, the same one every time. A
-   * receipt for another grant than that of `grantHash` says nothing about this one.
+   * Asks the proxy to delete the share of an ended grant. Returns its signed receipt, which is the same on every call and must match
+   * `grantHash`.
    */
   async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
     const receipt = await this.#connection.requestJson(

@@ -1,10 +1,10 @@
-/** A token bucket for each client, one token a request. Bounded in memory. */
+/** A token bucket for each client, with one token per request. Memory use is bounded. */
 import type { Clock } from '../../base/ports.ts';
 import { type RateLimit, TokenBucket } from '../../base/token-bucket.ts';
 
 export type { RateLimit } from '../../base/token-bucket.ts';
 
-/** Clients remembered; the one unused for longest is forgotten first. */
+/** Above this number, the least recently used client is evicted. */
 const clientsMax = 10_000;
 
 export class RateLimiter {
@@ -18,7 +18,7 @@ export class RateLimiter {
     this.#clock = clock;
   }
 
-  /** Takes one token of `client`. The answer is 0 when there was one, else the seconds to wait for it. */
+  /** Takes one of the client's tokens. Returns 0 on success, otherwise the seconds to wait. */
   take(client: string): number {
     const bucket = this.#buckets.get(client) ?? new TokenBucket(this.#rate);
     this.#buckets.delete(client);
@@ -31,10 +31,7 @@ export class RateLimiter {
   }
 }
 
-/**
- * What counts as one client: an IPv4 address, or the first 64 bits of an IPv6 address, of which whoever has
- * one has 2^64.
- */
+/** Identifies a client by its IPv4 address or its IPv6 /64 prefix. One IPv6 client usually controls a whole /64. */
 export function networkOf(address: string): string {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
   if (mapped !== undefined) return mapped;

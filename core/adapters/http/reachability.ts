@@ -1,4 +1,4 @@
-/** Whether clients will reach services under the address that they are told: tried before anything says so. */
+/** Checks that a host name leads to this machine, before the name is published. */
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:https';
 import { AppError } from '../../base/app-error.ts';
@@ -10,7 +10,7 @@ import { type CertificateFiles, readCertificate } from './service-certificate.ts
 const answerMs = 10_000;
 
 /**
- * Answers at a port of this machine for a moment, and asks there by the name. What a firewall does to others it cannot tell.
+ * Listens briefly on the port and connects to it through `host`. It cannot detect a firewall that blocks other machines.
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`, `HOST_NOT_REACHED`
  */
 export async function requireReachable(host: string, port: number, files?: CertificateFiles): Promise<void> {

@@ -1,7 +1,4 @@
-/**
- * Nonces of signed requests that were accepted, kept on disk until their time window has passed, so that
- * a restart does not let a recorded request in a second time.
- */
+/** Stores the nonces of accepted requests until they expire. They are kept on disk, so a request cannot be replayed after a restart. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hex } from '../../base/bytes.ts';
 

@@ -1,10 +1,7 @@
 /**
- * Signed requests between clients and services: HTTP Message Signatures (RFC 9421) with Ed25519 request
- * keys and a Content-Digest (RFC 9530), as docs/formats.md, "Signed requests", fixes them. The library
- * does the signature base; the policy (which components, which parameters, which time) is here, and it
- * is exact: a request covers what the format names, no more and no less.
- *
- * `@authority` is covered, so that one service cannot pass on to another what was meant for itself.
+ * Signs and verifies requests (docs/formats.md, "Signed requests"), using RFC 9421 with Ed25519 and the Content-Digest of RFC 9530.
+ * Invariant: a signature covers exactly the components that the format lists. They include `@authority`, so one service cannot replay a
+ * request to another.
  */
 import { createHash } from 'node:crypto';
 import { httpbis } from 'http-message-signatures';
@@ -21,13 +18,12 @@ export const signatureWindowMs = 5 * 60 * 1000;
 const nonceBytes = 16;
 const signatureTag = 'vouchsafe';
 const signatureLabel = 'vouchsafe';
-/** Header fields that change what a request does; each is covered when it is there. */
+/** Headers that change a request's effect. The signature covers each one that is present. */
 const coveredFields = ['content-digest', 'upload-offset', 'upload-length', 'upload-metadata', 'range'] as const;
 const parameterNames = ['created', 'nonce', 'keyid', 'tag'] as const;
 
-/** One's own side of signed requests. */
 export interface RequestSigner {
-  /** The pseudonym's address (20 bytes); for applicants and the operator, who have none, the public key (32 bytes). */
+  /** The pseudonym's address (20 bytes). Applicants and the operator use their public key (32 bytes). */
   readonly keyId: Hex;
   readonly key: RequestKey;
 }
@@ -37,12 +33,12 @@ export function pseudonymSigner(keys: PseudonymKeys): RequestSigner {
   return { keyId: keys.account.address, key: keys.requestKey };
 }
 
-/** Applicants and operators sign with a key that names itself. */
+/** Applicants and operators use the public key as the key id. */
 export function keySigner(key: RequestKey): RequestSigner {
   return { keyId: toHex(key.publicKey), key };
 }
 
-/** What is signed of a request. Field names in lower case. */
+/** The signed parts of a request. Header names are in lower case. */
 export interface SignableRequest {
   readonly method: string;
   /** Absolute, without a query. */
@@ -51,7 +47,7 @@ export interface SignableRequest {
   readonly body: Uint8Array;
 }
 
-/** What a signature says before it has been checked against a key. */
+/** The parameters of a signature that is not verified yet. */
 interface SignatureClaim {
   readonly keyId: Hex;
   readonly nonce: string;
@@ -97,8 +93,8 @@ function malformed(what: Sentence): AppError {
 }
 
 /**
- * Reads who claims to have signed, and refuses what no key could make good: no signature, another set of
- * components, a time outside the window. Looks at the header only; the body is for {@link requireSignedDigest}.
+ * Reads the claimed signer from the headers. Refuses a missing signature, wrong components, or a time outside the window. {@link
+ * requireSignedDigest} checks the body.
  * @throws AppError `REQUEST_UNSIGNED`, `REQUEST_SIGNATURE_MALFORMED`, `REQUEST_STALE`
  */
 export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, clock: Clock): SignatureClaim {
@@ -169,7 +165,7 @@ function parseSignatureInput(field: string): { components: string[]; parameters:
   return { components, parameters: member[1] };
 }
 
-/** Whether the request's signature is that of the Ed25519 key `publicKey` (32 bytes). The claim has been read before. */
+/** Verifies the signature with a 32-byte Ed25519 key. Call {@link readSignatureClaim} first. */
 export async function isSignedBy(request: Omit<SignableRequest, 'body'>, publicKey: Hex): Promise<boolean> {
   try {
     const verdict = await httpbis.verifyMessage(

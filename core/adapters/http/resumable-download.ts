@@ -1,9 +1,8 @@
 /**
- * Downloads a file of known size and hash in ranges, next to its final name, and goes on where an earlier
- * try stopped. Only a file whose bytes hash to the name that was asked for gets the final name.
- *
- * Invariant: one download at a time in a folder, of all processes: two that append to one file would spoil it,
- * and one could go on writing to a file whose hash the other has checked.
+ * Downloads a file of known size and hash in ranges, and resumes earlier attempts. The file gets its final name only if its hash
+ * matches.
+ * Invariant: only one download runs in a folder at a time, across all processes. Otherwise one could append to a file that another has
+ * already verified.
  */
 
 import { createHash } from 'node:crypto';
@@ -20,7 +19,7 @@ import { renameDurably, writeFailure, writing } from '../system/atomic-file.ts';
 import type { RequestSigner } from './request-signature.ts';
 import type { ServiceConnection } from './service-connection.ts';
 
-/** Bytes asked for at a time; also what is held in memory. */
+/** Size of one range request, which is buffered in memory. */
 const rangeBytes = 4 * 2 ** 20;
 const lockRetryMs = 100;
 
@@ -28,9 +27,9 @@ interface FileDownload {
   /** Address of the file, from `/v1/`. */
   readonly path: string;
   readonly sha256: Hex;
-  /** Bytes of the file, as a source that is trusted for it says. */
+  /** The file's size, from a trusted source. */
   readonly bytes: number;
-  /** Where it goes; a partial file of this name with `.download` may be there from before. */
+  /** The final path. A partial download has the suffix `.download`. */
   readonly destination: string;
   readonly signer?: RequestSigner | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -62,7 +61,7 @@ async function lockFolder(folder: string, signal: AbortSignal | undefined): Prom
 async function downloadAlone(connection: ServiceConnection, download: FileDownload): Promise<void> {
   const { destination, bytes, sha256 } = download;
   const partial = `${destination}.download`;
-  // Another process may have brought it while this one waited for its turn.
+  // Another process may have downloaded the file while this one waited for the lock.
   if (existsSync(destination) && (await sha256Of(destination)) === sha256) return;
   const file = await writing(destination, () => open(partial, 'a'));
   let kept: number;
@@ -80,7 +79,7 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
   }
   if ((await sha256Of(partial)) !== sha256) {
     await rm(partial, { force: true });
-    // What was there before may be another service's lie, or what a loss of power left: this service answers for a whole file of its own.
+    // Another service or a power cut may have corrupted the earlier part. Download the whole file before blaming this service.
     if (kept > 0) return downloadAlone(connection, download);
     throw new AppError(
       'DOWNLOAD_HASH_MISMATCH',

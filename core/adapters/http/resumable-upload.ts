@@ -1,6 +1,6 @@
 /**
- * Uploads a ciphertext by tus 1.0.0 with tus-js-client, each request signed. The upload's address follows
- * from its owner and hash, so a new process goes on where a crashed one stopped without having kept anything.
+ * Uploads a ciphertext over tus 1.0.0, signing each request. The upload's URL derives from its owner and hash, so it resumes after a
+ * crash without local state.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { DetailedError, type HttpRequest, type HttpResponse, type HttpStack, Upload } from 'tus-js-client';
@@ -12,7 +12,7 @@ import type { RequestSigner } from './request-signature.ts';
 import type { ServiceAnswer, ServiceConnection } from './service-connection.ts';
 
 const chunkBytes = 4 * 2 ** 20;
-/** Waits before a request is repeated that found no service or a busy one. */
+/** Delays before retrying an unreachable or busy service. */
 const retryDelaysMs = [100, 500];
 
 interface FileUpload {
@@ -39,7 +39,7 @@ export async function uploadFile(connection: ServiceConnection, upload: FileUplo
 function run(connection: ServiceConnection, upload: FileUpload, handle: FileHandle): Promise<void> {
   upload.signal?.throwIfAborted();
   return new Promise((resolve, reject) => {
-    /** Why the last request failed; tus-js-client would only keep its message. */
+    /** The error of the last request. tus-js-client would keep only its message. */
     let failure: unknown;
     const tus = new Upload(Buffer.alloc(0), {
       endpoint: connection.addressOf('/v1/uploads'),
@@ -68,7 +68,7 @@ function run(connection: ServiceConnection, upload: FileUpload, handle: FileHand
   });
 }
 
-/** A failure that no answer explains: above all, a file that became shorter while it was sent. */
+/** The error for a failure without a response, usually a file that shrank during the upload. */
 function uploadFailed(connection: ServiceConnection, cause: Error): AppError {
   return new AppError(
     'UPLOAD_FAILED',
@@ -82,13 +82,13 @@ function uploadFailed(connection: ServiceConnection, cause: Error): AppError {
 }
 
 function isWorthRepeating(error: Error, failure: unknown): boolean {
-  // A service that took the connection and was silent until the time was over is silent the next time, too.
+  // Do not retry after a timeout, because the service would probably hang again.
   if (isAppError(failure, 'SERVICE_UNREACHABLE')) return (failure.cause as { name?: unknown } | undefined)?.name !== 'TimeoutError';
   const status = error instanceof DetailedError ? error.originalResponse?.getStatus() : undefined;
   return status !== undefined && [409, 423, 429, 503].includes(status);
 }
 
-/** A part of the file as tus-js-client passes it from the source to the request; it looks at `size`. */
+/** A chunk that tus-js-client passes from the source to the request. The library reads its `size`. */
 interface FilePart {
   readonly bytes: Uint8Array;
   readonly size: number;
@@ -111,7 +111,7 @@ function fileSource(handle: FileHandle, bytes: number) {
   };
 }
 
-/** tus-js-client's requests over the signed connection; a signature covers the chunk, which onBeforeRequest does not see. */
+/** Routes tus-js-client through the signed connection. Its onBeforeRequest hook cannot sign, because it does not see the chunk. */
 function signedHttpStack(connection: ServiceConnection, upload: FileUpload, onFailure: (error: unknown) => void): HttpStack {
   return {
     getName: () => 'signed',

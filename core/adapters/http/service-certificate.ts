@@ -1,7 +1,4 @@
-/**
- * The certificate of a service that other machines reach. Files of its operator are read again while it runs, because certificates
- * are renewed, and a service that shows one that is over is a service that nobody reaches.
- */
+/** Loads a service's TLS certificate. Certificate files are reloaded while the service runs, so a renewal needs no restart. */
 import { readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { Server as SecureServer } from 'node:https';
@@ -11,7 +8,7 @@ import { say, verbatim } from '../../base/sentence.ts';
 
 /** Paths of PEM files. */
 export interface CertificateFiles {
-  /** The service's certificate, then those between it and whoever its clients trust. */
+  /** The service's certificate, followed by any intermediate certificates. */
   readonly certificate: string;
   readonly privateKey: string;
 }
@@ -26,9 +23,9 @@ export type ServiceCertificate = CertificateFiles | CertificatePair;
 
 const rereadMs = 3_600_000;
 
-/** What a TLS server is given. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
+/** Returns the options for a TLS server. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export function readCertificate(source: ServiceCertificate): CertificatePair & { readonly minVersion: 'TLSv1.3' } {
-  // A server forgets its least version with each new certificate.
+  // Setting a new certificate resets the server's minimum TLS version.
   const minVersion = 'TLSv1.3';
   if ('cert' in source) return { ...source, minVersion };
   const { certificate, privateKey } = source;
@@ -49,7 +46,7 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
   }
 }
 
-/** Reads the files again every hour until the server closes, and goes on with what is in them. `onFailure` is told when they are of no use. */
+/** Reloads the files every hour until the server closes. Calls `onFailure` if they are unusable. */
 export function keepCertificateFresh(server: Server, files: ServiceCertificate, onFailure: (error: unknown) => void): void {
   if (!(server instanceof SecureServer) || 'cert' in files) return;
   const timer = setInterval(() => {

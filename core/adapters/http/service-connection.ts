@@ -1,8 +1,7 @@
 /**
- * One client's connection to one service: signs requests, bounds answers in size and time, and gives every
- * failure as an AppError with the service's own words where it has some.
- *
- * Invariant: nothing is sent over plain HTTP except to this machine, and no redirect is followed.
+ * A client's connection to one service. It signs requests, limits the size and duration of responses, and turns failures into
+ * AppErrors.
+ * Invariant: plain HTTP goes only to this machine, and redirects are never followed.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -19,24 +18,23 @@ import { type RequestSigner, signRequest } from './request-signature.ts';
 import { tellSlowService } from './slow-services.ts';
 
 interface ServiceConnectionOptions extends Destination {
-  /** As messages name it: "PKG", "proxy 2". */
+  /** The name in messages, such as "PKG" or "storage node 2". */
   readonly serviceName: Sentence;
   readonly clock: Clock;
   readonly random: Random;
-  /** Time for one request with its answer. */
+  /** Timeout for one request, including its response. */
   readonly timeoutMs?: number;
 }
 
-/** One request. */
 interface ServiceRequest {
   readonly method: string;
-  /** Begins with `/v1/`. */
+  /** Begins with the version, such as `/v1/`. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
-  /** Who signs; without one the request goes unsigned. */
+  /** Without a signer, the request is sent unsigned. */
   readonly signer?: RequestSigner | undefined;
-  /** Bytes of the answer that are taken. */
+  /** Size limit of the response. */
   readonly answerBytesMax?: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -49,10 +47,10 @@ export interface ServiceAnswer {
 }
 
 const defaultTimeoutMs = 60_000;
-/** Time until an answer begins, and until whoever waits is told that the service is slow. */
+/** The timeout for the start of a response, and the delay before a service is reported as slow. */
 const answerMsMax = 10_000;
 const slowMs = 5_000;
-/** A longer body takes its own time to arrive. */
+/** A larger request body needs extra time to arrive. */
 const quickBodyBytesMax = 1 << 16;
 const answerBytesMaxDefault = 1 << 20;
 const empty = new Uint8Array();
@@ -83,8 +81,8 @@ export class ServiceConnection {
   }
 
   /**
-   * Sends a request and gives any answer, also a refusal. A kept connection that the service closed meanwhile is tried
-   * once more with a new signature: every request of the protocols may be repeated.
+   * Sends a request and returns the response, even for an error status. If the service closed a pooled connection, it signs again and
+   * retries once. All our requests are idempotent.
    * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
    */
   async exchange(request: ServiceRequest): Promise<ServiceAnswer> {
@@ -131,7 +129,7 @@ export class ServiceConnection {
     }
   }
 
-  /** Sends a request and gives its answer. @throws AppError with the service's code and words when it refuses */
+  /** Sends a request and returns the response. @throws AppError with the service's code and message if it refuses */
   async request(request: ServiceRequest): Promise<ServiceAnswer> {
     const answer = await this.exchange(request);
     if (answer.status >= 200 && answer.status < 300) return answer;
@@ -157,7 +155,7 @@ export class ServiceConnection {
       : { ...request, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify(value)) };
   }
 
-  /** The JSON body of an answer, checked. */
+  /** Parses and validates a JSON response. */
   readJson<Value>(answer: ServiceAnswer, schema: z.ZodType<Value>): Value {
     let parsed: unknown;
     try {
@@ -170,13 +168,13 @@ export class ServiceConnection {
     return result.data;
   }
 
-  /** What the service said when it refused. */
+  /** Converts an error response to an AppError. */
   refusalOf(answer: ServiceAnswer): AppError {
     const error = errorOf(answer.body);
-    // Services give their reason: without one it is whatever stands in front of a service that is not there.
+    // Our services always give a reason. A 5xx without one comes from a gateway whose service is down.
     if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
     if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
-    // A stranger's words are told as such: they could ask a user for anything.
+    // Name the source of the message, because an untrusted service could ask the user to do anything.
     const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;
     return new AppError(error.code, { ...error, what }, { data: { service: english(this.serviceName), status: answer.status } });
   }
@@ -228,7 +226,7 @@ function isClosedConnection(error: unknown): boolean {
 
 const codePattern = /^[A-Z][A-Z0-9_]{2,63}$/;
 const sentenceLengthMax = 600;
-/** A service's sentence, in which a reason may stand, and in that another. */
+/** A service's sentence, with up to two levels of nested reasons. */
 const said = saidShape(
   z.string().overwrite((text) => text.slice(0, sentenceLengthMax)),
   3,

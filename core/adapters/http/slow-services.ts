@@ -1,14 +1,13 @@
-/** A word about services that are slow, for whoever waits: the steps that wait for them say nothing. */
+/** Notifies the user of slow services, because the steps that wait for them report no progress. */
 import type { Sentence } from '../../base/sentence.ts';
 
 let listener: (notice: Sentence) => void = () => undefined;
 
-/** Has `told` hear of every service for whose answer this process waits long. */
+/** Registers a listener that is called when a service is slow to answer. */
 export function onSlowService(told: (notice: Sentence) => void): void {
   listener = told;
 }
 
-/** Says that a service is slow. */
 export function tellSlowService(notice: Sentence): void {
   listener(notice);
 }

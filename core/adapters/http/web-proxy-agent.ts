@@ -1,6 +1,6 @@
 /**
- * HTTPS connections that pass a company's web proxy where one is set. TLS runs through a tunnel to the service itself.
- * Errors name the hop that failed, and never the proxy's password; those of Node's own tunnel quote the whole address.
+ * Tunnels HTTPS connections through a company's web proxy, if one is set. Errors name the hop that failed, but never the proxy's
+ * password. Node's own tunnel is not used, because its errors quote the whole proxy URL.
  */
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
@@ -11,10 +11,10 @@ import type { Duplex } from 'node:stream';
 import { english, type Sentence, say } from '../../base/sentence.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
-/** Less than callers wait for a service, so that the proxy is named. */
+/** Shorter than the callers' timeouts, so the error names the web proxy. */
 const tunnelMs = 8_000;
 
-/** A connection that ended at the web proxy. */
+/** A connection that failed at the web proxy. */
 export class WebProxyError extends Error {
   readonly code = 'WEB_PROXY_FAILED';
   readonly reason: Sentence;

@@ -1,7 +1,6 @@
 /**
- * Files that are either whole or absent, whatever moment the power fails: written beside their final
- * name, flushed, renamed, and the folder flushed (POSIX rename is atomic). A half-written file never
- * carries the final name; what a crash leaves behind ends in `.partial` and is cleared at the next start.
+ * Writes files atomically: write under a temporary name, flush, rename, flush the folder. Even after a power cut, a file with its final
+ * name is complete. A crash leaves only `.partial` files, which the next start removes.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -13,13 +12,13 @@ import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import { systemClock } from './system-clock.ts';
 
-/** Whoever is still writing a large file has done so within this time. */
+/** A partial file counts as abandoned if it has not changed for this long. */
 const abandonedMs = 60_000;
 
-/** End of the name of a file that is not whole yet. */
+/** Suffix of an incomplete file. */
 export const partialSuffix = '.partial';
 
-/** A file in the making. Exactly one of {@link commit} and {@link discard} ends it; discarding twice does nothing. */
+/** A file that is being written. Finish it with either {@link commit} or {@link discard}. Discarding twice does nothing. */
 export class AtomicFile {
   readonly path: string;
   readonly #handle: FileHandle;
@@ -32,7 +31,7 @@ export class AtomicFile {
     this.#handle = handle;
   }
 
-  /** Starts a file that will be called `path` and replace what has that name. `mode` holds from the first byte. */
+  /** Starts a file that will replace `path`. `mode` applies from the first byte. */
   static async create(path: string, mode = 0o600): Promise<AtomicFile> {
     const partialPath = join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}${partialSuffix}`);
     return new AtomicFile(path, partialPath, await writing(path, () => open(partialPath, 'wx', mode)));
@@ -48,7 +47,7 @@ export class AtomicFile {
     });
   }
 
-  /** Hands what is written so far to the disk, so that {@link commit} has less to wait for. */
+  /** Flushes the data written so far, which makes {@link commit} faster. */
   async flush(): Promise<void> {
     await writing(this.path, () => this.#handle.datasync());
   }
@@ -64,11 +63,11 @@ export class AtomicFile {
     });
   }
 
-  /** Removes what was written; the file under the final name, if any, stays. */
+  /** Removes the partial file. An existing file with the final name is kept. */
   async discard(): Promise<void> {
     if (this.#ended) return;
     this.#ended = true;
-    // A disk or share that was taken away in the middle refuses this, too.
+    // Cleanup can fail too, if the disk or network share was disconnected.
     await writing(this.path, async () => {
       await this.#handle.close();
       await rm(this.#partialPath, { force: true });
@@ -76,7 +75,7 @@ export class AtomicFile {
   }
 }
 
-/** Has `write` make a file that takes the place of another one, which stays until the new one is whole. */
+/** Calls `write` with a temporary path, then replaces `path` with the complete file. */
 export async function replacing<T>(path: string, write: (partialPath: string) => Promise<T>): Promise<T> {
   const partialPath = `${path}${partialSuffix}`;
   await rm(partialPath, { force: true });
@@ -85,7 +84,7 @@ export async function replacing<T>(path: string, write: (partialPath: string) =>
   return written;
 }
 
-/** Runs a step of writing `path`; what the system refuses becomes `DISK_FULL` or `DISK_NOT_WRITABLE`. */
+/** Runs a step that writes `path`. System errors become `DISK_FULL` or `DISK_NOT_WRITABLE`. */
 export async function writing<T>(path: string, step: () => Promise<T>): Promise<T> {
   try {
     return await step();
@@ -94,7 +93,7 @@ export async function writing<T>(path: string, step: () => Promise<T>): Promise<
   }
 }
 
-/** What the system refused while `path` was written, as `DISK_FULL` or `DISK_NOT_WRITABLE`; anything else as it is. */
+/** Converts a system error to `DISK_FULL` or `DISK_NOT_WRITABLE`. Other errors pass through. */
 export function writeFailure(path: string, cause: unknown): unknown {
   const reason = (cause as NodeJS.ErrnoException).code;
   if (reason === undefined) return cause;
@@ -112,7 +111,7 @@ export function writeFailure(path: string, cause: unknown): unknown {
   );
 }
 
-/** Runs a step that reading does not depend on, such as clearing up. What a full or read-only disk refuses waits for another time. */
+/** Runs an optional step, such as cleanup. The step is skipped if the disk is full or read-only. */
 export async function ifWritable(step: () => Promise<void>): Promise<void> {
   try {
     await step();
@@ -139,7 +138,7 @@ export async function renameDurably(from: string, to: string): Promise<void> {
   await flushFolder(dirname(to));
 }
 
-/** On Windows, virus scanners and indexers hold new files for moments. Repeats the step for about ten seconds there. */
+/** On Windows, virus scanners and indexers briefly lock new files. There, this retries the step for about ten seconds. */
 export async function retryWhileHeld<T>(step: () => Promise<T>, platform = process.platform, wait = (ms: number) => delay(ms)): Promise<T> {
   for (let waitMs = 10; ; waitMs *= 2) {
     try {
@@ -166,18 +165,18 @@ export async function flushFolder(folder: string): Promise<void> {
   }
 }
 
-/** Removes what crashed writers of `path` left, in a folder that is the user's: there it would be hidden, and fill the disk. */
+/** Removes abandoned partial files of `path` from a user's folder, where they are hidden and would fill the disk. */
 export async function clearAbandoned(path: string): Promise<void> {
   const folder = dirname(path);
-  // A folder that cannot be read is named when the file is made.
+  // An unreadable folder is reported later, when the file is created.
   const names = await readdir(folder).catch(() => []);
   for (const name of names.filter((other) => other.startsWith(`.${basename(path)}.`) && other.endsWith(partialSuffix))) {
-    const written = await stat(join(folder, name)).catch(() => null); // null: its writer has just ended
+    const written = await stat(join(folder, name)).catch(() => null); // null: its writer has just finished
     if (written !== null && systemClock.nowMs() - written.mtimeMs > abandonedMs) await rm(join(folder, name), { force: true });
   }
 }
 
-/** Removes what crashed writers left in `folder`. Only for a folder in which nobody else is writing. */
+/** Removes all partial files in `folder`. No other writer may be active there. */
 export async function clearPartialFiles(folder: string): Promise<void> {
   const leftovers = (await readdir(folder)).filter((name) => name.startsWith('.') && name.endsWith(partialSuffix));
   for (const name of leftovers) await rm(join(folder, name), { force: true });

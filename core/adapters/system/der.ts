@@ -1,4 +1,4 @@
-/** Writes the few parts of X.690 DER that certificates of a fixed form need. Only the runtime reads them. */
+/** Encodes the subset of X.690 DER that our certificates need. Parsing is left to the runtime. */
 import { concatBytes } from '../../base/bytes.ts';
 
 export function sequence(...parts: readonly Uint8Array[]): Uint8Array {

@@ -1,9 +1,7 @@
 /**
- * Encrypts to disk and decrypts from disk in constant memory: reading, encrypting, hashing and writing
- * overlap, in blocks of about {@link blockBytes}. The format is core/crypto/file-stream.ts.
- *
- * Invariants: the source is read once, and what was encrypted is what was announced, or there is no
- * output. No byte of a file that does not authenticate to its end is ever under the output's name.
+ * Encrypts and decrypts files in constant memory, overlapping I/O and computation. core/crypto/file-stream.ts defines the format.
+ * Invariants: encryption reads the source once, and leaves no output if the source differs from its announced size or hash. Decrypted
+ * output gets its final name only after the whole file is authenticated.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -27,13 +25,12 @@ import { nodeAead } from './node-aead.ts';
 
 /** Size of one read or write. */
 const blockBytes = 1 << 20;
-/** Bytes after which the writer asks the disk to begin writing, so that the last flush is short. */
+/** The writer flushes after this many bytes, to keep the last flush short. */
 const flushBytes = 64 << 20;
 
-/** Blocks of bytes in order. A block is read before the next is asked for, and may be overwritten after. */
+/** Blocks of bytes in order. The source may overwrite a block once the next one is requested. */
 type ByteSource = AsyncIterable<Uint8Array>;
 
-/** Cancelling and watching. */
 interface Supervision {
   /** Aborting removes the unfinished output and rejects with `FILE_CANCELLED`. */
   readonly signal?: AbortSignal;
@@ -44,12 +41,12 @@ interface Supervision {
 interface EncryptToFileOptions extends Supervision {
   readonly source: ByteSource;
   readonly outputPath: string;
-  /** 32 bytes of an encapsulation made for this attempt alone; an array that was used before is a bug. */
+  /** A fresh 32-byte key for this attempt. Reusing a key is a bug. */
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
   /**
-   * SHA-256 that was committed to for the whole plaintext. Left out where the source checks itself, as
-   * a dataset's payload does: hashing costs three times what encrypting does.
+   * The committed SHA-256 of the plaintext. Omit it if the source checks itself, as a dataset's payload does. Hashing costs three times
+   * as much as encrypting.
    */
   readonly plaintextSha256?: Uint8Array;
 }
@@ -61,7 +58,6 @@ interface DecryptToFileOptions extends Supervision {
   readonly label: FileLabel;
 }
 
-/** What was encrypted, and to what. */
 interface EncryptedFileReport {
   readonly plaintextBytes: number;
   readonly ciphertextBytes: number;
@@ -187,7 +183,7 @@ export async function decryptToFile(options: DecryptToFileOptions): Promise<void
   }
 }
 
-/** Runs `work` on an output that appears when it succeeds and vanishes when it fails. */
+/** Commits the output if `work` succeeds, and discards it otherwise. */
 async function produce<T>(outputPath: string, work: (file: AtomicFile) => Promise<T>): Promise<T> {
   await clearAbandoned(outputPath);
   const file = await AtomicFile.create(outputPath);
@@ -200,7 +196,7 @@ async function produce<T>(outputPath: string, work: (file: AtomicFile) => Promis
   }
 }
 
-/** The blocks of a file, read once with one read ahead. Errors: `FILE_NOT_READABLE`. */
+/** Yields the blocks of a file, reading one block ahead. @throws AppError `FILE_NOT_READABLE` */
 export async function* fileSource(path: string): AsyncGenerator<Uint8Array> {
   const input = await openForReading(path);
   try {
@@ -259,7 +255,7 @@ function notReadable(path: string, cause: unknown): AppError {
   );
 }
 
-/** Reads until `buffer` is full or the file ends; answers the bytes read. */
+/** Reads until `buffer` is full or the file ends. Returns the number of bytes read. */
 async function readFully(input: FileHandle, buffer: Uint8Array, position: number): Promise<number> {
   let length = 0;
   while (length < buffer.length) {
@@ -270,7 +266,7 @@ async function readFully(input: FileHandle, buffer: Uint8Array, position: number
   return length;
 }
 
-/** At most `lengthMax` bytes from `start` in blocks of `size` (the last may be shorter); the next block is read while one is in use. */
+/** Yields at most `lengthMax` bytes from `start`, in blocks of up to `size` bytes. It reads one block ahead. */
 async function* readBlocks(input: FileHandle, size: number, start: number, lengthMax: number): AsyncGenerator<Uint8Array> {
   const buffers = [new Uint8Array(size), new Uint8Array(size)] as const;
   const readAt = (turn: number): Promise<number> => {
@@ -288,7 +284,7 @@ async function* readBlocks(input: FileHandle, size: number, start: number, lengt
   } catch (cause) {
     throw cause instanceof AppError ? cause : notReadable('The input', cause);
   } finally {
-    await pending.catch(() => undefined); // a read ahead that nobody will use must end before the file is closed
+    await pending.catch(() => undefined); // an unused read-ahead must finish before the file is closed
   }
 }
 
@@ -304,7 +300,7 @@ class BlockWriter {
   #writing: Promise<void> = Promise.resolve();
   #flushing: Promise<void> = Promise.resolve();
 
-  /** `hash` takes in everything that is written. */
+  /** `hash` is updated with every byte written. */
   constructor(file: AtomicFile, pieceBytesMax: number, hash: Hash | null) {
     this.#file = file;
     this.#hash = hash;
@@ -320,14 +316,14 @@ class BlockWriter {
     return this.#filling.subarray(this.#length - length, this.#length);
   }
 
-  /** Writes what is left. */
+  /** Writes the remaining bytes. */
   async end(): Promise<void> {
     await this.#pass();
     await this.#writing;
     await this.#flushing;
   }
 
-  /** Waits until nothing is under way, without caring how it went: {@link room} and {@link end} have said so. */
+  /** Waits for pending writes and ignores their errors, which {@link room} and {@link end} report. */
   async settle(): Promise<void> {
     await Promise.allSettled([this.#writing, this.#flushing]);
   }
@@ -347,8 +343,8 @@ class BlockWriter {
   }
 }
 
-/** Marks a promise whose failure is awaited later, so that until then it does not count as unhandled. */
+/** Prevents an unhandled rejection for a promise that is awaited later. */
 function quietly<T>(promise: Promise<T>): Promise<T> {
-  promise.catch(() => undefined); // whoever awaits the promise hears of it
+  promise.catch(() => undefined); // the caller receives the error when it awaits
   return promise;
 }

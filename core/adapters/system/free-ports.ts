@@ -1,15 +1,15 @@
-/** Ports of this machine for services that are made without somebody who chooses them. */
+/** Finds and checks free local ports for new services. */
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
-/** Systems give ports above to outgoing connections: there a service that is down could lose its own to any program. */
+/** This range is below the ephemeral ports, where any outgoing connection could take the port of a stopped service. */
 const portsFrom = 20_000;
 const portsTo = 32_000;
 
-/** Ports that nobody uses now; all are held until the last is known, so they differ. Errors: PORTS_NOT_FREE. */
+/** Returns distinct free ports. Each is held until all are found. @throws AppError `PORTS_NOT_FREE` */
 export async function freePorts(count: number): Promise<number[]> {
   const held = new Map<number, Server>();
   const first = randomInt(portsFrom, portsTo);
@@ -26,7 +26,7 @@ export async function freePorts(count: number): Promise<number[]> {
   return [...held.keys()];
 }
 
-/** Refuses by `SERVICE_PORT_TAKEN` unless services may listen on `first` and the next ports, `count` together. */
+/** Checks that `count` consecutive ports from `first` are available. @throws AppError `SERVICE_PORT_TAKEN` */
 export async function requireFreePorts(host: string, first: number, count: number): Promise<void> {
   for (let port = first; port < first + count; port++) {
     const server = await heldAt(port, host);
@@ -44,7 +44,7 @@ export async function requireFreePorts(host: string, first: number, count: numbe
   }
 }
 
-/** Null if somebody uses it. */
+/** Listens on a port. Null if it is unavailable. */
 function heldAt(port: number, host = '127.0.0.1'): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer().once('error', () => resolve(null));

@@ -1,6 +1,6 @@
 /**
- * Files whose bytes only their key opens, at any place: AES-256 in counter mode. What an interruption leaves of one cannot be read, because the key was
- * in memory only. The bytes are not authenticated.
+ * Encrypted files with random access, using AES-256 in counter mode. The key is only in memory, so a file left by a crash is
+ * unreadable. The bytes are not authenticated.
  */
 import { type Cipheriv, createCipheriv } from 'node:crypto';
 import { readSync, writeSync } from 'node:fs';
@@ -12,7 +12,7 @@ const BLOCK_BYTES = 16;
 const PIECE_BYTES = 1 << 18;
 const FILE_MODE = 0o600;
 
-/** Where such a file is. Without a key it is like any other file. */
+/** A file's path and key. Without a key, the file is plaintext. */
 export interface KeyedPath {
   readonly path: string;
   readonly key: Hex | null;
@@ -33,12 +33,12 @@ export class KeyedFile {
     this.#writing = key && cipherAt(key, size);
   }
 
-  /** Makes a new file. A key of 32 bytes is for one file only; without one the file is in clear. */
+  /** Creates a file. Never use a 32-byte key for a second file. Without a key, the file is plaintext. */
   static async create(path: string, key: Uint8Array | null): Promise<KeyedFile> {
     return new KeyedFile(path, await open(path, 'wx+', FILE_MODE), key, 0);
   }
 
-  /** Opens a file to read it. One without a key is like any other file. */
+  /** Opens a file for reading. */
   static async open(path: string, key: Uint8Array | null): Promise<KeyedFile> {
     const file = await open(path, 'r');
     return new KeyedFile(path, file, key, (await file.stat()).size);
@@ -69,7 +69,7 @@ export class KeyedFile {
     this.#size += bytes.length;
   }
 
-  /** Bytes from a place on; fewer at the end of the file. */
+  /** Returns fewer than `length` bytes at the end of the file. */
   async read(position: number, length: number): Promise<Uint8Array> {
     const bytes = new Uint8Array(Math.max(0, Math.min(length, this.#size - position)));
     let filled = 0;
@@ -78,7 +78,6 @@ export class KeyedFile {
     return this.#opened(bytes.subarray(0, filled), position);
   }
 
-  /** The same at once. */
   readSync(position: number, length: number): Uint8Array {
     const bytes = new Uint8Array(length);
     let filled = 0;
@@ -87,7 +86,7 @@ export class KeyedFile {
     return this.#opened(bytes.subarray(0, filled), position);
   }
 
-  /** The bytes between two places in pieces. */
+  /** Yields the bytes from `begin` to `end` in pieces. */
   async *pieces(begin: number, end: number, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
     for (let position = begin; position < end; position += size) yield await this.read(position, Math.min(size, end - position));
   }
@@ -106,7 +105,7 @@ export class KeyedFile {
   }
 }
 
-/** The cipher that goes on at a place: in counter mode it also opens what it sealed. */
+/** A cipher that starts at a byte offset. In counter mode it both encrypts and decrypts. */
 function cipherAt(key: Uint8Array, position: number): Cipheriv {
   const counter = Buffer.alloc(BLOCK_BYTES);
   counter.writeBigUInt64BE(BigInt(Math.floor(position / BLOCK_BYTES)), BLOCK_BYTES / 2);

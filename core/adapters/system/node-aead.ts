@@ -6,19 +6,18 @@ import { type Aead, type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypt
 const algorithm = 'aes-256-gcm';
 const options = { authTagLength: aeadTagBytes };
 
-/** Bytes given to a cipher at once: its output of that size is taken from memory that the process already has. */
+/** Bytes per cipher call. Output of this size reuses memory that the process already has. */
 const pieceBytes = 16 * 1024;
 
 /**
- * Runs a cipher over `input` into `target`, freeing each piece of output at once. Left to the garbage
- * collector, or in pieces of a whole chunk, the output would take fresh pages from the kernel again and
- * again, which costs several times the encryption itself.
+ * Runs a cipher over `input` into `target`, and frees each piece of output at once. Larger pieces, or waiting for the garbage
+ * collector, would need fresh pages from the kernel. That costs several times as much as the encryption.
  */
 function run(cipher: CipherGCM | DecipherGCM, input: Uint8Array, target: Uint8Array): void {
   for (let offset = 0; offset < input.length; offset += pieceBytes) {
     const output = cipher.update(input.subarray(offset, offset + pieceBytes));
     target.set(output, offset);
-    if (output.length === output.buffer.byteLength) output.buffer.transfer(0); // a short one may lie in a pool that Node shares
+    if (output.length === output.buffer.byteLength) output.buffer.transfer(0); // a short buffer may be part of Node's shared pool
   }
 }
 

@@ -3,11 +3,11 @@ import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { concatBytes, equalBytes, fromHex, toHex } from '../../base/bytes.ts';
 import type { Sign, Verify } from '../../consensus/signing.ts';
 
-/** What stands before the 32 bytes of a key in a SubjectPublicKeyInfo (RFC 8410). */
+/** The SubjectPublicKeyInfo prefix of a 32-byte key (RFC 8410). */
 const keyInfoPrefix = fromHex('0x302a300506032b6570032100');
-/** Keys that are kept in the form that node:crypto takes: those of two epochs of the largest network. */
+/** Size of the cache of parsed keys, enough for two epochs of the largest network. */
 const keysMax = 8_192;
-/** Signatures that are known to hold: those of some hundred blocks. */
+/** Size of the cache of valid signatures, enough for a few hundred blocks. */
 const signaturesMax = 16_384;
 
 /** Signs with a private Ed25519 key. */
@@ -16,8 +16,8 @@ export function signerOf(privateKey: KeyObject): Sign {
 }
 
 /**
- * A verifier that remembers which signatures held: a vote is met again in its group's vote, in certificates and in what is sent twice.
- * Members that share a process share one.
+ * A verifier that caches valid signatures. The same vote appears in group votes, certificates and retransmissions. Validators in one
+ * process share a verifier.
  */
 export function rememberingVerifier(): Verify {
   const keys = new Map<string, KeyObject>();
@@ -38,7 +38,7 @@ export function rememberingVerifier(): Verify {
   };
 }
 
-/** Adds to a memory and lets it forget what came first. */
+/** Adds an entry to a cache, and evicts the oldest if the cache is full. */
 function keep<Value>(memory: Map<string, Value>, sizeMax: number, name: string, value: Value): void {
   memory.set(name, value);
   if (memory.size <= sizeMax) return;

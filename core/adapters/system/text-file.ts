@@ -1,10 +1,10 @@
-/** Reading a file as text, with what the system refuses in words. */
+/** Reads a text file and converts system errors to AppErrors. */
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeText } from '../../base/typed-text.ts';
 
-/** The text of a file; `what` says which one it is. @throws AppError `FILE_NOT_READABLE` */
+/** `what` describes the file in the error message. @throws AppError `FILE_NOT_READABLE` */
 export async function textFile(path: string, what: Sentence): Promise<string> {
   try {
     return decodeText(await readFile(path));
