@@ -1,6 +1,7 @@
 /** Tests which columns match a requirement. */
 import { expect, test } from 'vitest';
 import { matchOf } from '../../../../../core/proofs/conditions/matching.ts';
+import { withAskedUnits } from '../../../../../core/proofs/conditions/missing-units.ts';
 import { sampleColumns } from '../../../../../core/proofs/conditions/sample-trial.ts';
 import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
 import { tableOf } from '../../../../kit/small-table.ts';
@@ -27,4 +28,12 @@ test.each([
 ])('%s', async (_, slots, verdict, columns) => {
   const known = await sampleColumns(table);
   expect(matchOf({ version: 2, slots, keywords: [] }, known)).toEqual({ verdict, columns });
+});
+
+test.each([
+  ['adds the missing unit and keeps the others', [slot('oven', 'Cel', '100'), slot('level', 'm', '3')], ['Cel', '[degF]', 'm']],
+  ['adds no unit if a condition fails anyway', [slot('level', 'm', '2')], undefined],
+  ['adds no unit that is too long for a table', [slot('level', 'ü'.repeat(90), '3')], undefined],
+])('%s', async (_, slots, units) => {
+  expect(withAskedUnits({ version: 2, slots, keywords: [] }, await sampleColumns(table))?.map(({ unit }) => unit)).toEqual(units);
 });

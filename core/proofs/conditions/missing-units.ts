@@ -1,0 +1,27 @@
+/** Gives columns without a unit the unit that a requirement asks for. */
+import { recordedUnit } from '../../dataset/table/conversion.ts';
+import { placeOfFact } from '../../dataset/table/facts.ts';
+import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
+import { type KnownColumn, matchOf } from './matching.ts';
+import type { Requirement } from './words.ts';
+
+/** Returns all columns. Returns null if no unit is missing, if a condition fails anyway, or if a table cannot store the unit. */
+export function withAskedUnits(requirement: Requirement, known: readonly KnownColumn[]): Column[] | null {
+  const match = matchOf(requirement, known);
+  if (match.verdict !== 'no-unit') return null;
+  const columns: Column[] = [];
+  for (const [position, { facts, ...column }] of known.entries()) {
+    const slot = requirement.slots[match.columns.indexOf(position)];
+    const unit = slot?.kind === 'number' && column.unit === '' ? slot.unit : column.unit;
+    const fact = (name: string) => facts[placeOfFact('number', name) as number] as bigint;
+    if (unit !== column.unit && recordedUnit({ ...column, unit }, fact('least'), fact('greatest')) !== unit) return null;
+    columns.push({ ...column, unit });
+  }
+  try {
+    checkColumns(columns);
+    return columns;
+  } catch (error) {
+    if (error instanceof MalformedTable) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,21 @@
+/** A buyer ends a request before its deadline. Open offers end unsold, and sales that have begun continue. */
+import { setTimeout as wait } from 'node:timers/promises';
+import { isPast } from '../sharing/terms.ts';
+import type { RequestWork } from '../sharing/trade/request-workflow.ts';
+import type { Participant } from './participant.ts';
+import { requestNamed } from './selling.ts';
+import { tradeTools } from './trade-tools.ts';
+
+/** Does nothing if the request has ended. @throws AppError `REQUIREMENT_UNKNOWN`, `CHAIN_*` */
+export async function closeRequest(participant: Participant, { requestId, pseudonymIndex }: RequestWork): Promise<void> {
+  const { request } = await requestNamed(participant, requestId);
+  if (isPast(request.deadline, await participant.trade.timeSeconds())) return;
+  const { outbox, keysOf } = tradeTools(participant, {}, request.market);
+  await outbox.performAgain(`close-${requestId.slice(2)}`, keysOf(pseudonymIndex).account, {
+    contract: 'tradeMarket',
+    method: 'close',
+    arguments: [requestId],
+  });
+  // The contract sets the deadline to the current second, and the request is open until that second is over.
+  await wait(1000);
+}
