@@ -234,6 +234,8 @@ export const contract = {
     }),
     datasetView,
   ),
+  /** Makes a copy in which columns without a unit get the unit that the request asks for. */
+  'dataset.copyWithUnits': task('vault', datasetRef.extend({ requestId: id32 }), datasetView, false),
   'preset.list': call('vault', nothing, z.array(presetView)),
   'preset.remove': call('vault', z.strictObject({ name: line(200) }), done),
   'watch.get': call('vault', nothing, watchedFolderView),
@@ -279,6 +281,7 @@ export const contract = {
   ),
   'requirement.continue': task('vault', requirementRef, requirementView),
   'requirement.discard': call('vault', requirementRef, done),
+  'requirement.close': task('vault', requirementRef, done, false),
   'requirement.reclaim': task('vault', requirementRef, final, false),
   'requirement.offers': call('vault', requirementRef, z.array(offerView)),
 

@@ -365,6 +365,8 @@ export const requirementView = z.strictObject({
   /** `drafted` and `proved` are of this installation only; the others are the chain's. */
   state: z.enum(['drafted', 'proved', 'open', 'closed']),
   mine: z.boolean(),
+  /** Whether the user can end it before its deadline. */
+  closable: z.boolean(),
   publisher: address,
   words: requirementWordsView.nullable(),
   terms: termsView,
@@ -381,7 +383,7 @@ export type RequirementView = z.infer<typeof requirementView>;
 export const matchView = z.strictObject({
   datasetId: id32,
   datasetName: line(200),
-  verdict: z.enum(['meets', 'other-names', 'no-unit', 'unchecked', 'fails', 'no-column', 'unreadable']),
+  verdict: z.enum(['meets', 'other-names', 'no-unit', 'unchecked', 'offered', 'reserved', 'sold', 'fails', 'no-column', 'unreadable']),
   columns: z.array(z.int().nullable()),
   ready: z.boolean(),
 });
@@ -755,7 +757,11 @@ export const blockProofView = z.strictObject({
 });
 export type BlockProofView = z.infer<typeof blockProofView>;
 export const proxyStorageView = z.strictObject({
-  index: z.int(),
+  /** Null for a node that runs elsewhere. Its figures are unknown, and 0 here. */
+  index: z.int().nullable(),
+  url: line(300),
+  /** A retired node serves earlier trades only. */
+  retired: z.boolean(),
   reachable: z.boolean(),
   ciphertexts: z.int(),
   ciphertextBytes: z.int(),

@@ -2,6 +2,7 @@
  * The operator of an own network: makes it, decides applications, sends coins, and shows its validators, their pace, blocks
  * and what lies at the proxies. It may be started before the network exists, in order to make it.
  */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -16,13 +17,12 @@ import { smallestGroups } from '../../core/services/network-folders.ts';
 import { inspectNetwork, type NetworkInspection } from '../../core/services/network-inspection.ts';
 import { type NetworkOperator, openNetworkOperator, type ValidatorChange } from '../../core/services/network-operator.ts';
 import { upgradeNetwork } from '../../core/services/network-upgrade.ts';
-import type { ProxyStorage } from '../../core/services/proxy.ts';
-import { type Network, readNetworkFile } from '../../core/sharing/network-file.ts';
-import { firstProxies } from '../../core/sharing/network-proxies.ts';
+import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
-import { type ProgressView, type ProxyStorageView, secondsMax } from '../views.ts';
+import type { ProgressView } from '../views.ts';
 import { memberHandlers } from './operator-members.ts';
+import { storageViews } from './operator-storage.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { path } from './work-shapes.ts';
 
@@ -32,8 +32,6 @@ const provingKeysPart = 0.7;
 const blocksPage = 50;
 /** Points of the charts of a network's pace. */
 const paceParts = 120;
-/** A proxy that has not answered by then counts as not reachable. */
-const proxyAnswerMs = 5000;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
 /** Main has put paths in place of the files' tokens. */
@@ -45,16 +43,14 @@ const createSchema = contract['ownNetwork.create'].request.extend({
 export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
   const { home, key } = configSchema.parse(config);
   const lock = { key };
-  let opened:
-    | Promise<{ readonly network: Network; readonly operator: NetworkOperator; readonly inspection: NetworkInspection }>
-    | undefined;
+  let opened: Promise<{ readonly operator: NetworkOperator; readonly inspection: NetworkInspection }> | undefined;
 
   // An upgrade opens the operator's home itself, while a window may be asking how the network stands.
   const inTurn = takeTurns();
   const open = async () => {
     const { network } = readNetworkFile(await networkFileText(home));
     const inspection = inspectNetwork(network, await readGenesisFile(join(home, 'genesis.json')));
-    return { network, inspection, operator: await openNetworkOperator(home, network, lock) };
+    return { inspection, operator: await openNetworkOperator(home, network, lock) };
   };
   /** Opened once, when first needed; what failed is tried again at the next call. */
   const operating = () => {
@@ -125,7 +121,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       'ownNetwork.misbehaviour': misbehaviour,
       'ownNetwork.pace': pace,
       ...memberHandlers({ operator: async () => (await operating()).operator, changed, log, signal: stopping.signal }),
-      'ownNetwork.proxies': async () => ownStorage(peer, (await operating()).network),
+      'ownNetwork.proxies': async () => storageViews(peer, readNetworkFile(await networkFileText(home)).network),
     },
     async stop() {
       stopping.abort();
@@ -191,26 +187,6 @@ async function checkBlock(inspection: NetworkInspection, number: number): Promis
     signers: signers.map(({ group, keys }) => ({ group, members: committee.members(group).length, keys: [...keys] })),
   };
 }
-
-/** What lies at a proxy, as far as it answers. */
-async function storageOf(peer: Surroundings['peer'], index: number): Promise<ProxyStorageView> {
-  const asked = peer(`proxy-${index}`).then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', {}));
-  const late = new Promise<null>((resolve) => setTimeout(resolve, proxyAnswerMs, null));
-  // A proxy that died answers with an error or not at all: either way it is not reachable.
-  const answer = await Promise.race([asked.catch(() => null), late]); // shown as not reachable
-  const { grants = [], ...counts } = answer?.storage ?? nothingKnown;
-  return { index, reachable: answer !== null, ...counts, grants: grants.map(grantView) };
-}
-
-function ownStorage(peer: Surroundings['peer'], network: Network): Promise<ProxyStorageView[]> {
-  return Promise.all(firstProxies(network).proxies.map(({ index }) => storageOf(peer, index)));
-}
-
-function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]): ProxyStorageView['grants'][number] {
-  return { offerId, state, liveUntil: liveUntil === null ? null : Math.min(liveUntil, secondsMax) };
-}
-
-const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
 
 async function networkFileText(home: string): Promise<string> {
   try {

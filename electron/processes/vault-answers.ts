@@ -29,7 +29,16 @@ import {
   requirementOffers,
 } from './vault-first-trades.ts';
 import { paymentList } from './vault-payments.ts';
-import { openRequests, ownRequests, requestCheck, requestContinue, requestDiscard, requestGet, requestPublish } from './vault-requests.ts';
+import {
+  openRequests,
+  ownRequests,
+  requestCheck,
+  requestClose,
+  requestContinue,
+  requestDiscard,
+  requestGet,
+  requestPublish,
+} from './vault-requests.ts';
 import {
   boughtCheck,
   boughtExport,
@@ -80,6 +89,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
       await ((await isFirstRequirement(id)) ? requestDiscard(vault, id, requirementDocumentName(id)) : requestDiscard(vault, id));
       return {};
     },
+    'requirement.close': ({ requestId }) => requestClose(vault, requestId as Hex),
     'requirement.reclaim': async ({ requestId }) => {
       // Requests of version 2 lock no money.
       await requirementGet(vault, requestId as Hex);

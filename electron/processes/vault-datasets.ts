@@ -4,9 +4,10 @@ import { existsSync } from 'node:fs';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { ReadingAnswers } from '../../core/dataset/import/answers.ts';
 import type { Preset } from '../../core/dataset/import/preset.ts';
+import { copyWithUnits } from '../../core/services/dataset-copy.ts';
 import { datasetNamed, datasets, isRemovable, removeDataset } from '../../core/services/datasets.ts';
 import { savePreset } from '../../core/services/import-presets.ts';
-import { importTable, sales, tableOfDataset } from '../../core/services/selling.ts';
+import { importTable, requestNamed, sales, tableOfDataset } from '../../core/services/selling.ts';
 import { requireUpgraded } from '../../core/services/trade-tools.ts';
 import type { DatasetWork } from '../../core/sharing/dataset-record.ts';
 import type { DatasetDocument } from '../../core/version-1/dataset-folder.ts';
@@ -58,6 +59,17 @@ export async function datasetImport(
     watch,
   );
   if (request.preset !== undefined) await savePreset(vault.participant.documents, request.preset);
+  vault.changed('datasets');
+  return viewOf(vault, work, 0);
+}
+
+/** Copies a dataset, and adds the units that a request asks for. */
+export async function datasetCopy(vault: Vault, datasetId: Hex, requestId: Hex): Promise<DatasetView> {
+  const { participant, matcher } = vault;
+  requireUpgraded(participant);
+  const { requirement } = await requestNamed(participant, requestId);
+  const source = await tableOfDataset(participant, datasetId);
+  const work = await copyWithUnits(participant, source, await matcher.columnsOf(source), requirement);
   vault.changed('datasets');
   return viewOf(vault, work, 0);
 }

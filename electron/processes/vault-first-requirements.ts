@@ -52,6 +52,7 @@ async function viewOfOwn(vault: Vault, work: RequirementWork): Promise<Requireme
     requestId,
     state: work.state === 'published' ? 'open' : work.state,
     mine: true,
+    closable: false,
     publisher: work.publisher,
     words: requirementOfDocument(work.document),
     terms: { price, deposit: bond, deadline, exclusiveUntil: 0 },
@@ -71,6 +72,7 @@ async function viewOfPublished(vault: Vault, requirement: MarketRequirement): Pr
     requestId,
     state,
     mine: isOwn(vault, publisher),
+    closable: false,
     publisher,
     words: document && requirementOfDocument(document),
     terms: {

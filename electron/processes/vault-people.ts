@@ -275,7 +275,7 @@ export async function outboxList({ participant, agenda }: Vault): Promise<Respon
 
 function kindOf(step: string): ResponseOf<'outbox.list'>[number]['kind'] {
   if (step === 'record') return 'dataset';
-  if (['publish', 'fund', 'reclaim'].includes(step)) return 'requirement';
+  if (['publish', 'close', 'fund', 'reclaim'].includes(step)) return 'requirement';
   if (['enrol', 'withdraw'].includes(step)) return 'identity';
   if (['accept', 'confirm', 'acknowledge', 'notdelivered', 'refund'].includes(step)) return 'purchase';
   return ['offer', 'segment', 'aggregate', 'grant', 'post', 'claim', 'expire', 'revoke'].includes(step) ? 'offer' : 'other';

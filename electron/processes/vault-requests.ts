@@ -4,13 +4,15 @@ import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Said } from '../../core/base/sentence.ts';
 import { askFor, requests, requirementProblem } from '../../core/services/buying.ts';
+import { conflictFinder } from '../../core/services/dataset-uses.ts';
 import { datasets } from '../../core/services/datasets.ts';
+import { closeRequest } from '../../core/services/request-closing.ts';
 import { type KnownRequest, requestNamed, requestsSeen } from '../../core/services/selling.ts';
 import { isPast } from '../../core/sharing/terms.ts';
 import { depositOf } from '../../core/sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../core/sharing/trade/request-workflow.ts';
 import type { CallContext } from '../link.ts';
-import type { MatchView, RequirementView, RequirementWordsView } from '../views.ts';
+import { type MatchView, matchingVerdicts, type RequirementView, type RequirementWordsView } from '../views.ts';
 import { isOwn, obstacleOf, secondsView, type Vault, watchOf, whileOnline } from './vault-context.ts';
 
 const DAY_SECONDS = 86_400;
@@ -33,8 +35,10 @@ export function offersOf({ participant, chain }: Vault, requestId: Hex): Promise
 }
 
 /** The time of the chain, or this machine's while the chain is away. */
-export function timeNow({ participant, chain }: Vault): Promise<bigint> {
-  return whileOnline(() => chain.timeSeconds(), BigInt(Math.floor(participant.clock.nowMs() / 1000)));
+export async function timeNow({ participant, chain }: Vault): Promise<bigint> {
+  // The chain's time is cached until the next block, and an idle chain makes none.
+  const cached = await whileOnline(() => chain.timeSeconds(), 0n);
+  return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
 }
 
 /** Requests that can be answered now, the newest first, with how one's own datasets stand to each. */
@@ -48,12 +52,18 @@ export async function openRequests(vault: Vault): Promise<{ requirement: Require
   const all = online ?? (await requestsSeen(participant));
   const now = await timeNow(vault);
   const own = await datasets(participant);
+  const conflictOf = online && (await whileOnline(() => chain.once('conflicts', () => conflictFinder(participant)), undefined));
+  const matchesOf = async (known: KnownRequest): Promise<MatchView[]> =>
+    (await vault.matcher.matches(known, isOwn(vault, known.request.buyer) ? [] : own)).map((match) => {
+      const conflict = matchingVerdicts.includes(match.verdict) ? conflictOf?.(known.request, match.datasetId, now) : null;
+      return { ...match, verdict: conflict ?? match.verdict };
+    });
   return Promise.all(
     all
       .filter(({ request }) => !isPast(request.deadline, now))
       .map(async (known) => ({
         requirement: await viewOfKnown(vault, known),
-        matches: await vault.matcher.matches(known, isOwn(vault, known.request.buyer) ? [] : own),
+        matches: await matchesOf(known),
       })),
   );
 }
@@ -126,6 +136,19 @@ export async function requestDiscard(vault: Vault, requestId: Hex, document = re
   vault.changed('requirements');
 }
 
+/** Ends a published request now. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function requestClose(vault: Vault, requestId: Hex): Promise<Record<string, never>> {
+  const work = await ownWork(vault, requestId);
+  if (work?.state !== 'published')
+    throw new AppError('REQUIREMENT_UNKNOWN', {
+      what: 'You have published no such request.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Choose an open request under "My requests".',
+    });
+  await closeRequest(vault.participant, work);
+  return {};
+}
+
 async function viewOfOwn(vault: Vault, work: RequestWork): Promise<RequirementView> {
   const { requestId, buyer } = work;
   const { price, deadline, exclusiveUntil } = work.terms;
@@ -137,6 +160,7 @@ async function viewOfOwn(vault: Vault, work: RequestWork): Promise<RequirementVi
     requestId,
     state: work.state === 'published' ? 'open' : work.state,
     mine: true,
+    closable: false,
     publisher: buyer,
     words: requirementOf(work),
     terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil },
@@ -150,10 +174,12 @@ async function viewOfOwn(vault: Vault, work: RequestWork): Promise<RequirementVi
 
 async function viewOfKnown(vault: Vault, { request, requirement }: KnownRequest): Promise<RequirementView> {
   const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash } = request;
+  const isOver = isPast(deadline, await timeNow(vault));
   return {
     requestId,
-    state: isPast(deadline, await timeNow(vault)) ? 'closed' : 'open',
+    state: isOver ? 'closed' : 'open',
     mine: isOwn(vault, buyer),
+    closable: !isOver && isOwn(vault, buyer),
     publisher: buyer,
     words: requirement,
     terms: {

@@ -244,9 +244,11 @@ export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<Timel
           participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
         )),
       );
-  // A request without offers is in no timeline of an offer.
-  for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : [])
-    if (state === 'published' && (await offersOf(vault, requestId)).length === 0)
-      entries.push(...(await participant.trade.timeline({ offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` })));
+  // The timelines of offers lack the closing of a request, and requests without offers.
+  for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : []) {
+    const subject = { offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` } as const;
+    if (state === 'published')
+      entries.push(...(await chain.once(`request timeline ${requestId}`, () => participant.trade.timeline(subject))));
+  }
   return entries;
 }

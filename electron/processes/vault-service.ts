@@ -25,7 +25,7 @@ import { awaitAdmission, enrolFirst } from './vault-admission.ts';
 import { tradeAnswers } from './vault-answers.ts';
 import { catalogueAnswers } from './vault-catalogue.ts';
 import type { Topic, Vault } from './vault-context.ts';
-import { datasetGet, datasetImport, datasetList, datasetPause, datasetPublish, datasetRemove } from './vault-datasets.ts';
+import { datasetCopy, datasetGet, datasetImport, datasetList, datasetPause, datasetPublish, datasetRemove } from './vault-datasets.ts';
 import { remoteWorkplace } from './vault-files.ts';
 import { ChainMemory } from './vault-memory.ts';
 import { VaultNotices } from './vault-notices.ts';
@@ -216,7 +216,7 @@ async function leaveReadings(participant: Participant, agenda: Agenda, data: () 
 function handlersOf(vault: Vault, watched: WatchedFiles): Handlers {
   const { changed } = vault;
   const answers = { ...answersOf(vault, watched), ...watched.answers };
-  const sending: readonly string[] = ['requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
+  const sending: readonly string[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
   const channels = Object.fromEntries(
     Object.entries(answers).map(([name, answer]) => [
       name,
@@ -250,6 +250,7 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
       for (const file of [request.path, ...(request.morePaths ?? [])]) await watched.note(file, dataset.datasetId as Hex);
       return dataset;
     },
+    'dataset.copyWithUnits': ({ datasetId, requestId }) => datasetCopy(vault, datasetId as Hex, requestId as Hex),
     'dataset.publish': ({ datasetId }, context) => datasetPublish(vault, datasetId as Hex, context),
     'dataset.pause': ({ datasetId }) => datasetPause(vault, datasetId as Hex),
     'dataset.remove': ({ datasetId }) => datasetRemove(vault, datasetId as Hex),

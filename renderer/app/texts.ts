@@ -28,6 +28,12 @@ await i18next.use(initReactI18next).init({
   interpolation: { escapeValue: true, escape: isolated },
 });
 
+// `{{price, coins}}` gives "1 coin" or "2.5 coins". No verb of the sentence may depend on the amount.
+i18next.services.formatter?.add(
+  'coins',
+  (amount: string, language = 'en') => `${amount} ${resources[language]?.ui?.[amount === '1' ? 'coin' : 'coins']}`,
+);
+
 /** Changes the language of everything shown. */
 export async function changeLanguage(language: Language): Promise<void> {
   document.documentElement.lang = language;

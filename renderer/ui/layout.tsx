@@ -163,7 +163,7 @@ export interface DetailPaneProps {
 export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false }: DetailPaneProps) {
   const t = useTexts('ui');
   return (
-    <div className={styles.pane}>
+    <div className={classNames(styles.pane, fills && styles.filled)}>
       <div className={classNames(styles.paneHeader, styles.detailHeader)}>
         <div className={styles.detailHeading}>
           <div className={styles.pageHeaderText}>

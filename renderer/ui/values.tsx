@@ -15,11 +15,10 @@ import styles from './values.module.css';
 export function Amount({ wei, sign = false }: { readonly wei: string; readonly sign?: boolean }) {
   const t = useTexts('ui');
   const language = useLanguage();
-  const text = formatCoins(wei, language);
   return (
     <span className={styles.number}>
       {sign ? '+' : ''}
-      {t(text === '1' ? 'amount.single' : 'amount', { amount: text })}
+      {t('amount', { amount: formatCoins(wei, language) })}
     </span>
   );
 }

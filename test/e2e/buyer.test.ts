@@ -104,6 +104,7 @@ test('he compares two offers, and buys one only after agreeing to its terms', as
   const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
   const [first, second] = await Promise.all(cards.map((card) => card.boundingBox()));
   await look('offers');
+  expect(await window.locator('main button[class*="primary"]').allInnerTexts()).toEqual(['Buy']);
   expect(first?.y).toBe(second?.y);
   await cards[0]?.getByRole('button', { name: 'Buy' }).click();
   await sees('<b>Do not</b> pass the data on.');
@@ -154,7 +155,7 @@ test('he saves the data with a note, and finds it in its folder', async () => {
 
 test('the history shows the payment, and a copy of the request shows what was paid', async () => {
   await hands.open('Coins & history');
-  await sees('The locked 5 coins went to the owner.');
+  await sees('The locked price of 5 coins went to the owner.');
   await look('history');
   await hands.open('My requests');
   await hands.choose(/hydraulic press/);
@@ -166,6 +167,25 @@ test('the history shows the payment, and a copy of the request shows what was pa
   await look('published');
   await hands.choose(/hydraulic press/);
   expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
+});
+
+test('closing the request ends the other offer, and owners see the request no more', async () => {
+  const { window } = running;
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await hands.pick('More for this request', 'Close the request');
+  await look('close');
+  await hands.agree('Close the request');
+  await sees('The request is closed.');
+  await hands.button('Buy').waitFor({ state: 'detached' });
+  await hands.button('More for this request').waitFor({ state: 'detached' });
+  await look('closed');
+  await hands.open('Coins & history');
+  await sees('Request closed');
+  await hands.become('Ada');
+  expect(await ask(window, 'requirement.open', {})).toEqual([]);
+  const states = async () => (await ask(window, 'offer.list', {})).map(({ chainState }) => chainState).toSorted();
+  await expect.poll(states, { timeout: PATIENCE_MS, interval: 1000 }).toEqual(['paid', 'unsold']);
 });
 
 test('an entry that the owner takes back is gone', async () => {

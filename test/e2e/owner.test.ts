@@ -7,7 +7,7 @@ import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
-import { type Sample, trySample } from './sample-trade.ts';
+import { paid, type Sample, trySample } from './sample-trade.ts';
 import { buy } from './small-trade.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
 import { hearShell } from './system-words.ts';
@@ -34,13 +34,14 @@ const see = (text: string | RegExp) => window.getByText(text).first().waitFor();
 const look = async (name: string) => expect.soft(await lookAt(running, `owner-${name}`)).toEqual([]);
 const balance = async () => Number((await window.getByRole('link', { name: /^Balance \d/ }).innerText()).replaceAll(/[^\d.]/g, ''));
 
-async function publish(title: string, asks: string, unit: string, atMost: string): Promise<void> {
+async function publish(title: string, asks: string, unit: string, atMost: string, terms = {}): Promise<void> {
   await ask(window, 'requirement.publish', {
     words: { version: 2, title, slots: [{ asks, kind: 'number', unit, claims: [{ fact: 'greatest', atMost }] }], keywords: [] },
     price: String(125n * 10n ** 17n),
     days: 7,
     exclusiveDays: 0,
     pseudonymIndex: 0,
+    ...terms,
   });
 }
 
@@ -100,6 +101,10 @@ test('a request says what each dataset lacks, and one click fixes it', async () 
 
 test('the requests of a dataset stay filtered to it, up to the offer', async () => {
   await search('north', /North pump/);
+  await see('Asked for: at most 4 bar');
+  await window.getByRole('button', { name: /Request shown in the chart/ }).click();
+  await window.getByRole('option', { name: 'Low pressure' }).click();
+  await see('Asked for: at most 3 bar');
   await hands.press('See open requests');
   await hands.choose(/Water pressure/);
   await hands.press('Yes, use this column');
@@ -172,8 +177,46 @@ test('the paid offer leads to its buyer, and the price can be paid out', async (
   await search('pay out', /Pay out/);
   await look('coins');
   await hands.pick('More actions for pseudonym 1', 'Pay out to an address');
-  await see('13.75 coins of this balance come from trades');
+  await see('This balance includes 13.75 coins from trades');
   await hands.agree('Pay out');
   await see('The coins are paid out.');
   expect((await ask(window, 'identity.get', {})).pseudonyms[0]?.credit).toBe('0');
+});
+
+test('one click copies a dataset with the unit that it lacks, and a buyer receives the copy', async () => {
+  const source = (await ask(window, 'dataset.list', {})).find(({ name }) => name.startsWith('Machine'));
+  await ask(window, 'terms.attach', { datasetId: source?.datasetId ?? '', text: 'For your own use.' });
+  await hands.become('Carl');
+  await publish('Heat for us alone', 'value', '[degF]', '110', { price: String(10n ** 18n), exclusiveDays: 30 });
+  await hands.become('Ada');
+  await hands.open('Requests');
+  await hands.choose(/Heat for us alone.*Nearly fits/);
+  await see(/pays 1 coin\./);
+  await see('Is your column “value” measured in °F?');
+  await look('no-unit');
+  await hands.press('Yes, make a copy');
+  await hands.press('Encrypt & record');
+  await hands.button('Offer').click({ timeout: PATIENCE_MS });
+  await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
+  const [copy, ...others] = await ask(window, 'dataset.list', {});
+  expect(others).toContainEqual(source);
+  expect(copy?.name).toBe(`${source?.name} (°F)`);
+  const offerId = (await ask(window, 'offer.list', {})).find(({ datasetId }) => datasetId === copy?.datasetId)?.offerId ?? '';
+  await hands.become('Carl');
+  const hash = (await ask(window, 'market.stated', { offerId })).terms?.hash ?? '';
+  expect(await ask(window, 'terms.text', { hash })).toEqual({ text: 'For your own use.' });
+  await ask(window, 'purchase.accept', { offerId, terms: hash });
+  await paid(window, offerId);
+  const received = (await ask(window, 'received.list', {})).find((each) => each.offerId === offerId);
+  expect(received).toMatchObject({ rows: source?.rows, fileSha256: source?.fileSha256, columns: [{}, { unit: '[degF]' }] });
+});
+
+test('data that was sold to one buyer alone fits no other request, also as another dataset', async () => {
+  await hands.become('Ada');
+  await hands.button('Matching requests 0').waitFor();
+  await hands.open('Requests');
+  await hands.choose(/Machine readings.*Does not fit/);
+  await see('You have offered or sold this data to one buyer alone.');
+  expect(await hands.button('Encrypt & record').count()).toBe(0);
+  await look('reserved');
 });

@@ -29,6 +29,11 @@ describe('texts', () => {
     expect(different.map(([key]) => key)).toEqual([]);
   });
 
+  test('no text puts a fixed "coins" after an amount, which may be 1', () => {
+    const texts = ['en', 'de'].flatMap((language) => areas.flatMap((area) => Object.values(catalogue(language, area))));
+    expect(texts.filter((text) => /\}\} coins?\b/i.test(String(text)))).toEqual([]);
+  });
+
   test('every literal key in a screen is in the catalogue', () => {
     const missing = files
       .filter((file) => /^renderer\/.*\.tsx$/.test(file))

@@ -1,4 +1,5 @@
 /** What a dataset opens with: the chart of one column, its statistics, and the gaps between its readings. */
+
 import { useMemo, useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { ColumnView, DatasetView } from '../../../electron/views.ts';
@@ -7,6 +8,8 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Chart, Figures, formatCount, formatTime, Query, Section, Select, Stack, Text } from '../../ui/index.ts';
+import { rangesAsked } from '../open-requirements/matching.ts';
+import { useRequestTitle } from '../requirements/request-words.ts';
 import styles from './dataset-data.module.css';
 import { brokenAt } from './series-gaps.ts';
 
@@ -45,6 +48,10 @@ function Readings({ datasetId, column: { source, name, unit } }: { readonly data
   const [[from, to], setRange] = useState<readonly [number | null, number | null]>([null, null]);
   const series = useCall('table.series', { place, source, from, to, buckets }, { keepPrevious: true });
   const statistics = useCall('table.statistics', { place, source });
+  const titleOf = useRequestTitle();
+  const ranges = rangesAsked(useCall('requirement.open', {}).data ?? [], datasetId, { source, unit });
+  const [requestId, setRequestId] = useState('');
+  const asked = ranges.find(({ requirement }) => requirement.requestId === requestId) ?? ranges[0];
   const drawn = useMemo(() => series.data && brokenAt(series.data, statistics.data?.time?.longest ?? []), [series.data, statistics.data]);
   return (
     <Query result={series}>
@@ -56,7 +63,16 @@ function Readings({ datasetId, column: { source, name, unit } }: { readonly data
             {...(drawn ?? whole)}
             unit={unit}
             onRange={(start, end) => setRange([start, end])}
+            asked={asked?.range}
           />
+          {asked !== undefined && (
+            <Select
+              label={t('data.request')}
+              value={asked.requirement.requestId}
+              onChange={setRequestId}
+              options={ranges.map(({ requirement }) => ({ id: requirement.requestId, label: titleOf(requirement.words) }))}
+            />
+          )}
           <Query result={statistics}>{(found) => <Summary statistics={found} />}</Query>
         </>
       )}

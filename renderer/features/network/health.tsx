@@ -13,7 +13,7 @@ const often = { everyMs: 3_000 };
 
 /** The notice. `children` add to what may fail. */
 export function Health({
-  network: { id: networkId, threshold, state },
+  network: { id: networkId, state },
   children,
 }: {
   readonly network: OwnNetworkView;
@@ -23,11 +23,18 @@ export function Health({
   const validators = useCall('ownNetwork.validators', { networkId }, often);
   const storage = useCall('ownNetwork.proxies', { networkId }, often);
   const services = useCall('app.services', {});
-  const error = validators.error ?? storage.error ?? services.error;
+  const file = useCall('ownNetwork.file', { networkId });
+  const error = file.error ?? validators.error ?? storage.error ?? services.error;
   if (error !== null) return <ErrorPanel error={error} compact />;
-  if (validators.data === undefined || storage.data === undefined || services.data === undefined) return <Skeleton lines={2} />;
+  if (file.data === undefined || validators.data === undefined || storage.data === undefined || services.data === undefined)
+    return <Skeleton lines={2} />;
   const pkgRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
-  const { standing, storageToSpare } = operatorHealth(validators.data, storage.data, threshold, pkgRuns);
+  const { standing, storageToSpare } = operatorHealth(
+    validators.data,
+    storage.data.filter(({ retired }) => !retired),
+    file.data.threshold,
+    pkgRuns,
+  );
   const { makesBlocks, membersToSpare } = validators.data.resilience;
   if (standing === 'down' && state === 'starting') return <Notice title={t('health.starting')} />;
   return (

@@ -1,6 +1,9 @@
 /** Which datasets fit a request, what the chosen one lacks, and the one step that brings it closer to an offer. */
+
 import { FileUp, Lock } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
+import { Redirect } from 'wouter';
+import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -122,16 +125,31 @@ function NextStep({
   ...asked
 }: Asked & { readonly match: MatchView; readonly result: DryRunView; readonly onConfirm: (() => void) | null }) {
   const t = useTexts('open-requirements');
-  if (!result.holds) {
-    const why = match.verdict === 'no-unit' ? 'no-unit' : 'fails';
+  const { verdict } = match;
+  if (verdict === 'reserved' || verdict === 'sold' || verdict === 'offered') {
     return (
-      <Step kind={why === 'fails' ? 'info' : 'warning'} title={t(`dry-run.${why}`)} text={t(`dry-run.${why}-text`)}>
+      <Step kind="info" title={t('conflict.title')} text={t(`conflict.${verdict}`)}>
+        {verdict === 'sold' ? (
+          <ImportFor {...asked} />
+        ) : (
+          <LinkButton to="/grants" kind="primary">
+            {t('conflict.open')}
+          </LinkButton>
+        )}
+      </Step>
+    );
+  }
+  if (verdict === 'no-unit' && result.slots.every(({ column }, slot) => column === match.columns[slot]))
+    return <AddUnits {...asked} match={match} result={result} />;
+  if (!result.holds) {
+    return (
+      <Step kind="info" title={t('dry-run.fails')} text={t('dry-run.fails-text')}>
         <ImportFor {...asked} />
       </Step>
     );
   }
   const answers = result.slots.flatMap(({ column }) => result.columns.filter(({ source }) => source === column));
-  if (match.verdict === 'other-names' && onConfirm !== null) {
+  if (verdict === 'other-names' && onConfirm !== null) {
     const questions = asked.words.slots.flatMap(({ asks, kind }, slot) =>
       kind === 'time' || answers[slot]?.name === asks ? [] : [t('confirm.question', { own: answers[slot]?.name, asks })],
     );
@@ -147,6 +165,35 @@ function NextStep({
     <MakeOffer requirement={asked.requirement} datasetId={match.datasetId} answers={answers} />
   ) : (
     <RecordFirst match={match} />
+  );
+}
+
+function AddUnits({
+  requirement: { requestId },
+  words,
+  match: { datasetId, columns },
+  result,
+}: Asked & { readonly match: MatchView; readonly result: DryRunView }) {
+  const t = useTexts('open-requirements');
+  const copying = useTask('dataset.copyWithUnits');
+  const copyId = copying.value?.datasetId;
+  const isListed = useCall('requirement.open', {}).data?.some(({ matches }) => matches.some((match) => match.datasetId === copyId));
+  if (isListed) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} />;
+  const questions = words.slots.flatMap((slot, index) => {
+    const own = result.columns.find(({ source }) => source === columns[index]);
+    return slot.kind === 'number' && slot.unit !== '' && own?.unit === ''
+      ? [t('unit.question', { own: own.name, unit: unitForPeople(slot.unit) })]
+      : [];
+  });
+  return (
+    <>
+      <Step kind="warning" title={questions.join(' ')} text={t('unit.text')}>
+        <Button kind="primary" busy={copying.running || copyId !== undefined} onPress={() => copying.start({ datasetId, requestId })}>
+          {t('unit.yes')}
+        </Button>
+      </Step>
+      <ErrorPanel error={copying.error} compact />
+    </>
   );
 }
 

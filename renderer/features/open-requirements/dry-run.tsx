@@ -56,6 +56,7 @@ function SlotRow({
 }) {
   const t = useTexts('open-requirements');
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
+  const lacksUnit = columns.some((own) => own.source === column && own.unit === '');
   return (
     <li className={styles.slot}>
       <Select
@@ -80,7 +81,9 @@ function SlotRow({
         </ul>
       ) : (
         <p className={styles.missing}>
-          {column === null ? t('dry-run.choose', { column: slot.asks }) : t('dry-run.other-quantity', { unit: unit === '' ? '–' : unit })}
+          {column === null
+            ? t('dry-run.choose', { column: slot.asks })
+            : t(lacksUnit ? 'dry-run.no-unit' : 'dry-run.other-quantity', { unit: unit === '' ? '–' : unit })}
         </p>
       )}
     </li>

@@ -1,7 +1,16 @@
 /** How open requirements stand to the user's datasets: which can be met, what an offer needs, and how they are ordered. Pure. */
+
 import { isPast } from '../../../core/sharing/terms.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import { type MatchView, matchingVerdicts, matchView, type OfferView, type RequirementView } from '../../../electron/views.ts';
+import {
+  type ColumnView,
+  type MatchView,
+  matchingVerdicts,
+  matchView,
+  type OfferView,
+  type RequirementView,
+} from '../../../electron/views.ts';
+import { type AskedRange, slotRange } from '../received/asked-range.ts';
 
 /** A requirement of others with the user's datasets beside it. */
 export type OpenRequirement = ResponseOf<'requirement.open'>[number];
@@ -77,4 +86,16 @@ export function closedBecause(
   if (isPast(terms.deadline, nowSeconds)) return 'over';
   if (state !== 'open') return 'closed';
   return words === null ? 'no-words' : null;
+}
+
+/** The ranges that open requests ask of one column of a dataset, the best fit first. */
+export function rangesAsked(
+  all: readonly OpenRequirement[],
+  datasetId: string,
+  { source, unit }: Pick<ColumnView, 'source' | 'unit'>,
+): { readonly requirement: RequirementView; readonly range: AskedRange }[] {
+  return listed(forDataset(all, datasetId), 'all', new Set()).flatMap(({ requirement, matches: [match] }) => {
+    const range = match && slotRange(requirement.words?.slots[match.columns.indexOf(source)], unit);
+    return range === undefined ? [] : [{ requirement, range }];
+  });
 }

@@ -16,7 +16,7 @@ interface FiguresProps {
 export function NetworkFigures({ networkId, members, months }: FiguresProps) {
   const t = useTexts('overview');
   const validators = useCall('ownNetwork.validators', { networkId }).data?.groups.flat();
-  const storage = useCall('ownNetwork.proxies', { networkId }).data;
+  const storage = useCall('ownNetwork.proxies', { networkId }).data?.filter(({ retired }) => !retired);
   const figures = {
     members: members?.filter(({ state }) => state === 'approved').length,
     validators: validators && t('of', { some: validators.filter(({ state }) => state === 'running').length, all: validators.length }),

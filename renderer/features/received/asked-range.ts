@@ -1,14 +1,24 @@
 /** The range that a request asked of a column, in the unit of that column. */
+
 import { unitInSi } from '../../../core/dataset/table/units.ts';
 import type { ColumnView, OfferView } from '../../../electron/views.ts';
+import type { Slot } from '../../model/requirement-sentence.ts';
 import { bound } from '../requirements/draft-sources.ts';
 
-/** An open end is null. Undefined if the request gave this column no bounds. */
+/** An open end is null. */
+export type AskedRange = readonly [number | null, number | null];
+
+/** Undefined if the request gave this column no bounds. */
 export function askedRange(
   { words, answer }: Pick<OfferView, 'words' | 'answer'>,
   { name, unit }: Pick<ColumnView, 'name' | 'unit'>,
-): readonly [number | null, number | null] | undefined {
+): AskedRange | undefined {
   const slot = words?.slots.find(({ asks }, index) => (answer?.[index]?.title ?? asks) === name);
+  return slotRange(slot, unit);
+}
+
+/** The bounds of a slot in `unit`. Undefined if it has none, or measures something else. */
+export function slotRange(slot: Slot | undefined, unit: string): AskedRange | undefined {
   if (slot?.kind !== 'number') return undefined;
   const [asked, shown] = [unitInSi(slot.unit), unitInSi(unit)];
   const value = ([numerator, denominator]: readonly [bigint, bigint]) => Number(numerator) / Number(denominator);

@@ -105,6 +105,17 @@ function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'so
   return received ? mine('received', 'confirm', []) : mine('sold', 'receive', []);
 }
 
+/** The offer that gets the primary button. All offers cost the same and prove the same, so among open ones the oldest leads. */
+export function leadingOffer(offers: readonly OfferView[], soughtId: string | null, nowSeconds: number): OfferView | undefined {
+  const due = offers.filter((offer) => buyerTurn(offer, nowSeconds).mine);
+  return (
+    due.find(({ offerId }) => offerId === soughtId) ??
+    due.find(({ chainState }) => chainState !== 'open') ??
+    offers.find(({ received }) => received) ??
+    due[0]
+  );
+}
+
 function waiting(turn: TurnKey): BuyerTurn {
   return { turn, mine: false, next: null, others: [] };
 }

@@ -1,14 +1,7 @@
-/** The time of this machine, for what depends on whether a moment has passed. */
-import { useEffect, useState } from 'react';
+/** The time of this computer, for screens that depend on a deadline. */
+import { useNow } from '../../ui/index.ts';
 
-const EVERY_MS = 15_000;
-
-/** Unix seconds, renewed now and then. */
+/** Unix seconds. Each render reads the clock, because closing a request moves its deadline to the present. */
 export function useNowSeconds(): number {
-  const [now, setNow] = useState(() => Math.floor(Date.now() / 1000));
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Math.floor(Date.now() / 1000)), EVERY_MS);
-    return () => clearInterval(timer);
-  }, []);
-  return now;
+  return Math.floor(Math.max(useNow(), Date.now()) / 1000);
 }

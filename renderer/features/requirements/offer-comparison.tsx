@@ -4,7 +4,7 @@ import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { OfferView, RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Stack } from '../../ui/index.ts';
-import { buyerTurn, isProved } from './buyer-turn.ts';
+import { isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
 import { OfferCard } from './offer-card.tsx';
@@ -23,10 +23,14 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
   const conditions = useConditionsText();
   const now = useNowSeconds();
   if (offers.length === 0)
-    return <EmptyState title={t('noOffersTitle')} text={t(isOpen ? 'noOffersText' : 'noOffersOver')} icon={<Coins />} />;
-  // Among several open offers the program recommends none.
-  const waiting = offers.filter((offer) => buyerTurn(offer, now).mine);
-  const leading = offers.find(({ received }) => received) ?? (waiting.length === 1 ? waiting[0] : undefined);
+    return (
+      <EmptyState
+        title={t(isOpen ? 'noOffersTitle' : 'noOffersOverTitle')}
+        text={t(isOpen ? 'noOffersText' : 'noOffersOver')}
+        icon={<Coins />}
+      />
+    );
+  const leading = leadingOffer(offers, offerId, now);
   const coverage = words && coverageOf(words);
   return (
     <Stack gap={3}>

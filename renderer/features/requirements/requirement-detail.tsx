@@ -1,4 +1,5 @@
 /** One request of the buyer: its sentence, its terms, and the offers that owners made for it. */
+
 import { Copy, Trash2, Undo2 } from 'lucide-react';
 import { useState } from 'react';
 import { isPast } from '../../../core/sharing/terms.ts';
@@ -29,6 +30,7 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { RequirementWords } from '../open-requirements/requirement-words.tsx';
+import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
 import { OfferComparison } from './offer-comparison.tsx';
@@ -84,6 +86,7 @@ function Loaded({
               {t('duplicate')}
             </LinkButton>
           )}
+          <CloseRequest requirement={requirement} />
         </>
       }
     >

@@ -45,15 +45,33 @@ function Nodes({ network }: { readonly network: OwnNetworkView }) {
     <Stack gap={4}>
       <Health network={network} />
       <div className={styles.nodes}>
-        {nodes.data?.map((storage) =>
-          storage.reachable ? (
-            <Storage key={storage.index} storage={storage} />
-          ) : (
-            <Silent key={storage.index} networkId={network.id} index={storage.index} />
-          ),
-        )}
+        {nodes.data?.map((storage) => (
+          <StorageNode key={`${storage.url} ${storage.retired}`} networkId={network.id} storage={storage} />
+        ))}
       </div>
     </Stack>
+  );
+}
+
+function StorageNode({ networkId, storage }: { readonly networkId: string; readonly storage: ProxyStorageView }) {
+  const t = useTexts('storage');
+  const { index, url, reachable, retired } = storage;
+  return (
+    <Card
+      title={index === null ? t('external') : t('proxy', { index })}
+      actions={<StateBadge state={reachable ? 'running' : 'unreachable'} />}
+    >
+      <Stack gap={3}>
+        {retired && <Notice title={t('retired')}>{t('retiredText')}</Notice>}
+        {index === null && (
+          <>
+            <p className={styles.address}>{url}</p>
+            <Text tone="quiet">{t(reachable ? 'externalText' : 'externalSilent')}</Text>
+          </>
+        )}
+        {index !== null && (reachable ? <Storage storage={storage} /> : <Silent networkId={networkId} index={index} />)}
+      </Stack>
+    </Card>
   );
 }
 
@@ -61,61 +79,57 @@ function Silent({ networkId, index }: { readonly networkId: string; readonly ind
   const t = useTexts('storage');
   const restarting = useAction('app.restartService');
   return (
-    <Card title={t('proxy', { index })} actions={<StateBadge state="unreachable" />}>
-      <Stack gap={3}>
-        <Text>{t('unreachableText')}</Text>
-        <Row>
-          <Button icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${networkId}-${index}` })}>
-            {t('restart')}
-          </Button>
-        </Row>
-        <ErrorPanel error={restarting.error} compact />
-      </Stack>
-    </Card>
+    <Stack gap={3}>
+      <Text>{t('unreachableText')}</Text>
+      <Row>
+        <Button icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${networkId}-${index}` })}>
+          {t('restart')}
+        </Button>
+      </Row>
+      <ErrorPanel error={restarting.error} compact />
+    </Stack>
   );
 }
 
 function Storage({ storage }: { readonly storage: ProxyStorageView }) {
   const t = useTexts('storage');
-  const { index, ciphertexts, uploads, headers, grants } = storage;
+  const { ciphertexts, uploads, headers, grants } = storage;
   const language = useLanguage();
   return (
-    <Card title={t('proxy', { index })} actions={<StateBadge state="running" />}>
-      <Stack gap={4}>
-        {isNearlyFull(storage) && (
-          <Notice kind="warning" title={t('fullTitle')}>
-            {t('fullText')}
-          </Notice>
-        )}
-        <Space storage={storage} />
-        <Disclosure title={t('details')}>
-          <Stack gap={3}>
-            <KeyValueList
-              items={Object.entries({ ciphertexts, uploads, headers, grants: grants.length }).map(([part, count]) => ({
-                label: t(part),
-                value: <Count value={count} />,
-                help: t(`${part}Help`),
-              }))}
-            />
-            <ul className={styles.grants}>
-              {grants.map(({ offerId, state, liveUntil }) => (
-                <li key={offerId} className={styles.grant}>
-                  <span>
-                    {t('offer')} <Copyable text={offerId} label={t('offer')} />
-                  </span>
-                  <StateBadge state={state} />
-                  {liveUntil !== null && (
-                    <Text as="span" size="small" tone="quiet">
-                      {t('liveUntil', { time: formatTime(liveUntil * 1000, language) })}
-                    </Text>
-                  )}
-                </li>
-              ))}
-            </ul>
-          </Stack>
-        </Disclosure>
-      </Stack>
-    </Card>
+    <Stack gap={4}>
+      {isNearlyFull(storage) && (
+        <Notice kind="warning" title={t('fullTitle')}>
+          {t('fullText')}
+        </Notice>
+      )}
+      <Space storage={storage} />
+      <Disclosure title={t('details')}>
+        <Stack gap={3}>
+          <KeyValueList
+            items={Object.entries({ ciphertexts, uploads, headers, grants: grants.length }).map(([part, count]) => ({
+              label: t(part),
+              value: <Count value={count} />,
+              help: t(`${part}Help`),
+            }))}
+          />
+          <ul className={styles.grants}>
+            {grants.map(({ offerId, state, liveUntil }) => (
+              <li key={offerId} className={styles.grant}>
+                <span>
+                  {t('offer')} <Copyable text={offerId} label={t('offer')} />
+                </span>
+                <StateBadge state={state} />
+                {liveUntil !== null && (
+                  <Text as="span" size="small" tone="quiet">
+                    {t('liveUntil', { time: formatTime(liveUntil * 1000, language) })}
+                  </Text>
+                )}
+              </li>
+            ))}
+          </ul>
+        </Stack>
+      </Disclosure>
+    </Stack>
   );
 }
 

@@ -96,6 +96,8 @@ describe('a network', () => {
 describe('the storage of a proxy', () => {
   const storage = (change: Partial<ProxyStorageView>): ProxyStorageView => ({
     index: 1,
+    url: 'https://node.example',
+    retired: false,
     reachable: true,
     ciphertexts: 1,
     ciphertextBytes: 30,

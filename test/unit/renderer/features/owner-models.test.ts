@@ -75,6 +75,7 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
   requestId: id32('5'),
   state: 'open',
   mine: false,
+  closable: false,
   publisher: address('b'),
   words: asked,
   terms: { price: '5', deposit: '1', deadline: 1000, exclusiveUntil: 0 },

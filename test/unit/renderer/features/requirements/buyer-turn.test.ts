@@ -1,7 +1,7 @@
 /** What a buyer may do with an offer in each of its states: the next step is offered, and never one that the chain would refuse. */
 import { describe, expect, test } from 'vitest';
 import { type OfferView, offerView } from '../../../../../electron/views.ts';
-import { buyerTurn, isAskedFirst, isDone, isProved } from '../../../../../renderer/features/requirements/buyer-turn.ts';
+import { buyerTurn, isAskedFirst, isDone, isProved, leadingOffer } from '../../../../../renderer/features/requirements/buyer-turn.ts';
 
 const NOW = 1_800_000_000;
 const offer = (change: Partial<OfferView>): OfferView =>
@@ -84,4 +84,14 @@ test('an offer is proved once the contract has checked it', () => {
   const proved = (chainState: OfferView['chainState']) => isProved({ chainState });
   expect((['open', 'sold', 'paid', 'unsold', 'verified', 'accepted'] as const).every(proved)).toBe(true);
   expect((['none', 'proving', 'expired', 'revoked'] as const).some(proved)).toBe(false);
+});
+
+test.each<[string, Partial<OfferView>, string | null, string]>([
+  ['the oldest open offer', { chainState: 'open' }, null, '1'],
+  ['the offer that a link names', { chainState: 'open' }, '7', '7'],
+  ['a sale that has begun', { chainState: 'sold', workState: 'bought' }, null, '7'],
+  ['data that has arrived', { chainState: 'paid', received: true }, null, '7'],
+])('the primary button goes to %s', (_, last, sought, offerId) => {
+  const offers = [offer({ offerId: '0', chainState: 'unsold' }), offer({ offerId: '1', chainState: 'open' }), offer(last)];
+  expect(leadingOffer(offers, sought, NOW)?.offerId).toBe(offerId);
 });

@@ -1,0 +1,40 @@
+/** The storage nodes of a network for its operator. Only the nodes on this computer report what they store. */
+import type { ProxyStorage } from '../../core/services/proxy.ts';
+import { proxyClients } from '../../core/services/proxy-clients.ts';
+import type { Network, NetworkProxy } from '../../core/sharing/network-file.ts';
+import { everyProxy, firstProxies } from '../../core/sharing/network-proxies.ts';
+import { type ProxyStorageView, secondsMax } from '../views.ts';
+import type { Surroundings } from './service-process.ts';
+
+/** A node that has not answered by then counts as unreachable. */
+const ANSWER_MS = 5000;
+const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
+
+/** The nodes of the newest market, then the retired ones. */
+export function storageViews(peer: Surroundings['peer'], network: Network): Promise<ProxyStorageView[]> {
+  return Promise.all(
+    everyProxy(network).map(async (proxy) => {
+      // Each market numbers its nodes from 1. A process keeps the number from the first market.
+      const index = firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null;
+      const state = index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);
+      return { index, url: proxy.url, retired: !network.proxies.includes(proxy), ...state };
+    }),
+  );
+}
+
+async function answers(network: Network, proxy: NetworkProxy): Promise<boolean> {
+  const [info] = await Promise.allSettled(proxyClients(network, [proxy]).map((client) => client.info(AbortSignal.timeout(ANSWER_MS))));
+  return info?.status === 'fulfilled' && info.value.signingKey === proxy.signingKey;
+}
+
+async function storageOf(peer: Surroundings['peer'], index: number) {
+  const asked = peer(`proxy-${index}`).then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', {}));
+  const late = new Promise<null>((resolve) => setTimeout(resolve, ANSWER_MS, null));
+  const answer = await Promise.race([asked.catch(() => null), late]); // shown as unreachable
+  const { grants, ...counts } = answer?.storage ?? nothingKnown;
+  return { reachable: answer !== null, ...counts, grants: grants.map(grantView) };
+}
+
+function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]): ProxyStorageView['grants'][number] {
+  return { offerId, state, liveUntil: liveUntil === null ? null : Math.min(liveUntil, secondsMax) };
+}

@@ -1,0 +1,37 @@
+/** The menu of an open request, which closes it after a question. */
+import { CircleOff } from 'lucide-react';
+import { useState } from 'react';
+import type { RequirementView } from '../../../electron/views.ts';
+import { useAction } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { ConfirmDialog, Menu, toast } from '../../ui/index.ts';
+
+export function CloseRequest({ requirement: { requestId, closable } }: { readonly requirement: RequirementView }) {
+  const t = useTexts('requirements');
+  const [isAsking, setAsking] = useState(false);
+  const closing = useAction('requirement.close');
+  return (
+    <>
+      {closable && (
+        <Menu
+          label={t('moreForRequest')}
+          items={[{ id: 'close', label: t('close'), icon: <CircleOff />, danger: true, onAction: () => setAsking(true) }]}
+        />
+      )}
+      <ConfirmDialog
+        isOpen={isAsking}
+        onClose={() => setAsking(false)}
+        title={t('closeTitle')}
+        confirmLabel={t('close')}
+        danger
+        onConfirm={async () => {
+          await closing.run({ requestId });
+          toast({ kind: 'success', text: t('closed') });
+        }}
+      >
+        <p>{t('closeText')}</p>
+        <p>{t('closeConsequence')}</p>
+      </ConfirmDialog>
+    </>
+  );
+}
