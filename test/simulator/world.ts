@@ -383,7 +383,7 @@ export class World {
         if (this.invariants.onViewChange(epoch, message.proven.viewChange)) {
           this.coverage.viewChanges++;
           const { newView, finalHeight, lock } = message.proven.viewChange;
-          this.note(from.label, `STATEMENT v${newView} final h${finalHeight}${lock === null ? '' : ` lock v${lock.view}`}`);
+          this.note(from.label, `VIEW-CHANGE v${newView} final h${finalHeight}${lock === null ? '' : ` lock v${lock.view}`}`);
         }
         break;
       case 'new-view':
