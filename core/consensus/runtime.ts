@@ -195,6 +195,8 @@ export class Runtime {
     const authentic = messages.filter((message) => {
       // Blocks prove themselves, whoever brings them.
       if (member === undefined && message.kind !== 'blocks') return false;
+      // A validator that refills its ledger runs as an observer. Its group still sends it Raft messages, which it cannot verify.
+      if (self === undefined && message.kind === 'raft') return false;
       if (!this.#isRelevant(message)) return false;
       const holds = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
       if (!holds) this.#options.onRefused(from, message.kind);

@@ -1,52 +1,93 @@
 /**
- * Checksums for the ledger's store, because classic-level reads LevelDB without checking its own. Each value ends in the CRC-32 of its key
- * and itself. A store of format 1 gets them when it is opened, in batches that may be interrupted.
+ * Checksums for the ledger's store, because classic-level does not verify those of LevelDB. Each value ends in the CRC-32 of its key and
+ * content. Each batch also updates the total of all checksums, which reveals missing and outdated entries.
  */
 import { crc32 } from 'node:zlib';
-import { concatBytes, equalBytes, toBigEndian } from '../../base/bytes.ts';
+import { concatBytes, equalBytes } from '../../base/bytes.ts';
+import { takeTurns } from '../../base/in-turn.ts';
 import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-store.ts';
 
 const checksumBytes = 4;
 const firstKey = Uint8Array.of(0);
-/** Above all keys of a ledger. Its value is the first key that has no checksum yet; in the end that is this key itself. */
+/** Sorts after all keys of a ledger. Its value is the first key without a checksum, or this key itself once the upgrade is complete. */
 const progressKey = Uint8Array.of(255);
+/** Its value is the sum of the checksums of all ledger entries, modulo 2^32. */
+const totalKey = Uint8Array.of(255, 0);
 const batch = { limit: 10_000, bytesMax: 4_194_304 };
 
-const checksumOf = (key: Uint8Array, value: Uint8Array) =>
-  toBigEndian(BigInt(value.length === 0 ? crc32(key) : crc32(value, crc32(key))), checksumBytes);
-const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({ key, value: value && concatBytes(value, checksumOf(key, value)) });
+const encodeUint32 = (value: number) => Uint8Array.of(value >>> 24, value >>> 16, value >>> 8, value);
 
-/** Checks the whole store, and then each value that is read. Throws what `damaged` gives. */
-export async function checkedStore(plain: LedgerStore, damaged: () => Error): Promise<LedgerStore> {
-  const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
-    const value = stored.subarray(0, -checksumBytes);
-    if (!equalBytes(stored.subarray(-checksumBytes), checksumOf(key, value))) throw damaged();
-    return value;
-  };
-  const view = (inner: StoreView): StoreView => ({
-    get: (key) => {
-      const stored = inner.get(key);
-      return stored && checked(key, stored);
-    },
-    scan: async (range) => (await inner.scan(range)).map(([key, stored]) => [key, checked(key, stored)]),
-    close: () => inner.close(),
-  });
-  const store: LedgerStore = {
-    ...view(plain),
-    write: (writes) => plain.write(writes.map(withChecksum)),
-    freeze: () => view(plain.freeze()),
-  };
-  const unchecked = store.get(progressKey) ?? firstKey;
-  if (!equalBytes(unchecked, progressKey)) {
-    await inBatches(plain, (writes, next) => store.write([...writes, { key: progressKey, value: next }]), unchecked);
-    await store.write([{ key: progressKey, value: progressKey }]);
-  }
-  // A damaged key hides its value from `get`, so only a look at all entries finds it.
-  await inBatches(store, async () => undefined);
-  return store;
+/** An absent value counts as 0. */
+function checksumOf(key: Uint8Array, value: Uint8Array | null | undefined): number {
+  if (!value) return 0;
+  return value.length === 0 ? crc32(key) : crc32(value, crc32(key));
 }
 
-/** Gives all entries of a ledger to `take`, in order. `next` is the key at which the following batch begins. */
+const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({
+  key,
+  value: value && concatBytes(value, encodeUint32(checksumOf(key, value))),
+});
+
+/** Verifies the whole store, and later each value that is read. On damage it throws the error from `damaged`. */
+export async function checkedStore(plain: LedgerStore, damaged: () => Error): Promise<LedgerStore> {
+  const view = checkedView(plain, damaged);
+  const put = (writes: readonly StoreWrite[]) => plain.write(writes.map(withChecksum));
+  const [progress] = await view.scan({ from: progressKey, to: totalKey, limit: 1 });
+  const unchecked = progress?.[1] ?? firstKey;
+  const storedTotal = view.get(totalKey);
+  const isUpgrade = storedTotal === undefined && !equalBytes(unchecked, progressKey);
+  // A store of format 1 gets its checksums in batches. An interrupted upgrade resumes at the next start.
+  if (isUpgrade) await inBatches(plain, (writes, next) => put([...writes, { key: progressKey, value: next }]), unchecked);
+  let total = await totalOf(view);
+  if (isUpgrade)
+    await put([
+      { key: progressKey, value: progressKey },
+      { key: totalKey, value: encodeUint32(total) },
+    ]);
+  else if (storedTotal === undefined || !equalBytes(storedTotal, encodeUint32(total))) throw damaged();
+  // Batches run one at a time, because each subtracts the checksums of the values that it replaces.
+  const inTurn = takeTurns();
+  const write = async (writes: readonly StoreWrite[]): Promise<void> => {
+    const lastByKey = new Map(writes.map((entry) => [Buffer.from(entry.key).toString('latin1'), entry]));
+    let next = total;
+    for (const { key, value } of lastByKey.values()) next = (next + checksumOf(key, value) - checksumOf(key, view.get(key))) >>> 0;
+    await put([...writes, { key: totalKey, value: encodeUint32(next) }]);
+    total = next;
+  };
+  return {
+    ...view,
+    write: (writes) => inTurn(() => write(writes)),
+    freeze: () => checkedView(plain.freeze(), damaged),
+    close: () => inTurn(view.close),
+  };
+}
+
+function checkedView(plain: StoreView, damaged: () => Error): StoreView {
+  const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
+    const value = stored.subarray(0, -checksumBytes);
+    if (!equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, value)))) throw damaged();
+    return value;
+  };
+  return {
+    get: (key) => {
+      const stored = plain.get(key);
+      return stored && checked(key, stored);
+    },
+    scan: async (range) => (await plain.scan(range)).map(([key, stored]) => [key, checked(key, stored)]),
+    close: () => plain.close(),
+  };
+}
+
+async function totalOf(view: StoreView): Promise<number> {
+  let total = 0;
+  await inBatches(view, async (entries) => {
+    // Each entry is read again with `get`, which uses LevelDB's indexes and Bloom filters. A scan misses damage to those.
+    for (const { key } of entries) total = (total + checksumOf(key, view.get(key))) >>> 0;
+  });
+  return total;
+}
+
+/** Passes all entries of a ledger to `take`, in order. `next` is the key at which the following batch begins. */
 export async function inBatches(
   store: StoreView,
   take: (entries: StoreWrite[], next: Uint8Array) => Promise<void>,

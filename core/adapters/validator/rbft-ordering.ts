@@ -194,7 +194,10 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
  * The vote log, with what it lacks of the ledger's blocks, and the validator as a voter. If the ledger lost blocks up to `refillTo`, the
  * validator is an observer instead: it has no key and leaves the log untouched, so it cannot vote twice at a height.
  */
-async function openVoteLog({ ledger, folder, keys, onEvent }: RbftOptions, onFailure: (error: unknown) => void) {
+export async function openVoteLog(
+  { ledger, folder, keys, onEvent }: Pick<RbftOptions, 'ledger' | 'folder' | 'keys' | 'onEvent'>,
+  onFailure: (error: unknown) => void,
+) {
   const settledHeight = () => ledger.head().header.height;
   const { log, records, isCut } = await FileVoteLog.open({ files: filesIn(folder), logId: keys.logId, settledHeight, onFailure });
   const refillTo = heightBeforeLog(records);

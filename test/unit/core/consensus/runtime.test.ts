@@ -370,3 +370,9 @@ test('logs each change of role, view and epoch once', () => {
     'member 11 started in epoch 1 at height 1, view 0, term 0',
   ]);
 });
+
+test('a validator that refills its ledger as an observer does not report the heartbeats of its leader as invalid', () => {
+  const node = new Node([], '0x');
+  node.runtime.receive(committee.nameOf(9), { epoch: 0, messages: [heartbeat] });
+  expect(node.refused).toEqual([]);
+});

@@ -48,3 +48,29 @@ test('keeps every value of format 1, although the upgrade is interrupted after e
     expect(entries.filter(({ key, value }) => toHex(store.get(key) as Uint8Array) !== toHex(value))).toEqual([]);
     await store.close();
   }));
+
+test.each(['missing', 'outdated', 'hidden from get'])('finds an entry that is %s', (fault) =>
+  withFolder(async (folder) => {
+    const plain = await openLevel(folder);
+    const store = await checkedStore(plain, damaged);
+    await store.write([entry]);
+    const old = plain.get(entry.key) as Uint8Array;
+    await store.write([{ ...entry, value: utf8('new') }]);
+    const isHidden = fault === 'hidden from get';
+    if (!isHidden) await plain.write([{ ...entry, value: fault === 'missing' ? null : old }]);
+    const get: LedgerStore['get'] = (key) => (isHidden && toHex(key) === toHex(entry.key) ? undefined : plain.get(key));
+    await expect(checkedStore({ ...plain, get }, damaged)).rejects.toThrow('damaged');
+    await store.close();
+  }),
+);
+
+test('reopens after concurrent writes, deletions and repeated keys', () =>
+  withFolder(async (folder) => {
+    const store = await openLevelLedgerStore(folder);
+    const batchOf = (...texts: (string | null)[]) => texts.map((text) => ({ ...entry, value: text === null ? null : utf8(text) }));
+    const batches = [batchOf(null), batchOf('a', 'b'), batchOf(''), batchOf('c', null), batchOf(null, 'd')];
+    await Promise.all([...batches.map(store.write), store.close()]);
+    const reopened = await openLevelLedgerStore(folder);
+    expect(toHex(reopened.get(entry.key) as Uint8Array)).toBe(toHex(utf8('d')));
+    await reopened.close();
+  }));
