@@ -304,7 +304,7 @@ export const contract = {
   'offer.step': task('vault', z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, false),
   'purchase.fetch': task('vault', offerRef, offerView),
   /** `terms` is the hash of the terms of use that the buyer agrees to. */
-  'purchase.accept': task('vault', offerRef.extend({ terms: id32.exactOptional() }), offerView),
+  'purchase.accept': task('vault', offerRef.extend({ terms: id32.exactOptional(), described: id32.exactOptional() }), offerView),
   'purchase.receive': task('vault', offerRef, offerView),
   'purchase.confirm': task('vault', offerRef, offerView),
   'received.list': call('vault', nothing, z.array(receivedView)),
@@ -334,7 +334,7 @@ export const contract = {
   'terms.text': call('vault', z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
   'market.requests': call('vault', nothing, z.array(pastRequestView)),
   'market.pastTrades': call('vault', z.strictObject({ owner: address }), pastTradesView),
-  'market.stated': call('vault', offerRef, statedView),
+  'market.stated': call('vault', offerRef, statedView.extend({ described: id32.exactOptional() })),
   'market.origin': call('vault', offerRef, originView),
 
   // What happened, and with whom

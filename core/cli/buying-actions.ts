@@ -1,10 +1,12 @@
 /** What `vouchsafe requirement|purchase ...` does in a network of version 2. */
+import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
 import { parseRequirement, type Requirement } from '../proofs/conditions/words.ts';
 import { advanceBuying, askFor, boughtOffers, offersFor, publishRequest, requests, saveBought } from '../services/buying.ts';
+import { noteOfferRead } from '../services/offers-read.ts';
 import { writeOriginNote } from '../services/origin.ts';
 import type { Participant } from '../services/participant.ts';
 import { pastTrades } from '../services/past-trades.ts';
@@ -164,6 +166,7 @@ export async function listOffers(participant: Participant, requestId: string, ho
   if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
   for (const offer of found) {
+    if (offer.state === 'open') await ifWritable(() => noteOfferRead(participant, String(offer.offerId), offer.described));
     print(`${offer.offerId}  ${stateWords[offer.state]}, by ${offer.owner}`);
     if (offer.answer === null) {
       addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null }]);

@@ -31,6 +31,7 @@ import {
 import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
+import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin } from './origin.ts';
 import type { Participant } from './participant.ts';
 import { requestNamed } from './selling.ts';
@@ -96,6 +97,7 @@ export function requests(participant: Participant): Promise<RequestWork[]> {
 export interface OfferSeen extends TradeOffer, Stated {
   /** The offered columns; null if the owner's description does not match the proof. */
   readonly answer: Answer | null;
+  readonly described: Hex;
 }
 
 /** The offers made for a request. @throws AppError `REQUIREMENT_UNKNOWN` */
@@ -108,7 +110,12 @@ export async function offersFor(participant: Participant, requestId: Hex): Promi
       const offer = await trade.offer(offerId);
       assert(offer !== null, 'an offer that was published is on chain');
       const { words, answer } = await trade.offerWords(offerId);
-      return { ...offer, ...statedIn(words), answer: readPublishedAnswer(words, requirement, answer, hash) };
+      return {
+        ...offer,
+        ...statedIn(words),
+        answer: readPublishedAnswer(words, requirement, answer, hash),
+        described: describedHash(answer, words),
+      };
     }),
   );
 }
@@ -178,7 +185,9 @@ export async function advanceBuying(
     requireAgreed: async () => {
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
       await requireAgreed(participant, work.offerId, words);
-      return describedHash(proved, words);
+      const described = describedHash(proved, words);
+      await requireOfferAsRead(participant, work.offerId, described);
+      return described;
     },
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),

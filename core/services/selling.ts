@@ -336,6 +336,14 @@ export async function draftSale(
     });
   if (!breaksExclusive) await unlessAway(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);
+  // The proof would hold, but the judge would find the owner at fault.
+  const { requirement } = await requestNamed(participant, requestId);
+  if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
+    throw new AppError('OFFER_NOT_MET', {
+      what: 'The request asks for a text that a proof cannot tell from a different text in your data.',
+      consequence: 'Nothing was offered. You would have lost your deposit.',
+      remedy: 'Do not answer this request. Report it to the operator of the network.',
+    });
   const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex: dataset.pseudonymIndex, positions };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
   return work;

@@ -60,6 +60,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   document: { takes: [id] },
   received: { takes: [offerIdText] },
   extent: { takes: [id] },
+  hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, id] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },

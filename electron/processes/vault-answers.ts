@@ -2,8 +2,10 @@
  * What a vault answers about requests, offers and received data. New ones are of version 2. Trades that began by version 1 end by its rules, so a question
  * about one of them goes to the modules for these (vault-first-*).
  */
+
 import type { Hex } from '../../core/base/bytes.ts';
 import { askFor } from '../../core/services/buying.ts';
+import { noteOfferRead } from '../../core/services/offers-read.ts';
 import { writeOriginNote } from '../../core/services/origin.ts';
 import { agreeToTerms } from '../../core/services/terms-of-use.ts';
 import { requireUpgraded, tradesByVersion2 } from '../../core/services/trade-tools.ts';
@@ -116,7 +118,8 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     'offer.step': async ({ offerId, step }) => ((await isFirst(offerId)) ? offerStep(vault, offerId, step) : saleTakeBack(vault, offerId)),
     'purchase.fetch': ({ offerId }, context) => goOn(offerId, {}, context),
     // Who buys pays once the program has received and checked the data. Purchases of version 1 ask again.
-    'purchase.accept': async ({ offerId, terms }, context) => {
+    'purchase.accept': async ({ offerId, terms, described }, context) => {
+      if (described !== undefined) await noteOfferRead(participant, offerId, described as Hex);
       if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);
       return goOn(offerId, { accept: true, confirm: !(await isFirst(offerId)) }, context);
     },

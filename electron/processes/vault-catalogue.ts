@@ -1,10 +1,12 @@
 /** What a vault answers about the catalogue, terms of use, and earlier trades on the market. */
+
 import type { Hex } from '../../core/base/bytes.ts';
 import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';
 import { originOf } from '../../core/services/origin.ts';
 import { pastTrades } from '../../core/services/past-trades.ts';
 import { attachTerms, termsOfDataset, termsText } from '../../core/services/terms-of-use.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import { describedHash } from '../../core/sharing/trade/messages.ts';
 import { licenceOf, statedIn } from '../../core/sharing/trade/terms-of-use.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
 import type { TermsOfUseView } from '../views.ts';
@@ -40,7 +42,8 @@ export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answ
     'market.pastTrades': ({ owner }) => (isNew ? pastTrades(trade, { owner: owner as Hex }) : { paid: 0, buyers: 0, atFault: 0 }),
     'market.stated': async ({ offerId }) => {
       if (!isNew || (await trade.offer(BigInt(offerId))) === null) return { terms: null, extent: null };
-      return withTerms(statedIn((await trade.offerWords(BigInt(offerId))).words));
+      const { answer, words } = await trade.offerWords(BigInt(offerId));
+      return withTerms({ ...statedIn(words), described: describedHash(answer, words) });
     },
     'market.origin': async ({ offerId }) => {
       const origin = await originOf(participant, offerId);

@@ -8,10 +8,12 @@ import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
 import { listDataset, readCatalogue } from '../../core/services/catalogue.ts';
 import { networkIn } from '../../core/services/network-renewal.ts';
+import { noteOfferRead } from '../../core/services/offers-read.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import { createParticipant } from '../../core/services/participant-home.ts';
 import { restoreHome } from '../../core/services/restore.ts';
 import { advanceSale, advanceTable, draftSale, importTable, takeBack } from '../../core/services/selling.ts';
+import { describedHash } from '../../core/sharing/trade/messages.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
@@ -108,6 +110,8 @@ test('running services and members discover the new market automatically', async
 
 test('an open offer of the old market is bought and delivered by its proxies', async () => {
   events.length = 0;
+  const { answer, words } = await buyer.trade.offerWords(before.open);
+  await noteOfferRead(buyer, String(before.open), describedHash(answer, words));
   expect(await advanceBuying(buyer, before.open, all)).toMatchObject(paid);
   expect(events.filter((event) => event === 'fragment-served').length).toBeGreaterThanOrEqual(2);
   await expectData(buyer, before.open);
@@ -136,6 +140,25 @@ test('an exclusive offer on the old market blocks offers on the new one until it
   await expect(offered(newRequest, promised, true)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));
   await takeBack(owner, String(await offered(newRequest, promised)));
+});
+
+test('an offer that is replaced after the buyer listed it is not bought', async () => {
+  const offerId = await offered(newRequest, promised);
+  await buyer.close();
+  expect((await run('requirement', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
+  buyer = await net.reopen('buyer');
+  await takeBack(owner, String(offerId));
+  vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 4, period: null });
+  await offered(newRequest, promised);
+  await expect(advanceBuying(buyer, offerId, all)).rejects.toMatchObject({ code: 'OFFER_CHANGED' });
+  await takeBack(owner, String(offerId));
+});
+
+test('an owner makes no offer if a requested text collides with one in the data', async () => {
+  // A real collision takes 2^63 hashes.
+  const checked = vi.spyOn(await owner.tables, 'hasTextOfSameNumber').mockResolvedValueOnce(true);
+  await expect(draftSale(owner, newRequest, promised)).rejects.toThrow('cannot tell from a different text');
+  expect(checked).toHaveBeenCalledWith(promised, warm, [1]);
 });
 
 test('the old market still publishes a draft, expires offers and accepts verdicts', async () => {

@@ -18,6 +18,8 @@ import { type Commitment, commitTable } from '../../dataset/table/commitment.ts'
 import { csvOf } from '../../dataset/table/csv.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
+import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
+import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportTarget, exportTable } from '../export/export-table.ts';
@@ -158,6 +160,10 @@ export class TableDatasets {
 
   extent(datasetId: Hex): Promise<Extent> {
     return withTable(this.ownFolder(datasetId), extentOf);
+  }
+
+  hasTextOfSameNumber(datasetId: Hex, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
+    return withTable(this.ownFolder(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
   }
 
   receivedExtent(offerId: string): Promise<Extent> {

@@ -217,16 +217,20 @@ async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: Bought
   const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId, described], value } as const;
   await outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, call, transfer.signal).catch((cause: unknown) => {
     if (!isAppError(cause, 'CHAIN_TRANSACTION_REJECTED') || !String(cause.data.reason).startsWith('OfferChanged')) throw cause;
-    throw new AppError(
-      'OFFER_CHANGED',
-      {
-        what: 'The owner has changed this offer since you read it.',
-        consequence: 'Nothing was paid.',
-        remedy: 'Read its current terms. If you agree to them, buy again.',
-      },
-      { cause },
-    );
+    throw offerChanged(cause);
   });
+}
+
+export function offerChanged(cause?: unknown): AppError {
+  return new AppError(
+    'OFFER_CHANGED',
+    {
+      what: 'The owner has changed this offer since you read it.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Look at the offers for your request again. If you still want this one, buy again.',
+    },
+    { cause },
+  );
 }
 
 /** The data-encryption key: with fragments of t proxies, or from the PKG if too few serve. */

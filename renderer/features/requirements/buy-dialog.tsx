@@ -7,10 +7,15 @@ import { Checkbox, formatCoins, Query, Text, usePersonName } from '../../ui/inde
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 
+/** Hashes of the offer that the buyer saw, and of its terms of use if it has any. */
+export interface Agreement {
+  readonly described: string;
+  readonly terms?: string;
+}
+
 interface BuyProps {
   readonly offer: OfferView;
-  /** Gets the hash of the terms that the buyer agreed to, if there are any. */
-  readonly onBuy: (terms: string | undefined) => void;
+  readonly onBuy: (agreement: Agreement) => void;
   readonly onClose: () => void;
 }
 
@@ -23,12 +28,15 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
   // The tick belongs to one text. It goes if the owner replaces the terms while this dialog is open.
   const [agreed, setAgreed] = useState<string>();
-  const canBuy = stated.data !== undefined && (hash === undefined || agreed === hash);
+  // The dialog covers the offer, so the buyer would miss a change. Keep the hash from when it opened.
+  const [described, setDescribed] = useState<string>();
+  if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
+  const canBuy = described !== undefined && (hash === undefined || agreed === hash);
   return (
     <DecisionDialog
       title={t('ask.buy.title')}
       confirmLabel={t('action.buy')}
-      onConfirm={canBuy ? () => onBuy(hash) : null}
+      onConfirm={canBuy ? () => onBuy({ described, ...(hash === undefined ? {} : { terms: hash }) }) : null}
       onClose={onClose}
     >
       <Text strong>{t('ask.buy.text', { price: formatCoins(price, language), owner: nameOf(owner, 'owner') })}</Text>

@@ -21,7 +21,7 @@ import {
   Text,
   toast,
 } from '../../ui/index.ts';
-import { BuyDialog } from './buy-dialog.tsx';
+import { type Agreement, BuyDialog } from './buy-dialog.tsx';
 import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
@@ -79,7 +79,7 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
         {!actions.running && actions.tasks.every(({ task }) => task.error === null) && <ErrorPanel error={offer.obstacle} compact />}
         <Details offer={offer} />
       </Stack>
-      {asked === 'buy' && <BuyDialog offer={offer} onBuy={(terms) => actions.take('buy', terms)} onClose={() => setAsked(null)} />}
+      {asked === 'buy' && <BuyDialog offer={offer} onBuy={(agreement) => actions.take('buy', agreement)} onClose={() => setAsked(null)} />}
       {asked !== null && asked !== 'buy' && (
         <ConfirmDialog
           isOpen
@@ -115,11 +115,10 @@ function useBuyerActions({ offerId }: OfferView) {
   }, [hasArrived, navigate, offerId]);
   const step = useTask('offer.step');
   const [stepTaken, setStepTaken] = useState<BuyerAction>('refund');
-  const perform = async (action: BuyerAction, terms?: string): Promise<void> => {
+  const perform = async (action: BuyerAction, agreement?: Agreement): Promise<void> => {
     if (action === 'buy' || action === 'fetch' || action === 'accept' || action === 'receive' || action === 'confirm') {
       // One that waits is not done: the card shows for what.
-      if (isDone(action, await purchases[action].run({ offerId, ...(terms === undefined ? {} : { terms }) })))
-        toast({ kind: 'success', text: t(`done.${action}`) });
+      if (isDone(action, await purchases[action].run({ offerId, ...agreement }))) toast({ kind: 'success', text: t(`done.${action}`) });
     } else {
       setStepTaken(action);
       await step.run({ offerId, step: action });
@@ -129,8 +128,8 @@ function useBuyerActions({ offerId }: OfferView) {
   return {
     running: step.running || Object.values(purchases).some(({ running }) => running),
     tasks: [...Object.entries(purchases).map(([action, task]) => ({ action, task })), { action: stepTaken, task: step }],
-    take: (action: BuyerAction, terms?: string): void => {
-      perform(action, terms).catch(() => undefined); // the task holds the error, and TaskProgress shows it
+    take: (action: BuyerAction, agreement?: Agreement): void => {
+      perform(action, agreement).catch(() => undefined); // the task holds the error, and TaskProgress shows it
     },
   };
 }

@@ -1,0 +1,23 @@
+/**
+ * Remembers which version of an offer the buyer has read. An owner can replace an open offer under the same id.
+ * A purchase can wait and resume much later, so the hash is stored.
+ */
+import { z } from 'zod';
+import type { Hex } from '../base/bytes.ts';
+import { hexOfLength } from '../sharing/enrolment.ts';
+import { offerChanged } from '../sharing/trade/purchase-workflow.ts';
+import type { Participant } from './participant.ts';
+
+const readSchema = z.strictObject({ version: z.literal(1), described: hexOfLength(32) });
+const readDocument = (offerId: string) => `read-offer-${offerId}`;
+
+/** `described` is the `describedHash` of the offer that the user saw. */
+export function noteOfferRead({ documents }: Participant, offerId: string, described: Hex): Promise<void> {
+  return documents.save(readDocument(offerId), readSchema, { version: 1, described });
+}
+
+/** Passes if this home has never shown the offer, because a script may buy by id alone. @throws AppError `OFFER_CHANGED` */
+export async function requireOfferAsRead({ documents }: Participant, offerId: string, described: Hex): Promise<void> {
+  const read = await documents.load(readDocument(offerId), readSchema);
+  if (read !== undefined && read.described !== described) throw offerChanged();
+}
