@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { readNetworkFile } from '../../core/sharing/network-file.ts';
-import { begin, startAnvil, vouchsafe } from '../kit/command-line.ts';
+import { readNetworkFile } from '../../../core/sharing/network-file.ts';
+import { begin, startAnvil, vouchsafe } from '../../kit/command-line.ts';
 
 describe('the demo', () => {
   let anvil: Awaited<ReturnType<typeof startAnvil>>;
