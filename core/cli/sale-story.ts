@@ -19,6 +19,7 @@ import type { RequestWork } from '../sharing/trade/request-workflow.ts';
 import type { Watch } from '../sharing/watch.ts';
 import { argumentInvalid } from './arguments.ts';
 import { digestOf, inOrder, type StoryListener, type StoryPlan, short } from './story-parts.ts';
+import { whenVisible } from './when-visible.ts';
 
 /** The buyer's requirement is not met: the story stops before anything is offered. */
 export class DataNotFitting extends Error {
@@ -46,7 +47,7 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   away(listener, 'everybody but the buyer');
   const requirement = await requirementFor(plan);
   const requestId = await published(buyer, requirement, 'exclusive', listener);
-  const request = await owner.trade.request(requestId);
+  const request = await whenVisible(() => owner.trade.request(requestId));
   listener.check(`the contract verified that data can meet it: R' = 1, h' = ${short(request?.requirementHash ?? 0n)}`, request !== null);
 
   const datasetId = await recorded(plan, owner, buyer, listener);
@@ -59,7 +60,7 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
   const { offerId } = known ?? (await draftSale(owner, requestId, datasetId));
   await advanceSale(owner, offerId, { onState: (state) => listener.done(`the offer is ${state}`) });
-  const offered = await buyer.trade.offer(BigInt(offerId));
+  const offered = await whenVisible(() => buyer.trade.offer(BigInt(offerId)));
   listener.check(
     "the contract verified the proof: R = R', h = h'; every reading is proved, and three proxies promised to deliver",
     offered !== null,
@@ -78,6 +79,10 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
 
   listener.stage(9, 'Pay');
   away(listener, 'the buyer, the PKG, the proxies');
+  const ended = await whenVisible(
+    () => owner.trade.offer(BigInt(offerId)),
+    ({ state }) => state === 'paid',
+  );
   await advanceSale(owner, offerId);
   const { account } = owner.keysOf(0);
   const credit = await owner.credit(account.address);
@@ -85,10 +90,9 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
     const { blockNumber } = await owner.withdraw(account, account.address);
     listener.done(`the owner withdrew price and deposit, ${formatCoins(credit)} coins, in block ${blockNumber}`);
   }
-  const ended = await buyer.trade.offer(BigInt(offerId));
   listener.check('the offer ended as paid', ended?.state === 'paid');
   if (ended !== null) {
-    const timeline = await buyer.trade.timeline(ended);
+    const timeline = await owner.trade.timeline(ended);
     listener.check(`${timeline.length} events of this trade are final on chain, in order`, inOrder(timeline));
   }
   await tellSecondSale(requirement, datasetId, owner, buyer, listener);
@@ -108,7 +112,7 @@ async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant,
       if (state === 'encrypted') listener.stage(5, 'Record');
     },
   });
-  const record = await buyer.chain.dataRecord(datasetId);
+  const record = await whenVisible(() => buyer.chain.dataRecord(datasetId));
   listener.check(
     'the chain holds root, header hash and ciphertext hash of the dataset',
     work.state === 'ready' &&
@@ -132,7 +136,8 @@ async function tellSecondSale(
 ): Promise<void> {
   listener.stage(10, 'Sell it again');
   const requestId = await published(buyer, requirement, 'open to all', listener);
-  // Who begins an offer in spite of the warning is warned once.
+  await whenVisible(() => owner.trade.request(requestId));
+  // The warning comes only before the first draft.
   if (!(await sales(owner)).some((sale) => sale.requestId === requestId)) {
     const warned = await codeOf(draftSale(owner, requestId, datasetId));
     listener.check(`the owner's program warns: the dataset belongs to one buyer alone (${warned})`, warned === 'OFFER_EXCLUSIVE');

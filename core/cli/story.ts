@@ -3,6 +3,7 @@
  * through the paper's ten stages. Every stage looks at what is there first, so the story can be killed anywhere and
  * told again with the same folders: it goes on and does nothing twice.
  */
+
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HomeStore } from '../adapters/home/home-store.ts';
@@ -13,6 +14,7 @@ import { entityRoles } from '../sharing/chain-reader.ts';
 import { tellSale } from './sale-story.ts';
 import { asOperator } from './service-actions.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
+import { whenVisible } from './when-visible.ts';
 
 const ETHER = 10n ** 18n;
 /** Each side gets this much to trade with. */
@@ -63,7 +65,7 @@ async function person(plan: StoryPlan, folder: string, name: string, roles: numb
       }
       await participant.enrol(1);
     }
-    const entity = await participant.chain.entity(address);
+    const entity = await whenVisible(() => participant.chain.entity(address));
     // The name is for the PKG alone: not even this line puts it beside the pseudonym.
     listener.check(`the ${folder} acts as pseudonym ${address}, enrolled on chain`, entity !== null && (entity.roles & roles) === roles);
     return participant;

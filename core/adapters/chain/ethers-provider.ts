@@ -23,6 +23,9 @@ const answerMsMax = 60_000;
 /** Shorter timeouts if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
+/** The wait for a lagging node is bounded, because the previous node may have lied about its height. */
+const catchUpPollsMax = 50;
+const catchUpPollMs = 200;
 
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
@@ -54,6 +57,8 @@ export class ChainProvider extends JsonRpcProvider {
   readonly #agents: readonly Agent[];
   /** No event of the network is older than this block. */
   readonly firstBlock: number;
+  /** The highest block that an answer named, and the node that is known to have it. */
+  #seen = { height: 0, node: 0 };
   #current = 0;
   /** Timeout of the next request. */
   #answerMs = answerMsMax;
@@ -99,6 +104,7 @@ export class ChainProvider extends JsonRpcProvider {
       const asked = this.#current;
       this.#answerMs = count === 1 ? answerMsMax : tried <= count ? answerMsMaxOfSeveral : answerMsMaxOfLast;
       try {
+        if (this.#seen.node !== asked) await this.#waitUntilCaughtUp(asked);
         return await super._send(payload);
       } catch (error) {
         if (isError(error, 'TIMEOUT')) {
@@ -120,7 +126,21 @@ export class ChainProvider extends JsonRpcProvider {
     const answer: unknown = await super._perform(request);
     if (answeredWithObjects.has(request.method) && typeof answer !== 'object')
       throw makeError(`${request.method} was answered with no object`, 'BAD_DATA', { value: answer });
+    const receipt = request.method === 'getTransactionReceipt' ? (answer as { blockNumber?: string } | null) : null;
+    const height = Number(request.method === 'getBlockNumber' ? answer : receipt?.blockNumber);
+    if (height > this.#seen.height) this.#seen.height = height;
     return answer;
+  }
+
+  /** After a failover, waits until the new node has the blocks seen so far. Otherwise a final transaction would seem to vanish. */
+  async #waitUntilCaughtUp(node: number): Promise<void> {
+    let height = 0;
+    for (let poll = 0; poll < catchUpPollsMax && height < this.#seen.height; poll++) {
+      if (poll > 0) await delay(catchUpPollMs);
+      const [answer] = await super._send({ jsonrpc: '2.0', id: 0, method: 'eth_blockNumber', params: [] });
+      height = Number(answer?.result) || 0;
+    }
+    this.#seen = { height, node };
   }
 }
 

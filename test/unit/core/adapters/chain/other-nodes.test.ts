@@ -78,3 +78,17 @@ test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction th
   await expect(sender.deliver({ raw: '0x', hash: `0x${'22'.repeat(32)}`, from, nonce: 0 }, enough.signal)).rejects.toThrow();
   expect(sent).toBe(2);
 });
+
+test.each([
+  ['waits for a lagging node', 9, 9n],
+  ['stops waiting for a height that was a lie', 1e9, 50n],
+])('after a failover, %s', async (_, claimed, readAt) => {
+  let height = 0;
+  const first = await nodeThat(({ method }) => (method === 'eth_blockNumber' ? { result: claimed } : { status: 500 }));
+  const lagging = await nodeThat(({ method }) => ({ result: method === 'eth_blockNumber' ? ++height : height }));
+  const provider = new ChainProvider([first._getConnection().url, lagging._getConnection().url], 5);
+  onTestFinished(() => provider.destroy());
+  await provider.getBlockNumber();
+  // The lagging node reports its height as the balance.
+  expect(await provider.getBalance(`0x${'11'.repeat(20)}`)).toBe(readAt);
+});
