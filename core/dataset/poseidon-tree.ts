@@ -1,5 +1,5 @@
 /**
- * Poseidon trees of arity 16 (docs/version-1.md, "Data and commitment"). A level is cut into groups of 16 and the last one is filled with 0.
+ * Poseidon trees of arity 16 (docs/data-and-proofs.md, "The commitment"). A level is cut into groups of 16 and the last one is filled with 0.
  */
 import { assert } from '../base/assert.ts';
 import { TREE_ARITY } from './constants.ts';
@@ -34,6 +34,11 @@ export function treeLevels(hash: FieldHash, leaves: readonly bigint[], depth: nu
 
 function parentLevel(hash: FieldHash, level: readonly bigint[]): bigint[] {
   const parents: bigint[] = [];
-  for (let first = 0; first < level.length; first += TREE_ARITY) parents.push(hashChildren(hash, level.slice(first, first + TREE_ARITY)));
+  for (let first = 0; first < level.length; first += TREE_ARITY) {
+    const children = fillChildren(level.slice(first, first + TREE_ARITY));
+    // Regular times and constant readings repeat the previous group, and hashing is most of the work of recording.
+    const repeats = children.every((child, index) => child === level[first - TREE_ARITY + index]);
+    parents.push(repeats ? (parents.at(-1) as bigint) : hash.hash(children));
+  }
   return parents;
 }
