@@ -8,25 +8,23 @@ static Key key;
 // Whether this processor computes as the arithmetic needs it. Ask before anything else.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
-// Opens the proving key at `data` and shortens it there. Gives the bytes that it still needs, or 0 if it is not a
-// proving key. scratchSize() bytes after the key must be free.
-EXPORT(open) u32 open(char *data, u32 size) {
-  u64 left = size;
-  return key.open(data, left) ? left : 0;
-}
-EXPORT(scratchSize) u32 scratchSize(u32 size) { return Key::scratchSize(size); }
+// These load a proving key; see proving-key.h.
+EXPORT(clearKey) void clearKey() { key.clear(); }
+EXPORT(addSection) int addSection(u32 type, const char *data, u32 size) { return key.addSection(type, data, size); }
+EXPORT(entriesSize) u32 entriesSize(u32 count) { return key.entriesSize(count); }
+EXPORT(addEntries) void *addEntries(const StoredEntry *in, u32 count, void *out) { return key.addEntries(in, count, out); }
+EXPORT(finishKey) int finishKey() { return key.finish(); }
 
 // The number of witness values that the key wants.
 EXPORT(witnessValues) u32 witnessValues() { return key.variables; }
 
-// Bytes that the caller provides: for the prover, and for each thread beside its stack.
-EXPORT(proverSize) u32 proverSize() { return (sizeof(Prover) + 63) / 64 * 64 + Prover::memory(key); }
-EXPORT(threadSize) u32 threadSize() { return Prover::threadMemory(key); }
+// The bytes that start() needs at `memory`.
+EXPORT(proverSize) u32 proverSize(u32 threads) { return (sizeof(Prover) + 63) / 64 * 64 + Prover::memory(key, threads); }
 
-EXPORT(start) Prover *start(void *memory, const Fr *witness, const u64 *random) {
+EXPORT(start) Prover *start(void *memory, Fr *witness, const u64 *random) {
   return new (memory) Prover(key, witness, random, (char *)memory + (sizeof(Prover) + 63) / 64 * 64);
 }
-EXPORT(work) void work(Prover *p, void *threadMemory) { p->work(threadMemory); }
+EXPORT(work) void work(Prover *p, u32 thread) { p->work(thread); }
 EXPORT(cancel) void cancel(Prover *p) { p->cancel(); }
 EXPORT(failed) int failed(Prover *p) { return p->failed(); }
 EXPORT(proof) const Proof *proof(Prover *p) { return &p->proof; }

@@ -87,7 +87,8 @@ template <class G> class WindowSum {
     Words w[4] = {};
     for (int i = 0; i < 4; i++) w[i][0] = a[i], w[i][1] = b[i];
     Lanes<PrimeQ> both = Lanes<PrimeQ>::of(w).centred();
-    x = both.get(0), y = (negate ? Lanes<PrimeQ>{} - both : both).get(1);
+    x = both.get(0), y = both.get(1);
+    for (double &limb : y.v) limb *= 1 - 2 * negate; // the sign is random, so a branch would be slow
     return b[0] | b[1] | b[2] | b[3];
   }
 
@@ -145,14 +146,12 @@ public:
     __builtin_memset(start, 0, sizeof(u32) * (buckets + 2));
     for (u32 i = 0; i < n; i++) {
       int d = windows.digit(scalars[i].v, w);
-      start[(d < 0 ? -d : d) + 1]++;
+      if (d) start[(d < 0 ? -d : d) + 1]++;
     }
-    start[1] = 0;
     for (int b = 1; b <= buckets; b++) start[b + 1] += start[b];
     for (u32 i = 0; i < n; i++) {
       int d = windows.digit(scalars[i].v, w);
-      if (d > 0) order[start[d]++] = i;
-      if (d < 0) order[start[-d]++] = i | negative;
+      if (d) order[start[d < 0 ? -d : d]++] = i | (d & negative);
     }
     // Now start[b] is where bucket b ends.
     __builtin_memset(bucket, 0, buckets * sizeof(P));

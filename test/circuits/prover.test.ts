@@ -79,6 +79,12 @@ it('says that memory is short, not that the statement is false', async () => {
   expect(await answersWith('--wasm-max-mem-pages=100', [proveJob()])).toEqual([{ kind: 'no-memory' }]);
 });
 
+it('blinds all three points again for each proof', async () => {
+  const again = await prover.prove(circuit, statement);
+  for (const point of ['pi_a', 'pi_b', 'pi_c'] as const) expect(again[point]).not.toEqual(proof[point]);
+  expect(await prover.engine()).toBe('webassembly');
+});
+
 it('verifies, and not for any other public signal', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proof)).toBe(true);
   for (const index of statement.publicSignals.keys()) {

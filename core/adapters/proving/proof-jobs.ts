@@ -6,7 +6,7 @@
  */
 
 import type { ProofEngineName } from '../../proofs/proof.ts';
-import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
+import { keepHeapSmall, releaseGarbage } from '../system/small-heap.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { DamagedFileError, freeAtOnce, type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
 import { SnarkjsProver, verifyingKeyOf, verifyProof } from './snarkjs-prover.ts';
@@ -52,6 +52,10 @@ export class ProofJobs {
   #fast: ProofEngine | null | undefined;
   #lastEngine: ProofEngineName | undefined;
   #verifyingKey: { readonly sha256: string; readonly key: unknown } | undefined;
+
+  constructor() {
+    keepHeapSmall();
+  }
 
   /** @throws the signal's reason */
   async perform(job: ProofJob, signal: AbortSignal): Promise<ProofAnswer> {
@@ -117,9 +121,11 @@ export class ProofJobs {
     const limit = new AwakeLimit(PROOF_SECONDS_MAX);
     try {
       await engine.load(provingKey);
+      if (this.#verifyingKey?.sha256 !== provingKey.sha256) {
+        this.#verifyingKey = { sha256: provingKey.sha256, key: await verifyingKeyOf(provingKey.path) };
+        releaseGarbage();
+      }
       const proof = await engine.prove(witness, AbortSignal.any([signal, limit.signal]));
-      if (this.#verifyingKey?.sha256 !== provingKey.sha256)
-        this.#verifyingKey = { sha256: provingKey.sha256, key: parseVerifyingKey(await verifyingKeyOf(provingKey.path)) };
       if (!(await verifyProof(this.#verifyingKey.key, publicSignals, proof))) throw new Error('the proof does not verify');
       this.#lastEngine = engine.name;
       return proof;

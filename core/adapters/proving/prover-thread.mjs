@@ -8,8 +8,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 const { module, memory } = workerData;
 const exports = /** @type {import('./wasm-prover.ts').ProverModule} */ (new WebAssembly.Instance(module, { env: { memory } }).exports);
 
-parentPort?.on('message', (/** @type {import('./wasm-prover.ts').ThreadWork} */ { prover, stack }) => {
+parentPort?.on('message', (/** @type {import('./wasm-prover.ts').ThreadWork} */ { prover, thread, stack }) => {
   exports.__stack_pointer.value = stack;
-  exports.work(prover, stack);
+  exports.work(prover, thread);
   parentPort?.postMessage(null);
 });

@@ -193,7 +193,7 @@ function filesDamaged(circuit: string, reason: string): AppError<'PROOF_FILES_DA
 
 function memoryShort(): AppError<'PROOF_MEMORY_SHORT'> {
   return new AppError('PROOF_MEMORY_SHORT', {
-    what: 'This computer does not have enough free memory for a proof, which needs about 300 MB.',
+    what: 'This computer does not have enough free memory for a proof, which needs about 250 MB.',
     consequence: 'This proof was not made; proofs made before are kept.',
     remedy: 'Close other programs, then prove again.',
   });

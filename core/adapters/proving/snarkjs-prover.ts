@@ -3,7 +3,7 @@
  * threads, so it runs in the prover's own process.
  */
 import { buildBn128 } from 'ffjavascript';
-import { groth16, zKey } from 'snarkjs';
+import type { groth16, zKey } from 'snarkjs';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { type ProofEngine, readArtifact } from './proof-engine.ts';
 
@@ -27,6 +27,7 @@ export class SnarkjsProver implements ProofEngine {
    * engine.
    */
   async prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
+    const prove = await snarkjsFunction<typeof groth16.prove>('groth16_prove');
     signal.throwIfAborted();
     // Verifying leaves an engine without threads, which would prove slowly and could not be cancelled.
     shared.curve_bn128 = null;
@@ -35,7 +36,7 @@ export class SnarkjsProver implements ProofEngine {
     const onAbort = (): void => void engine.terminate().then(() => ended.reject(signal.reason), ended.reject);
     signal.addEventListener('abort', onAbort, { once: true });
     try {
-      const proving = groth16.prove({ type: 'mem', data: this.#key?.bytes as Uint8Array }, { type: 'mem', data: witness });
+      const proving = prove({ type: 'mem', data: this.#key?.bytes as Uint8Array }, { type: 'mem', data: witness });
       return (await Promise.race([proving, ended.promise])).proof;
     } finally {
       signal.removeEventListener('abort', onAbort);
@@ -51,16 +52,21 @@ export class SnarkjsProver implements ProofEngine {
 /** Whether a proof shows these public signals. @throws Error when it is malformed, for example when a point is not on the curve */
 export async function verifyProof(verifyingKey: unknown, publicSignals: readonly string[], proof: unknown): Promise<boolean> {
   await withoutThreads();
-  return groth16.verify(verifyingKey, publicSignals, proof);
+  return (await snarkjsFunction<typeof groth16.verify>('groth16_verify'))(verifyingKey, publicSignals, proof);
 }
 
 /** The verifying key that belongs to a proving key. */
 export async function verifyingKeyOf(provingKey: string): Promise<unknown> {
   await withoutThreads();
-  return zKey.exportVerificationKey(provingKey);
+  return (await snarkjsFunction<typeof zKey.exportVerificationKey>('zkey_export_verificationkey'))(provingKey);
 }
 
 /** Verifying needs no threads, which take memory and time to start. */
 async function withoutThreads(): Promise<void> {
   shared.curve_bn128 ??= await buildBn128(true);
+}
+
+/** Loads one function. The package's entry point would load all proof systems and ceremonies into memory. */
+async function snarkjsFunction<Signature>(file: string): Promise<Signature> {
+  return (await import(new URL(`src/${file}.js`, import.meta.resolve('snarkjs')).href)).default;
 }

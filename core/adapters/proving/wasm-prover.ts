@@ -4,13 +4,15 @@
  *
  * Invariant: the witness and all that was computed from it are wiped when a proof ends, whatever its end.
  */
-import { createHash, randomFillSync } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
+
+import { randomFillSync } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
-import { DamagedFileError, type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
+import { aligned, type KeyFunctions, loadKey } from './key-loader.ts';
+import { type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
 
 const moduleFile = new URL('../../../circuits/groth16/prover.wasm', import.meta.url);
 const PAGE_BYTES = 65_536;
@@ -19,7 +21,6 @@ const PAGES_MAX = 65_536;
 /** As in circuits/groth16/build.ts. */
 const STACK_BYTES = 262_144;
 const THREADS_MAX = 16;
-const READ_BYTES = 1 << 22;
 /** Two blinding numbers, 64 bytes each. */
 const RANDOM_BYTES = 128;
 const FIELD_BYTES = 32;
@@ -27,17 +28,14 @@ const FIELD_BYTES = 32;
 const CANCEL_MS = 10_000;
 
 /** The module's functions; addresses and sizes are bytes of the memory. */
-interface ProverModule {
+interface ProverModule extends KeyFunctions {
   readonly __stack_pointer: { value: number };
   readonly __heap_base: { readonly value: number };
   usable(): number;
-  scratchSize(bytes: number): number;
-  open(key: number, bytes: number): number;
   witnessValues(): number;
-  proverSize(): number;
-  threadSize(): number;
+  proverSize(threads: number): number;
   start(prover: number, witness: number, random: number): void;
-  work(prover: number, scratch: number): void;
+  work(prover: number, thread: number): void;
   cancel(prover: number): void;
   failed(prover: number): number;
   proof(prover: number): number;
@@ -52,7 +50,8 @@ interface ThreadData {
 /** What a thread is asked to take part in; it answers when its part is done. */
 interface ThreadWork {
   readonly prover: number;
-  /** Where its stack begins and grows down from; the thread's room to compute in follows above. */
+  readonly thread: number;
+  /** The top of the thread's stack, which grows down. */
   readonly stack: number;
 }
 
@@ -110,22 +109,18 @@ class WasmProver implements ProofEngine {
     });
   }
 
-  async load({ path, sha256 }: ArtifactFile): Promise<void> {
+  async load(provingKey: ArtifactFile): Promise<void> {
+    const { sha256 } = provingKey;
     if (this.#layout?.sha256 === sha256) return;
     this.#layout = undefined;
     const key = aligned(this.#exports.__heap_base.value);
-    const fileBytes = this.#read(path, key, sha256);
-    this.#reserve(key + fileBytes + this.#exports.scratchSize(fileBytes));
-    const keyBytes = this.#exports.open(key, fileBytes);
-    if (keyBytes === 0) throw new Error('this prover does not take the proving key');
+    const random = aligned(loadKey(provingKey, this.#exports, (address, bytes) => this.#view(address, bytes), key));
     const values = this.#exports.witnessValues();
-    const random = aligned(key + keyBytes);
     const witness = random + RANDOM_BYTES;
     const prover = aligned(witness + values * FIELD_BYTES);
-    const threads = aligned(prover + this.#exports.proverSize());
-    const threadBytes = aligned(STACK_BYTES + this.#exports.threadSize());
-    const stacks = this.#threads.map((_, index) => threads + index * threadBytes + STACK_BYTES);
-    const end = threads + stacks.length * threadBytes;
+    const threads = aligned(prover + this.#exports.proverSize(this.#threads.length));
+    const stacks = this.#threads.map((_, index) => threads + (index + 1) * STACK_BYTES);
+    const end = threads + stacks.length * STACK_BYTES;
     this.#reserve(end);
     this.#layout = { sha256, values, random, witness, prover, stacks, end };
   }
@@ -143,14 +138,14 @@ class WasmProver implements ProofEngine {
     };
     let hanging: NodeJS.Timeout | undefined;
     try {
-      this.#view(layout.witness).set(values);
+      this.#view(layout.witness, values.length).set(values);
       this.#view(layout.random, RANDOM_BYTES).set(randomFillSync(new Uint8Array(RANDOM_BYTES)));
       this.#exports.start(layout.prover, layout.witness, layout.random);
       signal.addEventListener('abort', cancel, { once: true });
       await new Promise<void>((resolve, reject) => {
         this.#proof = { left: this.#threads.length, resolve, reject };
         for (const [index, thread] of this.#threads.entries())
-          thread.postMessage({ prover: layout.prover, stack: layout.stacks[index] as number } satisfies ThreadWork);
+          thread.postMessage({ prover: layout.prover, thread: index, stack: layout.stacks[index] as number } satisfies ThreadWork);
       });
       signal.throwIfAborted();
       if (this.#exports.failed(layout.prover) !== 0) throw new Error('the proving key is damaged, or the witness is not one');
@@ -177,37 +172,14 @@ class WasmProver implements ProofEngine {
     this.#proof?.reject(reason);
   }
 
-  /** Reads the file to `address` and gives its length. @throws DamagedFileError */
-  #read(path: string, address: number, sha256: string): number {
-    const hash = createHash('sha256');
-    let bytes: number;
-    try {
-      const file = openSync(path, 'r');
-      try {
-        bytes = fstatSync(file).size;
-        this.#reserve(address + bytes);
-        for (let done = 0, count = 1; done < bytes && count > 0; done += count) {
-          const part = this.#view(address + done, Math.min(bytes - done, READ_BYTES));
-          count = readSync(file, part);
-          hash.update(part.subarray(0, count));
-        }
-      } finally {
-        closeSync(file);
-      }
-    } catch (error) {
-      throw error instanceof RangeError ? error : new DamagedFileError(path, error);
-    }
-    if (`0x${hash.digest('hex')}` !== sha256) throw new DamagedFileError(path);
-    return bytes;
-  }
-
   #reserve(end: number): void {
     const missing = end - this.#memory.buffer.byteLength;
     if (missing > 0) this.#memory.grow(Math.ceil(missing / PAGE_BYTES));
   }
 
-  #view(address: number, bytes?: number): Uint8Array {
-    return new Uint8Array(this.#memory.buffer, address, bytes);
+  #view(address: number, bytes: number): Buffer {
+    this.#reserve(address + bytes);
+    return Buffer.from(this.#memory.buffer, address, bytes);
   }
 
   /** The proof's points: plain numbers of 32 bytes, the lowest byte first. */
@@ -227,8 +199,4 @@ class WasmProver implements ProofEngine {
       curve: 'bn128',
     };
   }
-}
-
-function aligned(address: number): number {
-  return Math.ceil(address / 64) * 64;
 }

@@ -1,6 +1,8 @@
 /** Computes witnesses with a circuit's own program (circuit.wasm). The last program stays ready, because compiling it takes as long as two witnesses. */
+
 import { setFlagsFromString } from 'node:v8';
 import { WitnessCalculatorBuilder } from 'circom_runtime';
+import { releaseGarbage } from '../system/small-heap.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { freeAtOnce, readArtifact } from './proof-engine.ts';
 
@@ -25,6 +27,7 @@ export class WitnessCalculator {
   async calculate(inputs: unknown, program: ArtifactFile): Promise<Uint8Array> {
     if (this.#loaded?.sha256 !== program.sha256) {
       this.#loaded = undefined;
+      releaseGarbage();
       this.#loaded = await load(program);
     }
     const { calculator, failure } = this.#loaded;

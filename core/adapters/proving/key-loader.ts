@@ -1,0 +1,125 @@
+/** Loads a proving key (.zkey) into the fast prover's memory. It packs the matrices while reading, so the whole file is never in memory. */
+import { createHash } from 'node:crypto';
+import { closeSync, openSync, readSync } from 'node:fs';
+import type { ArtifactFile } from './built-artifacts.ts';
+import { DamagedFileError } from './proof-engine.ts';
+
+const MAGIC = 'zkey\x01\0\0\0';
+const HEAD_BYTES = 12;
+const MATRICES_SECTION = 4;
+/** The points of B in G1, which this prover does not need. */
+const UNUSED_SECTION = 6;
+const ENTRY_BYTES = 44;
+const ENTRIES_PER_READ = 4096;
+const BUFFER_BYTES = ENTRIES_PER_READ * ENTRY_BYTES;
+
+/** The functions of circuits/groth16/proving-key.h. A result of 0 means that the key is invalid. */
+export interface KeyFunctions {
+  clearKey(): void;
+  addSection(type: number, address: number, bytes: number): number;
+  entriesSize(count: number): number;
+  addEntries(from: number, count: number, to: number): number;
+  finishKey(): number;
+}
+
+/** Returns a range of the module's memory, which grows if needed. @throws RangeError when memory is short */
+type MemoryRange = (address: number, bytes: number) => Buffer;
+
+/** Rounds an address up to a cache line. */
+export function aligned(address: number): number {
+  return Math.ceil(address / 64) * 64;
+}
+
+/** Loads the key at `address` and returns its end. @throws DamagedFileError; Error if the file is intact but not a usable key */
+export function loadKey(file: ArtifactFile, key: KeyFunctions, range: MemoryRange, address: number): number {
+  const reader = new HashingReader(file);
+  try {
+    const end = readSections(reader, key, range, address);
+    reader.skip(reader.left);
+    reader.checkHash();
+    if (end === undefined) throw new Error('this prover does not take the proving key');
+    return end;
+  } finally {
+    reader.close();
+  }
+}
+
+function readSections(reader: HashingReader, key: KeyFunctions, range: MemoryRange, buffer: number): number | undefined {
+  const read = (bytes: number): Buffer => reader.fill(range(buffer, bytes));
+  key.clearKey();
+  if (read(HEAD_BYTES).toString('latin1', 0, MAGIC.length) !== MAGIC) return undefined;
+  let end = buffer + BUFFER_BYTES;
+  while (reader.left >= HEAD_BYTES) {
+    const head = read(HEAD_BYTES);
+    const [type, bytes] = [head.readUInt32LE(0), Number(head.readBigUInt64LE(4))];
+    if (bytes > reader.left) return undefined;
+    if (type === UNUSED_SECTION) {
+      reader.skip(bytes);
+      continue;
+    }
+    end = aligned(end);
+    if (type !== MATRICES_SECTION) {
+      reader.fill(range(end, bytes));
+      if (key.addSection(type, end, bytes) === 0) return undefined;
+      end += bytes;
+      continue;
+    }
+    const entries = read(4).readUInt32LE(0);
+    if (bytes !== 4 + entries * ENTRY_BYTES) return undefined;
+    for (let done = 0; done < entries; done += ENTRIES_PER_READ) {
+      const count = Math.min(entries - done, ENTRIES_PER_READ);
+      read(count * ENTRY_BYTES);
+      end = key.addEntries(buffer, count, range(end, key.entriesSize(count)).byteOffset);
+      if (end === 0) return undefined;
+    }
+  }
+  return key.finishKey() === 0 ? undefined : end;
+}
+
+/** Reads a file from start to end and hashes it. Every failure is a DamagedFileError. */
+class HashingReader {
+  /** The bytes that are still expected. */
+  left: number;
+  readonly #file: ArtifactFile;
+  readonly #hash = createHash('sha256');
+  #descriptor: number | undefined;
+
+  constructor(file: ArtifactFile) {
+    this.#file = file;
+    this.left = file.bytes;
+  }
+
+  fill(target: Buffer): Buffer {
+    for (let done = 0; done < target.length; ) {
+      const count = this.#read(target.subarray(done));
+      if (count === 0) throw new DamagedFileError(this.#file.path);
+      done += count;
+    }
+    this.#hash.update(target);
+    this.left -= target.length;
+    return target;
+  }
+
+  skip(bytes: number): void {
+    const buffer = Buffer.alloc(BUFFER_BYTES);
+    for (let left = bytes; left > 0; left -= BUFFER_BYTES) this.fill(buffer.subarray(0, left));
+  }
+
+  checkHash(): void {
+    const isLonger = this.#read(Buffer.alloc(1)) > 0;
+    if (isLonger || `0x${this.#hash.digest('hex')}` !== this.#file.sha256) throw new DamagedFileError(this.#file.path);
+  }
+
+  close(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+  }
+
+  #read(target: Buffer): number {
+    try {
+      this.#descriptor ??= openSync(this.#file.path, 'r');
+      return readSync(this.#descriptor, target);
+    } catch (error) {
+      throw new DamagedFileError(this.#file.path, error);
+    }
+  }
+}
