@@ -1,4 +1,5 @@
 /** A table in a folder of its own: the cells, the file that it came from, and a description. Written to the end before the folder gets its place. */
+
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, rm, stat } from 'node:fs/promises';
@@ -8,6 +9,7 @@ import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TableFacts, TableRoom } from '../../dataset/import/filled-table.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
+import { cancellable } from '../import/scratch-file.ts';
 import { flushFolder, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { textFile } from '../system/text-file.ts';
@@ -60,7 +62,7 @@ export async function writeTableFolder(
   await rm(folder, { recursive: true, force: true });
   try {
     await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
-    const { columns, rows, key } = await writeCells(folder, fill);
+    const { columns, rows, key } = await writeCells(folder, ({ put, scratch }) => fill({ put, scratch: cancellable(scratch, signal) }));
     const document = { columns: [...columns], rows, key, original: await writeOriginal(folder, original, signal), seed: null };
     await describeFolder(folder, document);
     return document;

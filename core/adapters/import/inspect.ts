@@ -1,8 +1,9 @@
 /** Says what files hold, whatever their format. */
+
 import { isAppError } from '../../base/app-error.ts';
 import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.ts';
+import { withPoints } from '../../dataset/import/decimal-marks.ts';
 import type { NamedSource } from '../../dataset/import/joined-rows.ts';
-import { withPoints } from '../../dataset/import/layout.ts';
 import { readFiles } from '../../dataset/import/read-files.ts';
 import type { Reading } from '../../dataset/import/reading.ts';
 import { notForFormat, unreadable } from '../../dataset/import/refusals.ts';
@@ -13,12 +14,15 @@ import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import { type Inputs, inputFiles, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
 import { parquetRows } from './parquet-file.ts';
+import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
 import { workbookRows } from './workbook-file.ts';
 
 /** Several files are read as one. Errors: AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`. */
 export async function inspectTable(inputs: Inputs, options: TransferOptions = {}, answers: ReadingAnswers = {}): Promise<Reading> {
-  const reading = await withSources(inputs, options, answers, (files) => readFiles(files, answers));
+  const reading = await withSources(inputs, options, answers, (files) =>
+    readFiles(files, answers, (work) => withScratchFile(work, options.signal)),
+  );
   const isAsFound = reading.recipe.source.tables === undefined && [...placeAnswers, 'unitsLine'].every((name) => !(name in answers));
   return isAsFound ? reading : { ...reading, header: await readHeader(inputs, answers) };
 }

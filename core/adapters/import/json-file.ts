@@ -19,7 +19,10 @@ export function isJson(text: string): boolean {
 export async function jsonRows(file: TextFile): Promise<RowSource> {
   const place = placeOf(file.beginning);
   if (place === null) return columnRows(file);
-  const decisions = [...encodingDecisions(file), ...(place.path === '' ? [] : [say`The rows are the list "${place.path}".`])];
+  const decisions = [
+    ...encodingDecisions(file),
+    ...(place.path === '' ? [] : [say`The rows are the list "${place.path}". The rest of the file is left out.`]),
+  ];
   const eachRecord = async (visit: (cells: ReadonlyMap<string, string>, line: number) => void): Promise<void> => {
     const reader = new RecordReader(place.start, (text, line) => {
       for (const cells of parsed(() => rowsOfRecord(text, place.inner), line)) visit(cells, line);

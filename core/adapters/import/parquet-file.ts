@@ -117,7 +117,7 @@ function zonesOf({ key_value_metadata }: FileMetaData): ReadonlyMap<string, numb
 
 type ToText = (value: unknown) => string;
 
-function textOfValue({ type, converted_type, logical_type }: SchemaElement, offset: number): ToText {
+function textOfValue({ type, converted_type, logical_type, scale }: SchemaElement, offset: number): ToText {
   const isTime = logical_type?.type === 'TIMESTAMP' || converted_type?.startsWith('TIMESTAMP') || type === 'INT96';
   const isLocal = (logical_type?.type === 'TIMESTAMP' && !logical_type.isAdjustedToUTC) || type === 'INT96';
   return (value) => {
@@ -126,6 +126,14 @@ function textOfValue({ type, converted_type, logical_type }: SchemaElement, offs
       const nanos = ((value % BILLION) + BILLION) % BILLION;
       return isoTime({ seconds: Number((value - nanos) / BILLION), nanos: Number(nanos) }, isLocal ? null : offset);
     }
+    if (logical_type?.type === 'TIME') {
+      const nanos = Number(value) * { MILLIS: 1e6, MICROS: 1000, NANOS: 1 }[logical_type.unit];
+      return nanos >= 0 && nanos < 86_400e9
+        ? isoTime({ seconds: Math.floor(nanos / 1e9), nanos: nanos % 1e9 }, null).slice(11)
+        : String(value);
+    }
+    // The library scales a DECIMAL in floating point, which adds noise after 15 digits.
+    if (typeof value === 'number' && scale) return String(Number(value.toPrecision(15)));
     if (typeof value === 'number') return type === 'FLOAT' ? shortest(value) : String(value);
     if (typeof value === 'object') return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
     return String(value);

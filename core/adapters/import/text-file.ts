@@ -7,11 +7,12 @@ import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { intervalRows, isIntervalFile } from '../../dataset/import/interval-file.ts';
 import { labviewDelimiter, labviewRows } from '../../dataset/import/labview-file.ts';
-import { delimiterOf, rowsOf } from '../../dataset/import/layout.ts';
+import { delimiterOf, rowsOf, SAMPLE_ROWS } from '../../dataset/import/layout.ts';
 import { isLineProtocol, pointRows } from '../../dataset/import/line-protocol.ts';
-import { RecordSplitter } from '../../dataset/import/records.ts';
+import { ALIGNED, RecordSplitter } from '../../dataset/import/records.ts';
 import { noRows, notATable, otherEncoding, rowTooLong } from '../../dataset/import/refusals.ts';
 import type { RowSource } from '../../dataset/import/rows.ts';
+import { isSeabirdFile, seabirdRows } from '../../dataset/import/seabird-file.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
@@ -58,7 +59,7 @@ export async function openTextFile(file: SourceFile, told?: Encoding): Promise<T
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
-  const encoding = told ?? encodingOf(beginning, end, !isWhole);
+  const encoding = told ?? encodingOf(withoutPadding(beginning), end, !isWhole);
   const text = new TextDecoder(encoding).decode(beginning);
   // The first line of the end is a part of one.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
@@ -103,7 +104,10 @@ const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 export function delimitedRows(file: TextFile, { delimiter: told, range, headerLine, unitsLine }: ReadingAnswers): RowSource {
   const labview = labviewDelimiter(file.beginning);
   const hasPoints = told === undefined && isLineProtocol(file.beginning);
-  const delimiter = hasPoints ? WHOLE_LINES : (told ?? labview ?? delimiterOf(file.beginning));
+  // If the user names lines, the file is read as plain text.
+  const hasLines = (range ?? headerLine ?? unitsLine) !== undefined;
+  const isSeabird = told === undefined && !hasLines && isSeabirdFile(file.beginning);
+  const delimiter = hasPoints || isSeabird ? WHOLE_LINES : (told ?? labview ?? delimiterOf(file.beginning));
   const first = rowsOf(file.beginning, delimiter);
   const isCut = file.size > BEGINNING_BYTES;
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
@@ -111,6 +115,7 @@ export function delimitedRows(file: TextFile, { delimiter: told, range, headerLi
   const bare = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
   const source: RowSource = {
     delimiter,
+    ...(delimiter === ALIGNED ? { alignedLines: file.beginning.split(/\r\n?|\n/, SAMPLE_ROWS) } : {}),
     decisions: encodingDecisions(file),
     first: first.map(({ cells, line }) => ({ cells: bare(cells), line })),
     last: rowsOf(file.end, delimiter).map(({ cells, line }) => ({ cells: bare(cells), line })),
@@ -121,10 +126,16 @@ export function delimitedRows(file: TextFile, { delimiter: told, range, headerLi
     },
   };
   if (hasPoints) return pointRows(source);
-  // If the user names lines, the file is read as it stands.
-  if ((range ?? headerLine ?? unitsLine) !== undefined) return source;
+  if (isSeabird) return seabirdRows(source);
+  if (hasLines) return source;
   if (labview !== undefined) return labviewRows(source);
   return isIntervalFile(source.first) ? intervalRows(source) : source;
+}
+
+/** Loggers that reserve space on a memory card leave zero bytes after the last line. */
+function withoutPadding(bytes: Uint8Array): Uint8Array {
+  const last = bytes.findLastIndex((byte) => byte !== 0);
+  return bytes[last] === 0x0a ? bytes.subarray(0, last + 1) : bytes;
 }
 
 async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Array; end: Uint8Array; size: number }> {

@@ -3,7 +3,7 @@
  * unreadable. The bytes are not authenticated.
  */
 import { type Cipheriv, createCipheriv } from 'node:crypto';
-import { readSync, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { writeFailure } from './atomic-file.ts';
@@ -75,14 +75,6 @@ export class KeyedFile {
     let filled = 0;
     for (let read = -1; filled < bytes.length && read !== 0; filled += read)
       read = (await this.#file.read(bytes, filled, bytes.length - filled, position + filled)).bytesRead;
-    return this.#opened(bytes.subarray(0, filled), position);
-  }
-
-  readSync(position: number, length: number): Uint8Array {
-    const bytes = new Uint8Array(length);
-    let filled = 0;
-    for (let read = -1; filled < length && read !== 0; filled += read)
-      read = readSync(this.#file.fd, bytes, filled, length - filled, position + filled);
     return this.#opened(bytes.subarray(0, filled), position);
   }
 

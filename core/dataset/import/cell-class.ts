@@ -5,11 +5,11 @@ import { TimeScanner } from './times.ts';
 export type CellClass = 'empty' | 'number' | 'time' | 'text';
 
 const scanner = new TimeScanner();
-export const timeName = /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|(^|_)(ts|at)$|^(ts|t|dt)$|created|updated/i;
+export const timeName = /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|(^|_)(ts|at)$|^(ts|t|dt|utc|unix)$|created|updated/i;
 
 /** Texts that stand for "no value" in files of all kinds. */
 const marks = new Set(
-  'nan null none nil n/a na #n/a #n/v #na - -- --- . ? * nanstt nonemsg missing unknown unavailable undefined #div/0! #value! #ref! #num! #name? #null! \\n'.split(
+  'nan null none nil n/a na #n/a #n/v #nv #wert! -nan 1.#qnan -1.#ind #na - -- --- . ? * nanstt nonemsg missing unknown unavailable undefined #div/0! #value! #ref! #num! #name? #null! \\n'.split(
     ' ',
   ),
 );

@@ -11,7 +11,7 @@ import { toNumber } from './column-summary.ts';
 import { NumberReader, parseNumber } from './numbers.ts';
 import type { ColumnRecipe } from './reading.ts';
 import { ownText } from './records.ts';
-import type { Plan } from './rows.ts';
+import { markOf, type Plan } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 import type { TimeSummary } from './time-summary.ts';
 import type { Moment } from './times.ts';
@@ -44,7 +44,7 @@ export class ColumnCells {
   constructor(recipe: ColumnRecipe, plan: Plan) {
     this.recipe = recipe;
     this.#plan = plan;
-    this.#reader = new NumberReader(plan.mark);
+    this.#reader = new NumberReader(markOf(plan, recipe.position));
     const dates = recipe.kind === 'time' ? plan.dates.find(({ parts }) => parts[0]?.column === recipe.position) : undefined;
     this.#dates = dates === undefined ? null : new TimeReader(dates, plan.mark);
     this.#ends = endsOf(recipe);
@@ -66,7 +66,7 @@ export class ColumnCells {
         ? BigInt(integer)
         : this.#store({ digits: BigInt(reader.digits), exponent: -reader.decimals });
     }
-    const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, this.#plan.mark);
+    const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, markOf(this.#plan, this.recipe.position));
     const { stopgaps } = this.recipe;
     return number === null || (stopgaps.size > 0 && stopgaps.has(toNumber(number.value))) ? EMPTY : this.#store(number.value);
   }

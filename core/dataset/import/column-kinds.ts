@@ -7,7 +7,7 @@ import { columnNamed, legendOf } from './layout.ts';
 import type { ColumnRecipe, Pass } from './reading.ts';
 import type { Plan } from './rows.ts';
 import { sensorNames, unitName } from './series.ts';
-import { unitInLegend } from './units.ts';
+import { unitInLegend, unitMeant } from './units.ts';
 
 const ODD_TEXTS_MAX = 3;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
@@ -116,7 +116,7 @@ export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined,
     if (units.size > 1) for (const unit of units) values.units.add(unit);
     const [unit = column?.unit ?? null] = [...units, ...values.units];
     const settled = settleNumbers(name, values, unit, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
-    return { key, sensor, recipe: { ...settled, name, position, unit: settled.kind === 'number' ? unit : null } };
+    return { key, sensor, recipe: { ...settled, name, position, unit: settled.kind === 'number' ? unitMeant(unit, name) : null } };
   });
 }
 
@@ -143,7 +143,7 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
     layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
   // Of a long table, only the sensors are recorded.
   const settled = settleNumbers(name, column, unit, known, told, plan.series === null ? decisions : []);
-  return { ...base, ...settled, unit: settled.kind === 'number' ? unit : null };
+  return { ...base, ...settled, unit: settled.kind === 'number' ? unitMeant(unit, name) : null };
 }
 
 function explainText(name: string, { code, units, words: found }: ColumnSummary, words: ReadonlySet<string>, decisions: Said[]): void {
@@ -162,7 +162,8 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
     const isNext = /^(value|wert)$/i.test(changed[position + 1]?.name ?? '') && changed[position - 1]?.name !== changed[position + 1]?.name;
     const measured = changed.findLastIndex((column) => column.position < position + (isNext ? 2 : 0) && column.kind === 'number');
     const column = changed[measured];
-    if (column !== undefined && column.unit === null) changed[measured] = { ...column, unit: [...words.keys()][0] as string };
+    if (column !== undefined && column.unit === null)
+      changed[measured] = { ...column, unit: unitMeant([...words.keys()][0] as string, column.name) };
   }
   return changed;
 }

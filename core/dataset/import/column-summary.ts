@@ -15,8 +15,12 @@ export interface Word {
 /** Numbers that many programs write where there is no reading. */
 const stopgaps = new Set([
   -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
-  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 9.9e37, -9.9e37, 9.91e37, 99, 99.9, 99.99,
+  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
+  -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
+  -2_147_483_648, 4_294_967_295,
 ]);
+/** Instruments and NetCDF mark overflows and gaps with numbers of at least this size. */
+const OVERFLOW = 1e30;
 const WORDS_MAX = 100;
 const CACHE_MAX = 1000;
 const SPACE = 0x20;
@@ -108,6 +112,7 @@ export class ColumnSummary {
   }
 
   #isStopgap(value: number): boolean {
+    if (Math.abs(value) >= OVERFLOW) return this.stopgaps.size < WORDS_MAX || this.stopgaps.has(value);
     return ((value <= -99 || value >= 99) && stopgaps.has(value)) || (this.#told.size > 0 && this.#told.has(value));
   }
 

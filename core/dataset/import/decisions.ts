@@ -61,10 +61,17 @@ export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipp
   return titles.length === 0 ? [header, ...others] : [header, say`Rows above the header are left out: ${titles.length}.`, ...others];
 }
 
+export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout): Question[] {
+  if (!isHeaderGuessed || headerLine === null) return [];
+  const header = say`the header`;
+  const about = say`Line ${headerLine} ("${names.slice(0, 4).join(' ').trim()}") does not fit the rows below it. Is it the header or a row of data?`;
+  return [{ about, choices: [header, say`a row of data`], suggested: header, answers: [{}, { headerLine: 0 }] }];
+}
+
 export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated }: RowNotes): Sentence[] {
   const decisions: Sentence[] = [];
   if (footers[0] !== undefined) decisions.push(say`Rows below the table are left out: ${footers.length}, from line ${footers[0].line}.`);
-  if (between > 0) decisions.push(say`Headers and remarks between the rows are left out: ${between}.`);
+  if (between > 0) decisions.push(say`Headers, subtotals and remarks between the rows are left out: ${between}.`);
   if (undated > 0) decisions.push(say`Rows without a date take that of the row above: ${undated}.`);
   if (shortRows > 0) decisions.push(say`Rows with fewer cells than the table has columns: ${shortRows}. The other cells count as missing.`);
   if (firstMisdated !== null)
@@ -76,9 +83,18 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   const parts = time.parts.map(({ column }) => nameOf(plan.layout, column)).join(', ');
   decisions.push(say`The time of a row stands in: ${parts}.`);
   const [{ column, part }] = time.parts as [TimePlan['parts'][number]];
-  if (part === 'seconds since the start') decisions.push(say`The times count from ${isoTime(time.start, null)}.`);
+  if (part === 'days since 1900') decisions.push(say`The numbers in "${nameOf(plan.layout, column)}" are read as Excel dates.`);
+  if (part === 'seconds since the start' || time.start.seconds !== 0)
+    decisions.push(say`The times count from ${isoTime(time.start, null)}.`);
+  const second = plan.dates
+    .map((date) => date.parts[0]?.column ?? 0)
+    .find((other) => plan.series === null && other > column + time.parts.length && other < plan.layout.width - 1);
   if (plan.layout.names.lastIndexOf(nameOf(plan.layout, column)) > column && time.parts.length === 1)
     decisions.push(say`Another column is called "${parts}", too. If a second table begins there, choose the range of one.`);
+  else if (second !== undefined)
+    decisions.push(
+      say`The column "${nameOf(plan.layout, second)}" has times, too. If a second table begins there, choose the range of one.`,
+    );
   if (time.otherOrder !== null)
     questions.push({
       about: say`Is "${time.example}" written with the ${orders[time.order]} or the ${orders[time.otherOrder]}?`,
@@ -130,4 +146,10 @@ export function columnDecisions({ layout, series }: Plan): Sentence[] {
   }
   const isSplit = hasNames && names.at(-1) === '' && sample.every((cells) => /^\d+$/.test(cells[width - 1] ?? ''));
   return isSplit ? [say`The last column has no name. Check whether a decimal comma has split the numbers before it.`] : [];
+}
+
+export function markDecisions({ layout, columnMarks, time }: Plan): Sentence[] {
+  return [...columnMarks]
+    .filter(([column]) => !time?.parts.some((part) => part.column === column))
+    .map(([column, mark]) => say`The column "${nameOf(layout, column)}" is read with the decimal mark "${mark}".`);
 }

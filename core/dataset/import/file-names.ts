@@ -1,5 +1,5 @@
 /** How the names of files with data end. */
-export const dataEndings: readonly string[] = 'csv tsv txt dat lvm lp log json jsonl ndjson xlsx parquet'.split(' ');
+export const dataEndings: readonly string[] = 'csv tsv txt dat lvm cnv lp log json jsonl ndjson xlsx parquet'.split(' ');
 
 export function isNamedAsData(file: string): boolean {
   return dataEndings.some((ending) => file.toLowerCase().endsWith(`.${ending}`));

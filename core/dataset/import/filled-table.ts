@@ -6,8 +6,10 @@ import { type Column, EMPTY, type Table } from '../table/table.ts';
 import { ColumnCells, TimeCells } from './column-cells.ts';
 import type { Reading, Recipe } from './reading.ts';
 import { tooManyColumns, tooManyRows } from './refusals.ts';
+import { RowSorter } from './row-sorter.ts';
+import { eachRow } from './rows.ts';
+import { memoryScratch, type Scratch } from './scratch.ts';
 import { sensorOf } from './series.ts';
-import { eachRowInOrder, type Scratch } from './sorted-rows.ts';
 import type { Moment } from './times.ts';
 
 /** What the owner chooses. */
@@ -68,6 +70,12 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
   });
   blocks.end();
   return { columns: all.map((column) => column.describe()), rows: blocks.rows };
+}
+
+async function eachRowInOrder({ source, plan, times }: Recipe, scratch: Scratch, visit: RowSorter['add']): Promise<void> {
+  const sorter = times.isInOrder ? null : new RowSorter(scratch);
+  await eachRow(source, plan, (cells, _line, time) => (sorter === null ? visit(cells, time) : sorter.add(cells, time)));
+  await sorter?.drain(visit);
 }
 
 function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
@@ -155,15 +163,7 @@ class OpenBlocks {
 /** The table that a file holds, in memory: 8 bytes a number. Errors: those of {@link fillTable}. */
 export async function tableOf(reading: Reading, choices: TableChoices = {}): Promise<Table> {
   const blocks: (readonly Cells[])[] = [];
-  const pieces = new Map<number, Uint8Array>();
-  const scratch = {
-    size: 0,
-    append(bytes: Uint8Array) {
-      pieces.set(this.size, bytes);
-      this.size += bytes.length;
-    },
-    readSync: (position: number) => pieces.get(position) as Uint8Array,
-  };
+  const scratch = memoryScratch();
   const facts = await fillTable(reading, choices, { put: (block) => blocks.push(block.map((cells) => cells.slice())), scratch });
   const column = async function* <Block extends Cells>(position: number): AsyncGenerator<Block> {
     for (const block of blocks) yield block[position] as Block;

@@ -3,12 +3,13 @@
 import { isAppError } from '../../base/app-error.ts';
 import { english, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { layoutDecisions, nameOf, rowDecisions } from './decisions.ts';
+import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from './decisions.ts';
 import { legendOf } from './layout.ts';
 import { inFile, otherColumn, otherUnit } from './refusals.ts';
 import { eachRow, type Plan, planOf, type RowSource } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 import { isoTime } from './times.ts';
+import { zoneInTitles } from './titles.ts';
 import { unitInLegend } from './units.ts';
 
 /** A file and what it is called. */
@@ -30,6 +31,7 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   for (const file of files) parts.push(partOf(file, parts[0], answers));
   const [model] = parts as [Part, ...Part[]];
   const { layout } = model.plan;
+  const zones = new Set(parts.map(({ plan }) => zoneInTitles(plan.layout)?.name));
   const ordered = parts.map((part) => ({ part, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The files are read as one, in the order of their times: ${files.length}.`,
@@ -41,10 +43,11 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   const leftOut = new Map<Part, readonly Sentence[]>();
   return {
     ...model.source,
+    questions: [...(model.source.questions ?? []), ...layoutQuestions(layout)],
     get decisions() {
       return [...decisions, ...[...leftOut.values()].flat()];
     },
-    header: { names: layout.names, units: model.units, titles: isCounted(model.plan) ? [] : layout.titles },
+    header: { names: layout.names, units: model.units, titles: isCounted(model.plan) || zones.size > 1 ? [] : layout.titles },
     first: ordered.flatMap(({ part }) => {
       const arrange = arrangerOf(part);
       return part.plan.layout.sample.map((cells, row) => ({ line: row + 1, cells: arrange(cells) }));

@@ -23,6 +23,8 @@ export interface RecordPlace {
   readonly inner: readonly string[] | null;
 }
 
+/** The `split` format of pandas, with times as its index. */
+const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
 const QUOTE = '"';
 
 /** Told the text of each record and the line that it begins in. */
@@ -100,6 +102,7 @@ export class RecordReader {
 /** Finds the records by the beginning of a text; null if it has no list of objects or lists. */
 export function placeOf(text: string): RecordPlace | null {
   if (/^\s*\{[^\n]*\}\s*\n\s*\{/.test(text) || /^\s*\[[^\n]*\]\s*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
+  if (pandasSplit.test(text)) return null;
   const lists = listsIn(text).filter(({ first }) => first === '{' || first === '[');
   const longest = lists.toSorted((left, right) => right.elements - left.elements)[0];
   if (longest === undefined) return null;
@@ -147,7 +150,7 @@ export function columnLists(
   text: string,
 ): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly string[])[] } | null {
   const value = parseExactly(text);
-  const found = longestLists(value, null) ?? indexedLists(value);
+  const found = pandasSplit.test(text) ? splitLists(value) : (longestLists(value, null) ?? indexedLists(value));
   if (found === null) return null;
   const { lists, units } = found;
   const names = Object.keys(lists);
@@ -159,6 +162,13 @@ interface Lists {
   readonly lists: Readonly<Record<string, readonly Json[]>>;
   /** An object beside the lists that has the same names, such as `hourly_units`. */
   readonly units: Readonly<Record<string, Json>> | null;
+}
+
+function splitLists(value: Json): Lists | null {
+  const { columns, index, data } = value as Readonly<Record<string, Json>>;
+  if (!Array.isArray(columns) || !Array.isArray(index) || !Array.isArray(data)) return null;
+  const lists = columns.map((name, column) => [cellText(name), data.map((row) => row?.[column] ?? null)]);
+  return { lists: { [columns.includes('time') ? 'index time' : 'time']: index, ...Object.fromEntries(lists) }, units: null };
 }
 
 function longestLists(value: Json, units: Lists['units']): Lists | null {
@@ -183,7 +193,8 @@ function indexedLists(value: Json): Lists | null {
   );
   const isNumbered = (keys: readonly string[]) => keys.length > 0 && keys.every((key, place) => key === String(place));
   const keys = Object.keys(parts[0]?.[1] ?? {});
-  const isTimed = keys.length > 0 && keys.every((key) => /^\d{10,19}$|^\d{4}-\d\d-\d\d/.test(key));
+  const areTimes = (all: readonly string[]) => all.length > 0 && all.every((key) => /^\d{10,19}$|^\d{4}-\d\d-\d\d/.test(key));
+  const isTimed = areTimes(keys);
   if (isNumbered(keys) || isTimed)
     return {
       lists: {
@@ -192,9 +203,11 @@ function indexedLists(value: Json): Lists | null {
       },
       units: null,
     };
-  if (!isNumbered(parts.map(([name]) => name))) return null;
+  const index = parts.map(([name]) => name);
+  if (!isNumbered(index) && !areTimes(index)) return null;
   const names = new Set(parts.flatMap(([, cells]) => Object.keys(cells)));
-  return { lists: Object.fromEntries([...names].map((name) => [name, parts.map(([, cells]) => cells[name] ?? null)])), units: null };
+  const lists = Object.fromEntries([...names].map((name) => [name, parts.map(([, cells]) => cells[name] ?? null)]));
+  return { lists: areTimes(index) ? { time: index, ...lists } : lists, units: null };
 }
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };

@@ -5,7 +5,7 @@ import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
 import { noRows, secondTable } from './refusals.ts';
 import type { RowSource } from './rows.ts';
-import { startOf } from './start-time.ts';
+import { startOf } from './titles.ts';
 import { unitInCell, unitInName } from './units.ts';
 
 /** A greater X0 counts from 1904, not from the start. */

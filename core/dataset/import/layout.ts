@@ -1,13 +1,13 @@
 /** Finds the table in a file from its first and last rows: delimiter, titles, header, units and decimal mark. */
 
-import type { DecimalMark } from '../decimal.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { type CellClass, classOf } from './cell-class.ts';
 import { headerOf, namesOf, unitOf } from './header.ts';
-import { parseNumber } from './numbers.ts';
+import { isNumericHeader } from './numeric-header.ts';
 import { ALIGNED, RecordSplitter } from './records.ts';
 import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
+import { unitInName } from './units.ts';
 
 /** A row and the line that it begins in. */
 export interface Row {
@@ -24,6 +24,8 @@ export interface Layout {
   readonly hasNames: boolean;
   /** Null if no row is the header. */
   readonly headerLine: number | null;
+  /** The header consists of numbers, so it could also be a row of data. */
+  readonly isHeaderGuessed?: true;
   readonly unitsLine: number | null;
   /** The line of the first row of data. */
   readonly dataLine: number;
@@ -121,7 +123,8 @@ function bodyOf(rows: readonly Row[]): readonly Row[] {
  * Finds the table among the first rows of a file.
  * @throws AppError `DATASET_EMPTY`, `DATASET_ANSWER_UNFIT`
  */
-export function layoutOf({ first, last, delimiter }: RowSource, answers: ReadingAnswers): Layout {
+export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
+  const { first, last, delimiter, alignedLines } = source;
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
   const [toldNames, toldUnits] = [answers.headerLine, answers.unitsLine].map((line) => rowIn(rows, line));
   const below = rows.filter(({ line }) => line > Math.max(toldNames?.line ?? 0, toldUnits?.line ?? 0));
@@ -136,8 +139,13 @@ export function layoutOf({ first, last, delimiter }: RowSource, answers: Reading
     classes,
     toldNames,
   );
+  if (toldNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
+    return { ...layoutOf(source, { ...answers, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
   const header = toldUnits === undefined ? found : { ...found, units: toldUnits };
-  const names = namesOf(header, above, classes, delimiter);
+  // In aligned text, a single space may be part of a name.
+  const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
+  const words = namesOf(header, above, classes, delimiter);
+  const names = words.length > usualWidth && phrases?.length === usualWidth ? phrases : words;
   const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
   const headerLine = header.names?.line ?? null;
@@ -170,7 +178,7 @@ export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource
   return {
     width: names.length,
     names,
-    units,
+    units: names.map((name, column) => units[column] ?? unitInName(name)),
     hasNames: names.some((name) => name !== ''),
     headerLine: null,
     unitsLine: null,
@@ -256,43 +264,6 @@ function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly s
     else other++;
   }
   return { same, other };
-}
-
-/** Which mark stands before decimals; `open` names a cell such as `1,234` if nothing in the file settles it. */
-export function decimalMarkOf(
-  sample: readonly (readonly string[])[],
-  delimiter: string,
-): { readonly mark: DecimalMark; readonly open: string | null } {
-  const evidence = { '.': 0, ',': 0 };
-  let open: { readonly cell: string; readonly column: number } | null = null;
-  for (const cells of sample) {
-    for (const [column, cell] of cells.entries()) {
-      const marksInCell = cell.match(/[.,]/g);
-      if (marksInCell === null || !/^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u.test(cell)) continue;
-      const last = marksInCell.at(-1) as DecimalMark;
-      const other = last === '.' ? ',' : '.';
-      const asDecimal = parseNumber(cell, last) !== null;
-      const asGroups = parseNumber(cell, other) !== null;
-      if (asDecimal && !asGroups) evidence[last]++;
-      else if (asGroups && !asDecimal) evidence[other]++;
-      else if (asDecimal) open ??= { cell, column };
-    }
-  }
-  if (evidence['.'] + evidence[','] > 0) return { mark: evidence[','] > evidence['.'] ? ',' : '.', open: null };
-  if (open === null) return { mark: '.', open };
-  const { cell, column } = open;
-  // In quotes in a file of commas, `1,234` is above a thousand. So it is beside `987`, but `99,123` is not beside `100`.
-  const cells = sample.map((row) => row[column] ?? '');
-  const greatest = (pattern: RegExp) =>
-    cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
-  const isGrouped = delimiter === ',' ? cell.includes(',') : greatest(/^\d{1,3}$/) > 3 * greatest(/^\d+[.,]/);
-  return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
-}
-
-/** Formats with numbers of their own write a point. Only texts in them can have a decimal comma. */
-export function withPoints(source: RowSource): RowSource {
-  const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
-  return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
 }
 
 /** What a line such as `T = Temperature (in 0.1 °C)` above the header says of a column. */

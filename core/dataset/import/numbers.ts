@@ -57,7 +57,11 @@ const currency = /^([$€£¥]) ?(.*)$/u;
 export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | null {
   const direct = parseDecimal(text, mark);
   if (direct !== null) return { value: direct, unit: '' };
-  const plain = text.normalize('NFKC').replaceAll(/[−–]/g, '-').trim();
+  const plain = text
+    .normalize('NFKC')
+    .replaceAll(/[−–]/g, '-')
+    .trim()
+    .replace(/^([-+]) +(?=\d)/, '$1');
   const [, sign = '', amount = plain] = currency.exec(plain.replace(/^-([$€£¥])/u, '$1-')) ?? [];
   const match = grouped[mark].exec(amount);
   if (match === null) return null;

@@ -1,8 +1,10 @@
 /** What a person sees of a file before the import: its first rows and those that caused trouble, with what each cell counts as. */
+
 import { isMissingMark } from './cell-class.ts';
 import type { Row } from './layout.ts';
 import { parseNumber, plainDecimal } from './numbers.ts';
 import type { ColumnRecipe, Reading } from './reading.ts';
+import { markOf } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
 /** `odd`: a text among numbers, or something in place of a time. */
@@ -41,7 +43,7 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
       line,
       cells: columns.map((column) => {
         const text = (cells[column.position] ?? '').trim();
-        return { text, kind: kindOf(text, column, plan.mark, hasTime) };
+        return { text, kind: kindOf(text, column, markOf(plan, column.position), hasTime) };
       }),
     };
   };

@@ -1,26 +1,32 @@
 /** Reads one table of a file, or of several files as one. */
+
 import { isAppError } from '../../base/app-error.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { joinedRows, type NamedSource, named } from './joined-rows.ts';
 import { type Reading, readTable } from './reading.ts';
 import type { RowSource } from './rows.ts';
+import type { WithScratch } from './scratch.ts';
 import { oneTable, TableFinder, type TableLines, tablesIn } from './tables.ts';
 
 /** Errors: those of `readTable`, `oneTable` and `joinedRows`. */
-export async function readFiles(files: readonly [NamedSource, ...NamedSource[]], answers: ReadingAnswers): Promise<Reading> {
-  if (files.length === 1) return readFile(files[0].source, answers);
+export async function readFiles(
+  files: readonly [NamedSource, ...NamedSource[]],
+  answers: ReadingAnswers,
+  withScratch: WithScratch,
+): Promise<Reading> {
+  if (files.length === 1) return readFile(files[0].source, answers, withScratch);
   const parts: NamedSource[] = [];
   for (const { name, source } of files)
     parts.push({ name, source: await named(name, async () => oneTable(source, await tablesIn(source), answers)) });
   // The joined rows have the times of a clock.
   const { start: _, ...others } = answers;
-  return readTable(joinedRows(parts, answers), others);
+  return readTable(joinedRows(parts, answers), others, withScratch);
 }
 
 /** Most files hold one table, so others are looked for while the file is read as one. */
-async function readFile(source: RowSource, answers: ReadingAnswers): Promise<Reading> {
+async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)
-    return readTable(await oneTable(source, await tablesIn(source), answers), answers);
+    return readTable(await oneTable(source, await tablesIn(source), answers), answers, withScratch);
   let tables: readonly TableLines[] | undefined;
   const rows: RowSource['rows'] = async (sink) => {
     if (tables !== undefined) return source.rows(sink);
@@ -32,12 +38,12 @@ async function readFile(source: RowSource, answers: ReadingAnswers): Promise<Rea
     tables = finder.tables;
   };
   try {
-    const reading = await readTable({ ...source, rows }, answers);
+    const reading = await readTable({ ...source, rows }, answers, withScratch);
     if (tables === undefined || tables.length < 2) return reading;
   } catch (error) {
     if (!isAppError(error)) throw error;
     tables ??= await tablesIn(source);
     if (tables.length < 2) throw error;
   }
-  return readTable(await oneTable(source, tables, answers), answers);
+  return readTable(await oneTable(source, tables, answers), answers, withScratch);
 }

@@ -12,6 +12,8 @@ import {
   describeClock,
   describeTime,
   layoutDecisions,
+  layoutQuestions,
+  markDecisions,
   nameOf,
   numberQuestion,
   type Question,
@@ -20,12 +22,15 @@ import {
 } from './decisions.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './numbers.ts';
 import { ownText } from './records.ts';
-import { eachRow, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows.ts';
+import { RowSorter } from './row-sorter.ts';
+import { eachRow, markOf, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows.ts';
+import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
 import { sensorOf } from './series.ts';
 import type { Sketch } from './sketch.ts';
 import { TimeReader } from './time-reader.ts';
 import { type TimeOrder, TimeSummary } from './time-summary.ts';
 import { isoOffset, isoTime } from './times.ts';
+import { missingInTitles } from './titles.ts';
 
 export interface ColumnReading {
   readonly name: string;
@@ -82,8 +87,6 @@ export interface Recipe {
   readonly times: TimeSummary;
   /** The zone in which the times were written; null for UTC, and if it is not known. */
   readonly zone: string | null;
-  /** Whether the rows stand in the order of their times, and those without a time last. */
-  readonly isInOrder: boolean;
 }
 
 export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kind'> {
@@ -102,7 +105,11 @@ const TROUBLES_MAX = 20;
 const SERIES_MAX = 10_000;
 
 /** Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and what the source throws. */
-export async function readTable(source: RowSource, answers: ReadingAnswers = {}): Promise<Reading> {
+export async function readTable(
+  source: RowSource,
+  answers: ReadingAnswers = {},
+  withScratch: WithScratch = (work) => work(memoryScratch()),
+): Promise<Reading> {
   const { repeatedHour } = answers;
   let plan = planOf(source, answers);
   let pass = await readRows(source, plan, answers);
@@ -117,6 +124,7 @@ export async function readTable(source: RowSource, answers: ReadingAnswers = {})
     plan = { ...plan, singleHours: new Map([...single].map((hour) => [hour, repeatedHour])) };
     pass = await readRows(source, plan, answers);
   }
+  if (pass.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, plan, pass, scratch));
   return readingOf(source, plan, pass, answers);
 }
 
@@ -144,6 +152,8 @@ export interface Pass {
   readonly times: TimeSummary;
   /** Minutes east of UTC, or null if neither the file nor its cells name a zone. */
   readonly offset: number | null;
+  /** Some times name a zone and others do not. */
+  readonly isPartlyZoned: boolean;
   /** Of the other columns of dates: null if a cell is none. */
   readonly dates: ReadonlyMap<number, TimeSummary | null>;
   readonly series: ReadonlyMap<string, SeriesSummary>;
@@ -158,9 +168,13 @@ interface SeriesSummary {
 }
 
 async function readRows(source: RowSource, plan: Plan, { missing = [] }: ReadingAnswers): Promise<Pass> {
-  const told = new Set(missing.flatMap((text) => (parseNumber(text, '.') ?? parseNumber(text, ','))?.value ?? []).map(toNumber));
+  const told = new Set(
+    [...missing, ...missingInTitles(plan.layout)]
+      .flatMap((text) => (parseNumber(text, '.') ?? parseNumber(text, ','))?.value ?? [])
+      .map(toNumber),
+  );
   const { layout, mark, series: seriesColumns } = plan;
-  const columns = Array.from({ length: layout.width }, () => new ColumnSummary(mark, told));
+  const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), told));
   // All that is asked of these is how many cells are missing.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
@@ -186,7 +200,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
       else if (found === 'other') dates.set(position, null);
     }
     if (seriesColumns === null) return;
-    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), mark, told);
+    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), markOf(plan, seriesColumns.value), told);
     if (sensor === null) return;
     sensor.rows++;
     const unit = seriesColumns.unit < 0 ? '' : (cells[seriesColumns.unit] ?? '').trim();
@@ -195,7 +209,16 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
     if (time !== null) sensor.times.add(time.seconds, time.nanos);
   });
   // Times with different offsets are said in UTC.
-  return { rows, notes, columns, times, dates, series, offset: offsets.size > 1 ? 0 : (lastOffset ?? null) };
+  return {
+    rows,
+    notes,
+    columns,
+    times,
+    dates,
+    series,
+    offset: offsets.size > 1 ? 0 : (lastOffset ?? null),
+    isPartlyZoned: offsets.size > 1 && offsets.has(null),
+  };
 }
 
 function seriesNamed(
@@ -211,25 +234,37 @@ function seriesNamed(
   return begun;
 }
 
-/** Finds repeated times and the longest gap. Only unsorted tables need this, because it takes memory for every row. */
-async function compareUnsorted(source: RowSource, plan: Plan, times: TimeSummary): Promise<void> {
-  const all = new Float64Array(times.count);
-  let next = 0;
-  await eachRow(source, plan, (_cells, _line, time) => {
-    if (time !== null) all[next++] = time.seconds * 1e6 + Math.floor(time.nanos / 1000);
+/** Sorts the times of an unsorted table to count its duplicates and find its longest gap. */
+async function compareUnsorted(source: RowSource, plan: Plan, { times, series }: Pass, scratch: Scratch): Promise<void> {
+  const sorter = new RowSorter(scratch);
+  const none: readonly string[] = [];
+  // Shared lists avoid holding on to the pieces of the file that the cells come from.
+  const keys = new Map([...series.keys()].map((key) => [key, [key]]));
+  await eachRow(source, plan, (cells, _line, time) => {
+    if (time !== null) sorter.add((plan.series && keys.get(sensorOf(cells, plan.series))) ?? none, time);
   });
-  times.compareAll(all);
+  await sorter.drain(([sensor], time) => {
+    if (time === null) return;
+    times.addSorted(time);
+    if (sensor !== undefined) series.get(sensor)?.times.addSorted(time);
+  });
 }
 
-async function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAnswers): Promise<Reading> {
+function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAnswers): Reading {
   const known = knownOf(plan, pass, answers);
   const { words, readings } = known;
   const { layout } = plan;
   const { settledBy } = pass.notes;
   const time = plan.time === null || settledBy === null ? plan.time : { ...plan.time, otherOrder: null, example: settledBy };
   const { times, offset } = pass;
-  const decisions: Said[] = [...source.decisions, ...layoutDecisions(layout), ...rowDecisions(pass.notes), ...columnDecisions(plan)];
-  const questions = [...(source.questions ?? [])];
+  const decisions: Said[] = [
+    ...source.decisions,
+    ...layoutDecisions(layout),
+    ...rowDecisions(pass.notes),
+    ...columnDecisions(plan),
+    ...markDecisions(plan),
+  ];
+  const questions = [...(source.questions ?? []), ...layoutQuestions(layout)];
   const recipes = withUnitColumns(
     pass.columns.map((column, position) => settle(plan, pass, column, position, known, decisions)),
     pass.columns,
@@ -247,11 +282,7 @@ async function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: Rea
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);
   if (hasTime && plan.zone !== null && pass.notes.clock?.isUsed) describeClock(plan, plan.zone, pass.notes.clock, decisions, questions);
-  const { order, stepsBack, hoursBack } = times;
-  if (offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < times.count + 1000)
-    decisions.push(say`The times go back by up to an hour: ${stepsBack}. Perhaps the clock left summer time.`);
-  if (times.order === 'unsorted') await compareUnsorted(source, plan, times);
-  if (series.length === 0 && times.repeated > 0) decisions.push(say`Rows with the time of an earlier row are kept: ${times.repeated}.`);
+  if (hasTime) decisions.push(...timeWarnings(pass));
   return {
     rows: pass.rows,
     header: layout.names,
@@ -274,9 +305,20 @@ async function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: Rea
       series: new Map(series.map(({ key, recipe }) => [key, recipe])),
       zone: zoneOf(plan, offset),
       times,
-      isInOrder: times.isInOrder,
     },
   };
+}
+
+function timeWarnings({ rows, notes, times, offset, series, isPartlyZoned }: Pass): readonly Said[] {
+  const warnings: Said[] = [];
+  const { order, stepsBack, hoursBack, count, repeated } = times;
+  const empty = rows - count - notes.misdated;
+  if (empty > 0) warnings.push(say`Rows with an empty time are kept: ${empty}.`);
+  if (isPartlyZoned) warnings.push(say`Only some times name a zone. The others are read as UTC.`);
+  if (offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < count + 1000)
+    warnings.push(say`The times go back by up to an hour: ${stepsBack}. Perhaps the clock left summer time.`);
+  if (series.size === 0 && repeated > 0) warnings.push(say`Rows with the time of an earlier row are kept: ${repeated}.`);
+  return warnings;
 }
 
 function zoneOf({ zone }: Plan, offset: number | null): string | null {

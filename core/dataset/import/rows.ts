@@ -3,15 +3,18 @@
 import type { Said } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
 import type { ReadingAnswers } from './answers.ts';
+import { columnMarksOf, decimalMarkOf } from './decimal-marks.ts';
 import type { Question } from './decisions.ts';
-import { decimalMarkOf, isTotal, type Layout, layoutOf, namedLayout, type Row } from './layout.ts';
+import { isTotal, type Layout, layoutOf, namedLayout, type Row } from './layout.ts';
 import { ALIGNED, type RowSink } from './records.ts';
 import { noRows, otherWidth, secondTable } from './refusals.ts';
 import { type SeriesColumns, sensorOf, seriesOf } from './series.ts';
+import { sumTest } from './sum-row.ts';
 import type { TableLines } from './tables.ts';
 import { datesBeside, type TimePlan, timePlanOf } from './time-columns.ts';
 import { TimeReader } from './time-reader.ts';
 import type { DateOrder } from './times.ts';
+import { zoneInTitles } from './titles.ts';
 import { type RepeatedHour, ZoneClock } from './zone-clock.ts';
 import { Zone } from './zones.ts';
 
@@ -29,6 +32,8 @@ export interface RowSource {
   readonly decimals?: ReturnType<typeof decimalMarkOf>;
   /** Names and units of the columns, if the format has them apart from the rows. */
   readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
+  /** The first lines of a text whose columns are aligned with spaces. */
+  readonly alignedLines?: readonly string[];
   /** Rows of the beginning and the end. */
   readonly first: readonly Row[];
   readonly last: readonly Row[];
@@ -39,6 +44,8 @@ export interface RowSource {
 export interface Plan {
   readonly layout: Layout;
   readonly mark: DecimalMark;
+  /** The columns that use another decimal mark than the rest of the file. */
+  readonly columnMarks: ReadonlyMap<number, DecimalMark>;
   /** A cell such as `1,234` if nothing settles what it is. */
   readonly openNumber: string | null;
   readonly time: TimePlan | null;
@@ -92,13 +99,18 @@ export function planOf(source: RowSource, answers: ReadingAnswers): Plan {
   return {
     layout,
     mark,
+    columnMarks: columnMarksOf(layout, mark),
     openNumber: answers.decimalMark === undefined ? found.open : null,
     time,
     dates: answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered),
     series: seriesOf(layout, time, answers),
-    zone: answers.zone === undefined ? null : Zone.named(answers.zone),
+    zone: answers.zone === undefined ? zoneInTitles(layout) : Zone.named(answers.zone),
     singleHours: new Map(),
   };
+}
+
+export function markOf({ mark, columnMarks }: Plan, column: number): DecimalMark {
+  return columnMarks.get(column) ?? mark;
 }
 
 /** The order that a date may have as well. */
@@ -131,7 +143,11 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
     // Titles and units come again with their header.
     const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
-      if (isHeader(cells, layout) || isComment(cells) || (hasHeader && reader.read(cells) !== 'time')) {
+      if (
+        isHeader(cells, layout) ||
+        isComment(cells) ||
+        (reader !== null && (hasHeader || isTotal(cells)) && reader.read(cells) !== 'time')
+      ) {
         notes.between++;
         continue;
       }
@@ -150,9 +166,11 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
       tell(cells, line, found === 'time');
     }
   };
+  const isSum = sumTest(plan);
+  const isNoData = (cells: readonly string[]) => isTotal(cells) || isComment(cells) || isHeader(cells, layout) || isSum(cells);
   await eachFilledRow(source, plan, notes, (cells, line) => {
     const found = reader?.read(cells) ?? 'empty';
-    if (found === 'other' || cells.length !== layout.width || (found === 'empty' && (isTotal(cells) || isComment(cells)))) {
+    if (found === 'other' || cells.length !== layout.width || (found === 'empty' && isNoData(cells))) {
       held.push({ cells, line });
       if (held.length > HELD_ROWS_MAX) release();
       return;

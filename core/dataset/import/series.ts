@@ -16,12 +16,12 @@ export interface SeriesColumns {
 const WIDTH_MAX = 12;
 const BETWEEN_KEYS = '\x1f';
 const sensorName =
-  /^(entity.?id|channel|var.?name|tag|tag.?(name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
+  /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
 /** These name a sensor only where they tell rows of one time apart. */
 const vagueName =
   /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
 const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
-export const unitName = /^(units?|unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
+export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
 /** Each other column of an InfluxDB export is a tag. */
 const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 
@@ -33,8 +33,14 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
   const free = [...names.keys()].filter((column) => !keys.includes(column) && !time?.parts.some((part) => part.column === column));
   const hasNumbers = (column: number) => sample.some((cells) => classOf(cells[column] ?? '') === 'number');
   const named = free.filter((column) => valueName.test(names[column] ?? ''));
+  // In `time, sensor, temperature`, only one column can hold the values.
+  const others = free.filter((column) => !unitName.test(names[column] ?? ''));
+  const isLong =
+    sensor !== undefined || (others.length === 1 && keys.some((key) => sample.some((cells) => cells[key] !== sample[0]?.[key])));
   const value =
-    told === undefined ? (named.find(hasNumbers) ?? named[0] ?? (sensor && free.findLast(hasNumbers))) : columnNamed(layout, told);
+    told === undefined
+      ? (named.find(hasNumbers) ?? named[0] ?? (isLong ? free.findLast(hasNumbers) : undefined))
+      : columnNamed(layout, told);
   if (time !== null && keys.length > 0 && value !== undefined && free.includes(value))
     return { keys, value, unit: names.findIndex((name) => unitName.test(name)) };
   if (sensor !== undefined || told !== undefined) throw notLong();

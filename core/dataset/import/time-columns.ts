@@ -1,12 +1,15 @@
 /** Which columns hold the time of a row. */
+
 import type { DecimalMark } from '../decimal.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { isMissingMark, timeName } from './cell-class.ts';
+import { orderOf } from './date-order.ts';
 import { columnNamed, type Layout, legendOf } from './layout.ts';
 import { parseNumber } from './numbers.ts';
 import { noTimes, nothingCounts } from './refusals.ts';
-import { startOf } from './start-time.ts';
+import { secondsIn } from './time-reader.ts';
 import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
+import { startOf } from './titles.ts';
 import { ucumOf } from './units.ts';
 
 /** What a cell adds to the time of its row. */
@@ -22,11 +25,12 @@ export type TimePart =
   | 'second'
   | 'millisecond'
   | 'half of the day'
+  | 'fraction of the day'
   | 'zone'
   | 'hour and minute'
   | 'hour, minute and second'
   | 'seconds since the start'
-  | 'seconds since 1970'
+  | 'epoch'
   | 'days since 1900';
 
 /** How the time of a row is read. */
@@ -53,12 +57,15 @@ const partNames: readonly (readonly [TimePart, RegExp, number, number])[] = [
   ['year', /^(yy|yyyy|yr|year|jahr|jaar|année|annee|año|anno)$/i, 1900, 2200],
   ['month', /^(mm|mo|mon|month|monat|maand|mois|mes|mese)$/i, 1, 12],
   ['day', /^(dd|dy|day|tag|dag|jour|día|dia|giorno)$/i, 1, 31],
-  ['hour', /^(hh|hr|hour|hours|stunde|uur|heure|hora|ora)$/i, 0, 24],
+  ['hour', /^(hh|hr|hour|hours|(hour|hr).?(end|ending|beginning)|stunde|uur|heure|hora|ora)$/i, 0, 24],
   ['minute', /^(mm|mn|mi|min|minute|minutes)$/i, 0, 59],
   ['second', /^(ss|sc|sec|second|seconds|sekunde)$/i, 0, 60],
 ];
 const dayOfYearName = /^(doy|jday|jd|julian.*|yday|yearday|day.?of.?(the.?)?year|day)$/i;
 const hourMinuteName = /^(hhmm|time|hour.?minute|hrmn|zeit|[a-z]+_time|[ecmp]st|utc)$/i;
+const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)zeit/i;
+/** The first year and the decimals of each epoch: .NET ticks, Windows file times, LabVIEW, and Unix in s, ms, us and ns. */
+const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
 const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
 /** By the unit of a column that counts from a start. */
 const counts = new Map([
@@ -104,17 +111,23 @@ export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string,
   const cells = filledCells(layout);
   const start = startOf(layout, answers, mark === ',' || delimiter === ';');
   const find: Finder = (named, columns) => {
-    const own = answers.start === undefined ? (dated(named, columns) ?? inParts(named, columns) ?? counted(named, columns, mark)) : null;
+    const own =
+      answers.start === undefined
+        ? (dated(named, columns) ?? inParts(named, columns) ?? belowYear(named, columns) ?? counted(named, columns))
+        : null;
     return own ?? (start && sinceStart(named, columns, mark, start, answers.start !== undefined || answers.time !== undefined));
   };
   const plan = answers.time === undefined ? find(layout, cells) : toldPlan(layout, cells, answers.time, find);
   if (plan === null && answers.start !== undefined) throw nothingCounts();
   if (plan === null) return null;
   const offset = plan.parts
-    .map(({ column }) => offsetInText(layout.names[column] ?? '') ?? offsetInText(legendOf(layout, column) ?? ''))
+    .map(
+      ({ column }) => offsetInText(`${layout.names[column]} ${layout.units[column] ?? ''}`) ?? offsetInText(legendOf(layout, column) ?? ''),
+    )
     .find((found) => found !== null);
   return {
     ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';'),
+    ...(plan.start === start ? start.ambiguity : null),
     ...plan,
     offset: offset ?? (plan.start === start ? start.offset : null),
   };
@@ -198,8 +211,12 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   if (column.length < (cells[last]?.length ?? 0)) return [];
   if (mostly(column, (cell) => /^[ap]m$/i.test(cell))) return [[last + 1, 'half of the day']];
   const isMillisecond = /^(ms|msec|millitm|milli(second)?s?)$/i.test(name) && mostly(column, (cell) => /^\d{1,3}$/.test(cell));
-  if (isMillisecond && mostly(cells[last] ?? [], (cell) => scanner.time(cell))) return [[last + 1, 'millisecond']];
-  const isZone = /^(tz|tz_cd)$/i.test(name) && mostly(column, (cell) => scanner.time(`0:00 ${cell}`) && scanner.offset !== null);
+  // After a full timestamp, `ms` may be a reading. It is part of the time only if the timestamps repeat.
+  const times = cells[last] ?? [];
+  if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
+    return [[last + 1, 'millisecond']];
+  const isZone =
+    /^(tz|tz_cd|utc.?offset)$/i.test(name) && mostly(column, (cell) => scanner.time(`0:00:00 ${cell}`) && scanner.offset !== null);
   return isZone ? [[last + 1, 'zone']] : [];
 }
 
@@ -220,9 +237,9 @@ function mostly(cells: readonly string[], test: (cell: string) => boolean): bool
 
 function isPart(cells: readonly string[], name: string, part: TimePart, isNamed = true): boolean {
   const [, pattern, least, greatest] = partNames.find(([candidate]) => candidate === part) as (typeof partNames)[number];
-  return (
-    (!isNamed || pattern.test(name)) && mostly(cells, (cell) => /^\d{1,4}$/.test(cell) && Number(cell) >= least && Number(cell) <= greatest)
-  );
+  const shape = part === 'second' && isNamed ? /^\d\d?([.,]\d+)?$/ : /^\d{1,4}$/;
+  const fits = (value: number) => value >= least && value <= greatest;
+  return (!isNamed || pattern.test(name)) && mostly(cells, (cell) => shape.test(cell) && fits(Number.parseInt(cell, 10)));
 }
 
 function isHourMinute(cells: readonly string[]): boolean {
@@ -277,19 +294,41 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
   return parts.length < 2 ? null : planOf([[year, 'year'], ...(end < 0 ? parts : parts.slice(0, end))]);
 }
 
-/** Seconds since 1970, or the days of a spreadsheet, below a name that speaks of time. */
-function counted(layout: Layout, cells: Columns, mark: DecimalMark): PartialPlan | null {
-  for (const [position, column] of cells.entries()) {
-    const name = layout.names[position] ?? '';
-    if (!timeName.test(name) && !(!layout.hasNames && position === 0)) continue;
-    const numbers = column.map((cell) => Number(mark === ',' ? cell.replace(',', '.') : cell));
-    const within = (least: number, greatest: number) => numbers.length > 0 && numbers.every((value) => value >= least && value < greatest);
-    for (const decimals of [0, 3, 6, 9]) {
-      // 1990 to 2100
-      if (within(631_152_000 * 10 ** decimals, 4_102_444_800 * 10 ** decimals))
-        return planOf([[position, 'seconds since 1970']], { decimals });
+/** Oregon SRML files have the station number above the day of the year, and the year above the time of day. */
+function belowYear({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
+  if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))
+    return null;
+  return planOf(
+    [
+      [0, 'day of the year'],
+      [1, 'hour and minute'],
+    ],
+    { start: newYear(Number(year)) },
+  );
+}
+
+function newYear(year: number): Moment {
+  return { seconds: daysSince1970(year, 1, 1) * 86_400, nanos: 0 };
+}
+
+/** Finds epoch times or Excel dates in a column whose name suggests a time. */
+function counted(layout: Layout, cells: Columns): PartialPlan | null {
+  const within = (position: number, least: number, end: number) =>
+    mostly(cells[position] ?? [], (cell) => Number(cell.replace(',', '.')) >= least && Number(cell.replace(',', '.')) < end);
+  for (const [position, name] of layout.names.entries()) {
+    const isUnnamedFirst = (name === '' && position === 0) || name === '(column 1)';
+    if ((!timeName.test(name) && !isUnnamedFirst) || durationName.test(name)) continue;
+    for (const [year, decimals] of epochs) {
+      const start = newYear(year);
+      const countIn = (later: number) => (newYear(later).seconds - start.seconds) * 10 ** decimals;
+      if (within(position, countIn(year === 1970 ? 1990 : 2000), countIn(2060))) return planOf([[position, 'epoch']], { decimals, start });
     }
-    if (layout.hasNames && within(25_569, 73_051)) return planOf([[position, 'days since 1900']]);
+    if (isUnnamedFirst || /[[(_/ ](s|sec|ms|us|min|h)\b/.test(`${name} ${layout.units[position]}`) || !within(position, 25_569, 73_051))
+      continue;
+    const date = [position, 'days since 1900'] as const;
+    if (!cells[position]?.every((cell) => /^\d+$/.test(cell))) return planOf([date]);
+    const hasFraction = /^(time|zeit|uhrzeit)$/i.test(layout.names[position + 1] ?? '') && within(position + 1, 0, 1);
+    return planOf([date, ...(hasFraction ? [[position + 1, 'fraction of the day'] as const] : clockParts(layout, cells, position))]);
   }
   return null;
 }
@@ -298,50 +337,12 @@ function counted(layout: Layout, cells: Columns, mark: DecimalMark): PartialPlan
 function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isTold: boolean): PartialPlan | null {
   for (const [position, name] of names.entries()) {
     if (!elapsedName.test(name) || (position > 1 && !isTold)) continue;
+    if (/^(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
+      return planOf([[position, 'seconds since the start']], { start });
     const unit = units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isTold || /^(x_value|sec)/i.test(name) ? 's' : '');
     const count = counts.get(ucumOf(unit) ?? '');
     if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
       return planOf([[position, 'seconds since the start']], { start, ...count });
   }
   return null;
-}
-
-/** Settles the order of day and month by all dates of the sample. */
-function orderOf(parts: PartialPlan['parts'], cells: Columns, isEuropean: boolean): Pick<TimePlan, 'order' | 'otherOrder' | 'example'> {
-  const dates = cells[parts.find(({ part }) => part === 'date')?.column ?? -1] ?? [];
-  const orders = (['day-first', 'month-first', 'year-first'] as const).map((order) => {
-    let read = 0;
-    let moved = 0;
-    let last: number | null = null;
-    let isOrdered = false;
-    let settling = '';
-    for (const date of dates) {
-      if (!scanner.date(date, order)) continue;
-      read++;
-      isOrdered ||= scanner.isOrdered;
-      if (last !== null) moved += Math.abs(scanner.days - last);
-      last = scanner.days;
-      if (settling === '' && !scanner.date(date, order === 'day-first' ? 'month-first' : 'day-first')) settling = date;
-    }
-    return { order, read, moved, isOrdered, settling };
-  });
-  const most = Math.max(...orders.map(({ read }) => read));
-  const open = orders.filter(({ read }) => read === most).toSorted((left, right) => left.moved - right.moved);
-  const [best, second] = open as [(typeof orders)[number], ...typeof orders];
-  if (second === undefined || !best.isOrdered) return { order: best.order, otherOrder: null, example: best.settling };
-  const example = dates[0] as string;
-  // Dates with points are written day first, and rows a few steps apart do not jump by months.
-  if (example.includes('.') && open.some(({ order }) => order === 'day-first')) return { order: 'day-first', otherOrder: null, example };
-  // The first days of the months look like the first days of January.
-  const monthly = open.find(({ order }) =>
-    dates.every((date) => scanner.date(date, order) && scanner.clock === 0 && new Date(scanner.days * 86_400_000).getUTCDate() === 1),
-  );
-  if (monthly !== undefined && best.moved > 0) {
-    const { order } = new Set(dates).size >= 12 ? monthly : best;
-    return { order, otherOrder: order === best.order ? second.order : best.order, example };
-  }
-  if (best.moved > 0 && second.moved > 15 * best.moved) return { order: best.order, otherOrder: null, example };
-  const likely = isEuropean ? 'day-first' : 'month-first';
-  const order = open.some((candidate) => candidate.order === likely) ? likely : best.order;
-  return { order, otherOrder: open.find((candidate) => candidate.order !== order)?.order ?? null, example };
 }

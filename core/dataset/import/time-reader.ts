@@ -1,13 +1,14 @@
 /** Makes the time of a row from its cells. */
 import type { DecimalMark } from '../decimal.ts';
 import { isMissingMark } from './cell-class.ts';
-import { parseNumber, plainDecimal } from './numbers.ts';
+import { parseNumber } from './numbers.ts';
 import type { TimePart, TimePlan } from './time-columns.ts';
-import { daysSince1970, TimeScanner } from './times.ts';
+import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
 
 /** A greater count is no time: about the year 5000. */
 const SECONDS_MAX = 1e11;
+const UPTIME_MAX = 365 * 86_400;
 /** Greatest values of the parts that are whole numbers. */
 const greatest = {
   year: 2200,
@@ -16,7 +17,6 @@ const greatest = {
   'day of the year': 366,
   hour: 24,
   minute: 59,
-  second: 60,
   millisecond: 999,
   'hour, minute and second': 240_000,
   'hour and minute': 2400,
@@ -30,7 +30,7 @@ export class TimeReader {
   /** The zone that the cell or the file names. */
   offset: number | null = null;
   #days = 0;
-  #year = 0;
+  #year: number;
   #month = 0;
   readonly #plan: TimePlan;
   readonly #mark: DecimalMark;
@@ -39,6 +39,7 @@ export class TimeReader {
   constructor(plan: TimePlan, mark: DecimalMark) {
     this.#plan = plan;
     this.#mark = mark;
+    this.#year = new Date(plan.start.seconds * 1000).getUTCFullYear();
   }
 
   /** Whether the row has a time, none, or something else in its place. */
@@ -82,16 +83,19 @@ export class TimeReader {
       if (scan.offset !== null) this.offset = scan.offset;
       return true;
     }
-    if (part === 'seconds since 1970' || part === 'seconds since the start' || part === 'days since 1900') {
-      if (part === 'seconds since 1970') this.offset = 0;
-      return this.#count(cell, part === 'days since 1900');
+    if (part === 'epoch') {
+      if (this.#plan.start.seconds === 0) this.offset = 0;
+      // A logger writes 0 or its uptime until its clock is set.
+      return this.#count(cell) && this.seconds > UPTIME_MAX;
     }
+    if (part === 'seconds since the start') return this.#count(cell.includes(':') ? secondsIn(cell, this.#mark) : cell);
+    if (part === 'days since 1900' || part === 'fraction of the day' || part === 'second') return this.#addFractional(cell, part);
     if (part === 'half of the day') {
       this.seconds = (this.seconds % 43_200) + (/^p/i.test(cell) ? 43_200 : 0);
       return /^[ap]m$/i.test(cell);
     }
     if (part === 'zone') {
-      this.offset = scan.time(`0:00 ${cell}`) ? scan.offset : null;
+      this.offset = scan.time(`0:00:00 ${cell}`) ? scan.offset : null;
       return this.offset !== null;
     }
     return this.#addWhole(Number(cell), part);
@@ -99,6 +103,8 @@ export class TimeReader {
 
   #addWhole(value: number, part: keyof typeof greatest): boolean {
     if (!Number.isInteger(value) || value < 0 || value > greatest[part]) return false;
+    if ((part === 'month' || part === 'day') && value === 0) return false;
+    if (part === 'day' && value > daysInMonth(this.#year, this.#month)) return false;
     if (part === 'year') this.#year = value;
     else if (part === 'month') {
       this.#month = value;
@@ -107,7 +113,6 @@ export class TimeReader {
     else if (part === 'day of the year') this.#days = daysSince1970(this.#year, 1, 1) + value - 1;
     else if (part === 'hour') this.seconds += value * 3600;
     else if (part === 'minute') this.seconds += value * 60;
-    else if (part === 'second') this.seconds += value;
     else if (part === 'millisecond') this.nanos = value * 1e6;
     else if (part === 'hour, minute and second')
       this.seconds += Math.floor(value / 10_000) * 3600 + (Math.floor(value / 100) % 100) * 60 + (value % 100);
@@ -115,18 +120,22 @@ export class TimeReader {
     return true;
   }
 
-  /** Reads a number of seconds or days exactly to the nanosecond. */
-  #count(cell: string, isDays: boolean): boolean {
+  #addFractional(cell: string, part: 'days since 1900' | 'fraction of the day' | 'second'): boolean {
+    const value = Number(cell.replace(',', '.'));
+    // Spreadsheets count from 30 December 1899 and are accurate to about a millisecond.
+    const [seconds, steps] = part === 'second' ? [value, 1e9] : [(value - (part === 'days since 1900' ? 25_569 : 0)) * 86_400, 1000];
+    const rounded = Math.round(seconds * steps);
+    const whole = Math.floor(rounded / steps);
+    this.seconds += whole;
+    this.nanos = (rounded - whole * steps) * (1e9 / steps);
+    return value >= 0 && whole < (part === 'second' ? 61 : SECONDS_MAX);
+  }
+
+  /** Reads a count since the start, exact to the nanosecond. */
+  #count(cell: string): boolean {
     const { decimals, start, step } = this.#plan;
     const number = parseNumber(cell, this.#mark);
     if (number === null) return false;
-    if (isDays) {
-      // A spreadsheet counts from 30 December 1899 and rounds to about a millisecond.
-      const milliseconds = Math.round((Number(plainDecimal(number.value)) - 25_569) * 86_400_000);
-      this.seconds = Math.floor(milliseconds / 1000);
-      this.nanos = (milliseconds - this.seconds * 1000) * 1e6;
-      return Math.abs(this.seconds) < SECONDS_MAX;
-    }
     const { exponent } = number.value;
     const digits = number.value.digits * BigInt(step);
     const places = exponent - decimals + 9;
@@ -137,4 +146,10 @@ export class TimeReader {
     this.nanos = Number(nanos - seconds * 1_000_000_000n);
     return Math.abs(this.seconds) < SECONDS_MAX;
   }
+}
+
+/** Converts a duration such as `26:00:01.5` to seconds. Returns an empty text for anything else. */
+export function secondsIn(cell: string, mark: DecimalMark): string {
+  const [, hours, minutes, seconds, fraction = '0'] = /^(\d{1,6}):([0-5]\d):([0-5]\d)(?:[.,](\d+))?$/.exec(cell) ?? [];
+  return hours === undefined ? '' : `${Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)}${mark}${fraction}`;
 }

@@ -22,6 +22,7 @@ export class TimeSummary {
   #rises = false;
   #lastSeconds = 0;
   #lastNanos = 0;
+  #lastSorted: Moment | null = null;
 
   /** Tells of a row without a time. */
   skip(): void {
@@ -51,16 +52,15 @@ export class TimeSummary {
     this.#lastNanos = nanos;
   }
 
-  /** Corrects what depends on the order, by all times in microseconds. Sorts them. */
-  compareAll(times: Float64Array): void {
-    times.sort();
-    this.repeated = 0;
-    this.gap = 0;
-    for (let index = 1; index < times.length; index++) {
-      const [before, time] = [times[index - 1] as number, times[index] as number];
-      if (time === before) this.repeated++;
-      else this.gap = Math.max(this.gap, Math.floor(time / 1e6) - Math.floor(before / 1e6));
-    }
+  /** Takes all times a second time, in ascending order, to correct `repeated` and `gap`. */
+  addSorted(time: Moment): void {
+    const last = this.#lastSorted;
+    this.#lastSorted = time;
+    if (last === null) {
+      this.repeated = 0;
+      this.gap = 0;
+    } else if (isLater(time.seconds, time.nanos, last)) this.gap = Math.max(this.gap, time.seconds - last.seconds);
+    else this.repeated++;
   }
 
   get order(): TimeOrder {

@@ -1,4 +1,5 @@
 /** Times as people and programs write them, read without regular expressions: a large file has millions. */
+import { respelled } from './time-spellings.ts';
 
 /** In which order numbers stand in a date, unless the year has four digits and comes first. */
 export type DateOrder = 'day-first' | 'month-first' | 'year-first';
@@ -69,6 +70,18 @@ const zones: Readonly<Record<string, number>> = {
   jst: 540,
   aest: 600,
   aedt: 660,
+  acst: 570,
+  acdt: 630,
+  awst: 480,
+  nzst: 720,
+  nzdt: 780,
+  akst: -540,
+  akdt: -480,
+  hst: -600,
+  hkt: 480,
+  sgt: 480,
+  kst: 540,
+  sast: 120,
 };
 
 /** What Chinese and Japanese write behind year, month, day, hour, minute and second. */
@@ -106,7 +119,9 @@ export class TimeScanner {
   /** Reads a date, with or without a time of day; the beginning of `01.02.2024 00:00 - 01.02.2024 01:00`. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
-    const between = text.length > 20 && text.length < 100 ? / - | to |(?<=:\S{2,16})\//.exec(text) : null;
+    if (text.length < 12 || text.length >= 100) return false;
+    if (this.#date(respelled(text), order)) return true;
+    const between = text.length > 20 ? / - | to |(?<=:\S{2,16})\//.exec(text) : null;
     if (between === null || between.index < 10) return false;
     const end = text.slice(between.index + between[0].length);
     return (
@@ -120,8 +135,9 @@ export class TimeScanner {
     return next > 0 && this.#readClock(next);
   }
 
-  /** Reads a time of day. */
-  time(text: string): boolean {
+  /** Reads a time of day. For `08:00 - 08:15`, reads the start. */
+  time(cell: string): boolean {
+    const text = (cell.length > 9 && /^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$/.exec(cell)?.[1]) || cell;
     this.hasDate = false;
     return this.#tokens(text) && this.#month === 0 && this.#count >= (this.#half < 0 ? 2 : 1) && this.#readClock(0);
   }
@@ -217,6 +233,9 @@ export class TimeScanner {
       // `Jan 31 12:00:00 2024`
       if (this.#monthAt === 0 && this.#count > 3 && this.#lengths[this.#count - 1] === 4 && this.#signs[this.#count - 1] === SPACE)
         return this.#setDate(this.#numbers[--this.#count] as number, this.#month, a) ? 1 : 0;
+      // `Jan 31 12:00:00` has no year.
+      if (lengthA <= 2 && lengthB === 2 && this.#count > 2 && this.#count < 6 && this.#signs[1] === SPACE && this.#signs[2] === COLON)
+        return 0;
       if (lengthA === 4) return this.#setDate(a, this.#month, b) ? 2 : 0;
       return (lengthB === 4 || lengthB === 2) && lengthA <= 2 && this.#setDate(fullYear(b, lengthB), this.#month, a) ? 2 : 0;
     }
@@ -290,14 +309,16 @@ export class TimeScanner {
       hour = Math.floor(packed / 100);
       minute = packed % 100;
     } else if (length > 2) return false;
+    // Small loggers write `8:5:3`.
+    const shortest = this.#signs[first + 1] === COLON && (count > 2 || first > 0) ? 1 : 2;
     if (count > 1) {
       const sign = this.#signs[first + 1];
-      if ((sign !== COLON && sign !== POINT) || this.#lengths[first + 1] !== 2) return false;
+      if ((sign !== COLON && sign !== POINT) || (this.#lengths[first + 1] !== 2 && this.#lengths[first + 1] !== shortest)) return false;
       minute = numbers[first + 1] as number;
     }
     if (count > 2) {
       const sign = this.#signs[first + 2];
-      if (sign !== this.#signs[first + 1] || this.#lengths[first + 2] !== 2) return false;
+      if (sign !== this.#signs[first + 1] || (this.#lengths[first + 2] !== 2 && this.#lengths[first + 2] !== shortest)) return false;
       second = numbers[first + 2] as number;
     }
     if (count > 3) {
@@ -330,14 +351,14 @@ function isLetter(code: number): boolean {
   return (code >= 0x61 && code <= 0x7a) || (code >= 0x41 && code <= 0x5a) || (code >= 0xc0 && code <= 0x24f);
 }
 
-/** Years of two digits are those from 1970 to 2069. */
+/** Years of two digits are those from 1950 to 2049. */
 function fullYear(year: number, length: number): number {
-  return length === 4 ? year : year + (year < 70 ? 2000 : 1900);
+  return length === 4 ? year : year + (year < 50 ? 2000 : 1900);
 }
 
 const monthDays = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-function daysInMonth(year: number, month: number): number {
+export function daysInMonth(year: number, month: number): number {
   return month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : (monthDays[month - 1] as number);
 }
 

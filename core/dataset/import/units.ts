@@ -41,12 +41,6 @@ const spellings: Readonly<Record<string, string>> = {
   hrs: 'h',
   days: 'd',
   minutes: 'min',
-  ohm: 'Ohm',
-  ohms: 'Ohm',
-  ω: 'Ohm',
-  kohm: 'kOhm',
-  kω: 'kOhm',
-  mohm: 'MOhm',
   kn: '[kn_i]',
   knots: '[kn_i]',
   kts: '[kn_i]',
@@ -82,13 +76,20 @@ const spellings: Readonly<Record<string, string>> = {
   watt: 'W',
   watts: 'W',
   rpm: '/min',
+  '1/min': '/min',
+  'u/min': '/min',
+  'ms-1': 'm/s',
+  gpm: '[gal_us]/min',
+  cfs: '[cft_i]/s',
+  cfm: '[cft_i]/min',
+  mmhg: 'mm[Hg]',
 };
 
 /** Symbols that may stand in a product. UCUM has more, such as `T` and `G`, but in names these are no units. */
 const symbols = new Set(
   (
-    'm mm cm dm km um nm ha g kg mg ug ng t s ms us min h d wk A mA uA kA V mV uV kV W mW kW MW GW Wh kWh MWh GWh VA kVA MVA VAh kVAh var kvar ' +
-    'varh kvarh J kJ MJ GJ cal kcal Pa hPa kPa MPa bar mbar atm K Hz kHz MHz GHz N kN mN Nm L l mL ml dL dl cL cl hL hl mol mmol umol kmol Ohm kOhm MOhm ' +
+    'm mm cm dm km um nm ha g kg mg ug ng t s ms us min h d wk A mA uA kA V mV uV kV W mW kW MW GW Wh kWh MWh GWh mWh VA kVA MVA VAh kVAh var kvar ' +
+    'varh kvarh J kJ MJ GJ cal kcal Pa hPa kPa MPa bar mbar dbar mPa atm K Hz kHz MHz GHz N kN mN Nm L l mL ml dL dl cL cl hL hl mol mmol umol kmol Ohm kOhm MOhm ' +
     'mOhm S mS uS F uF nF pF H mH % deg rad lx klx lm cd Bq kBq Gy Sv mSv uSv Ah mAh By kB MB GB dB dBm dBA pH NTU FNU PSU octants arb EUR USD GBP CHF € $ £'
   ).split(' '),
 );
@@ -97,6 +98,7 @@ const inUcum: Readonly<Record<string, string>> = {
   kWh: 'kW.h',
   MWh: 'MW.h',
   GWh: 'GW.h',
+  mWh: 'mW.h',
   Ah: 'A.h',
   mAh: 'mA.h',
   VA: 'V.A',
@@ -114,6 +116,7 @@ export function ucumOf(text: string): string | null {
   const unit = text
     .trim()
     .replaceAll(/[µμ]/g, 'u')
+    .replaceAll(/ohms?|ω/giu, 'Ohm')
     .replaceAll(/[⁻¹²³^]/g, (sign) => superscripts[sign] as string);
   const spelled = spellings[unit.toLowerCase()];
   if (spelled !== undefined && !symbols.has(unit)) return spelled;
@@ -121,10 +124,13 @@ export function ucumOf(text: string): string | null {
   const written = parts.map((part, index) => {
     if (index % 2 === 1) return part === '/' ? '/' : '.';
     const [, name = '', exponent = ''] = /^(.*?)(-?[1-9])?$/u.exec(part) ?? [];
+    // A normal cubic metre is not a power of the newton metre.
+    if (part === 'Nm3') return part;
     const symbol = symbols.has(name) ? name : ((name.length > 1 ? byLowerCase.get(name.toLowerCase()) : undefined) ?? null);
     const code = spellings[name.toLowerCase()];
     if (symbol === null) return code === undefined ? null : code + exponent;
-    return (inUcum[symbol] ?? symbol) + exponent;
+    // UCUM reads from left to right, so `g/kWh` is `g/kW/h`.
+    return (inUcum[symbol] ?? symbol).replace('.', exponent + (parts[index - 1] === '/' ? '/' : '.')) + exponent;
   });
   return written.includes(null) ? null : written.join('');
 }
@@ -139,17 +145,18 @@ const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1
 
 /** The unit in a cell below or above a name, without brackets. */
 export function unitInCell(cell: string): string | null {
-  const unit = /^\s*[[(]?(.*?)[\])]?\s*$/su.exec(cell)?.[1] ?? '';
+  const unit = cell.trim().replace(/^[[(](.*)[\])]$/su, '$1');
   return noUnit.has(unit.toLowerCase()) ? null : unit;
 }
 
 /** Endings of names such as `power_kw`. One letter is a unit only behind the name of what it measures. */
 const endings = /[_ ](kwh|wh|mwh|kw|kva|hpa|kpa|mbar|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3)$/i;
 const letters: readonly (readonly [RegExp, string])[] = [
-  [/temp\w*[_ ]c$/i, '°C'],
-  [/temp\w*[_ ]f$/i, '°F'],
+  [/temp\w*([_ ]c|\(c\))$/i, '°C'],
+  [/temp\w*([_ ]f|\(f\))$/i, '°F'],
+  [/(rain|precip|snow).*[[(]in[\])]$/i, 'inch'],
   [/volt\w*[_ ]v$/i, 'V'],
-  [/current\w*[_ ]a$/i, 'A'],
+  [/current\w*([_ ]a|\(a\))$/i, 'A'],
   [/power\w*[_ ]w$/i, 'W'],
 ];
 
@@ -160,14 +167,24 @@ export function unitInName(name: string): string | null {
     // `Energy Wh (A)` names a phase.
     if (/^[AC]$/.test(unit) && /energy|power|volt|phase \(/i.test(name) && !/current|temp/i.test(name)) return false;
     // `Sensor(s)` and `Temperature (min)` name no units.
-    return unit === 'min' ? /time|dur|interval|period|zeit|dauer/i.test(name) : unit.length > 1 || bracket === '[' || space !== '';
+    return unit === 'min'
+      ? /time|dur|interval|period|zeit|dauer/i.test(name)
+      : unit.length > 1 || bracket === '[' || space !== '' || /^[%°VWm]$/.test(unit);
   });
   if (bracketed !== undefined) return (bracketed[3] as string).trim();
   const afterComma = /^[^,]+, ?([^\s,]{1,12})(?: \(|$)/u.exec(name)?.[1];
   if (afterComma !== undefined && isUnit(afterComma)) return afterComma;
+  // `Pressure in bar`, `T / K`, `Temp °C`, `Wind m/s`
+  const last = /(?: in | \/ | (?=[°%]|\S+\/(?:s|h|min|m[23²³]|[lL])$))(\S{1,12})$/u.exec(name)?.[1];
+  if (last !== undefined && isUnit(last)) return last;
   const ending = endings.exec(name)?.[1];
   if (ending === undefined) return letters.find(([pattern]) => pattern.test(name))?.[1] ?? null;
   return byLowerCase.get(ending.toLowerCase()) ?? ending;
+}
+
+/** In sensor data, `F` means Fahrenheit far more often than farad. */
+export function unitMeant(unit: string | null, name: string): string | null {
+  return unit === 'F' && !/capac|kapaz|^c[ps]?\b/i.test(name) ? '°F' : unit;
 }
 
 const longUnits: Readonly<Record<string, string>> = {

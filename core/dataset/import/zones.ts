@@ -10,9 +10,8 @@ export class Zone {
   readonly name: string;
   readonly #format: Intl.DateTimeFormat | null;
   readonly #fixed: readonly [number];
-  /** By quarters of an hour since 1970: of UTC, and of the clock. */
+  /** Caches the offset by UTC time: one entry a day, and one a quarter of an hour on days with a change. */
   readonly #offsets = new Map<number, number>();
-  readonly #possible = new Map<number, readonly number[]>();
 
   private constructor(name: string, format: Intl.DateTimeFormat | null, fixed = 0) {
     this.name = name;
@@ -35,27 +34,25 @@ export class Zone {
   /** The offsets that a time on the clock may have: two where the clock was set back, summer time first; none where it was set forward. */
   offsetsOf(clock: number): readonly number[] {
     if (this.#format === null) return this.#fixed;
-    const quarter = Math.floor(clock / QUARTER);
-    let possible = this.#possible.get(quarter);
-    if (possible === undefined) {
-      const near = new Set([this.offsetAt(clock - DAY), this.offsetAt(clock + DAY)]);
-      possible = [...near].filter((offset) => this.offsetAt(clock - offset) === offset);
-      this.#possible.set(quarter, possible);
-    }
-    return possible;
+    const [before, after] = [this.offsetAt(clock - DAY), this.offsetAt(clock + DAY)];
+    return before === after ? [before] : [before, after].filter((offset) => this.offsetAt(clock - offset) === offset);
   }
 
   /** The offset of the clock at a time in UTC. */
   offsetAt(utc: number): number {
     if (this.#format === null) return this.#fixed[0];
-    const quarter = Math.floor(utc / QUARTER);
-    let offset = this.#offsets.get(quarter);
+    const midnight = Math.floor(utc / DAY) * DAY;
+    const offset = this.#lookUp(this.#format, midnight);
+    return offset === this.#lookUp(this.#format, midnight + DAY) ? offset : this.#lookUp(this.#format, Math.floor(utc / QUARTER) * QUARTER);
+  }
+
+  #lookUp(format: Intl.DateTimeFormat, at: number): number {
+    let offset = this.#offsets.get(at);
     if (offset === undefined) {
-      const at = quarter * QUARTER;
-      const parts = new Map(this.#format.formatToParts(at * 1000).map(({ type, value }) => [type, Number(value)] as const));
+      const parts = new Map(format.formatToParts(at * 1000).map(({ type, value }) => [type, Number(value)] as const));
       const part = (type: Intl.DateTimeFormatPartTypes) => parts.get(type) ?? 0;
       offset = Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute'), part('second')) / 1000 - at;
-      this.#offsets.set(quarter, offset);
+      this.#offsets.set(at, offset);
     }
     return offset;
   }

@@ -71,6 +71,31 @@ describe('a Parquet file', () => {
     expect(reading.columns.slice(1)).toMatchObject([{ sum: '2.8', missing: 1 }, { max: '9007199254740993' }, { kind: 'category' }]);
   });
 
+  test('keeps decimals exact and joins a date with a time of day', async () => {
+    const content = parquetWriteBuffer({
+      schema: [
+        { name: 'root', num_children: 3 },
+        { name: 'date', type: 'INT32', converted_type: 'DATE', repetition_type: 'REQUIRED' },
+        {
+          name: 'time',
+          type: 'INT64',
+          logical_type: { type: 'TIME', unit: 'MICROS', isAdjustedToUTC: false },
+          repetition_type: 'REQUIRED',
+        },
+        { name: 'level (m)', type: 'INT32', converted_type: 'DECIMAL', scale: 1, precision: 5, repetition_type: 'REQUIRED' },
+      ],
+      columnData: [
+        { name: 'date', data: [new Date('2024-01-30'), new Date('2024-01-31')] },
+        { name: 'time', data: [28_800_000_000n, 0n] },
+        { name: 'level (m)', data: [0.3, 0.7] },
+      ],
+    });
+    expect(await read(Buffer.from(content))).toMatchObject({
+      time: { first: '2024-01-30T08:00:00' },
+      columns: [{}, {}, { unit: 'm', sum: '1' }],
+    });
+  });
+
   test('is refused if it is damaged', async () => {
     await expect(read(file.subarray(0, -20))).rejects.toMatchObject({ code: 'DATASET_FILE_DAMAGED' });
   });

@@ -1,0 +1,35 @@
+/** A temporary file for sorting. It is encrypted with a key that exists only in memory, so a crash leaves no readable data. */
+import { randomBytes, randomUUID } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Scratch } from '../../dataset/import/scratch.ts';
+import { writing } from '../system/atomic-file.ts';
+import { KeyedFile } from '../system/keyed-file.ts';
+
+/** Errors: AppError `DISK_FULL`, `DISK_NOT_WRITABLE`. */
+export async function withScratchFile(work: (scratch: Scratch) => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+  const path = join(tmpdir(), `vouchsafe-sort-${randomUUID()}`);
+  const file = await writing(path, () => KeyedFile.create(path, randomBytes(32)));
+  try {
+    // The open file stays usable, and the system frees it even if the process is killed.
+    await rm(path);
+    await work(cancellable(file, signal));
+  } finally {
+    await file.close();
+  }
+}
+
+/** A merge reads only the scratch, so the scratch has to notice a cancellation. */
+export function cancellable(scratch: Scratch, signal: AbortSignal | undefined): Scratch {
+  return {
+    get size() {
+      return scratch.size;
+    },
+    append: (bytes) => scratch.append(bytes),
+    read: (position, length) => {
+      signal?.throwIfAborted();
+      return scratch.read(position, length);
+    },
+  };
+}

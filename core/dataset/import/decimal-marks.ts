@@ -1,0 +1,60 @@
+/** Detects the decimal mark of a file, and the columns that use the other mark. */
+import type { DecimalMark } from '../decimal.ts';
+import type { Layout } from './layout.ts';
+import { parseNumber } from './numbers.ts';
+import type { RowSource } from './rows.ts';
+
+/** Which mark stands before decimals; `open` names a cell such as `1,234` if nothing in the file settles it. */
+export function decimalMarkOf(
+  sample: readonly (readonly string[])[],
+  delimiter: string,
+): { readonly mark: DecimalMark; readonly open: string | null } {
+  const evidence = { '.': 0, ',': 0 };
+  let open: { readonly cell: string; readonly column: number } | null = null;
+  for (const cells of sample) {
+    for (const [column, cell] of cells.entries()) {
+      const marksInCell = cell.match(/[.,]/g);
+      if (marksInCell === null || !/^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u.test(cell)) continue;
+      const last = marksInCell.at(-1) as DecimalMark;
+      const other = last === '.' ? ',' : '.';
+      const asDecimal = parseNumber(cell, last) !== null;
+      const asGroups = parseNumber(cell, other) !== null;
+      if (asDecimal && !asGroups) evidence[last]++;
+      else if (asGroups && !asDecimal) evidence[other]++;
+      else if (asDecimal) open ??= { cell, column };
+    }
+  }
+  if (evidence[','] > evidence['.']) return { mark: ',', open: ambiguousCell(sample) };
+  if (evidence['.'] > 0) return { mark: '.', open: null };
+  if (open === null) return { mark: '.', open };
+  const { cell, column } = open;
+  // In quotes in a file of commas, `1,234` is above a thousand. So it is beside `987`, but `99,123` is not beside `100`.
+  const cells = sample.map((row) => row[column] ?? '');
+  const greatest = (pattern: RegExp) =>
+    cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
+  const isGrouped = delimiter === ',' ? cell.includes(',') : greatest(/^\d{1,3}$/) > 3 * greatest(/^\d+[.,]/);
+  return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
+}
+
+/** Formats with numbers of their own write a point. Only texts in them can have a decimal comma. */
+export function withPoints(source: RowSource): RowSource {
+  const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
+  return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
+}
+
+/** Finds the columns whose numbers can be read only with the other decimal mark. */
+export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): ReadonlyMap<number, DecimalMark> {
+  const other = mark === '.' ? ',' : '.';
+  const needs = (cell: string, one: DecimalMark, not: DecimalMark) =>
+    cell.includes(one) && parseNumber(cell, one) !== null && parseNumber(cell, not) === null;
+  const columns = [...names.keys()].filter((column) => {
+    const cells = sample.map((row) => row[column] ?? '').filter((cell) => cell !== '');
+    return cells.filter((cell) => needs(cell, other, mark)).length * 2 > cells.length && !cells.some((cell) => needs(cell, mark, other));
+  });
+  return new Map(columns.map((column) => [column, other]));
+}
+
+/** A column that has only cells such as `52.121` stays ambiguous even if other columns have decimal commas. Returns one of its cells. */
+function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
+  return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;
+}

@@ -1,0 +1,153 @@
+/** Sorts rows by time in bounded memory, with an external merge sort. Equal times keep their order, and rows without a time come last. */
+import { utf8 } from '../../base/bytes.ts';
+import type { Scratch } from './scratch.ts';
+import type { Moment } from './times.ts';
+
+/** `seconds` is null for a row without a time. */
+type TimedRow = readonly [seconds: number | null, nanos: number, cells: readonly string[]];
+
+/** Lengths count characters, plus this overhead for each cell and each time. */
+const CELL_LENGTH = 32;
+const RUN_LENGTH = 2_000_000;
+/** A merge keeps one piece of each run in memory. */
+const PIECE_LENGTH = 24_000;
+const MERGED_RUNS_MAX = 256;
+
+export class RowSorter {
+  readonly #scratch: Scratch;
+  readonly #runLength: number;
+  readonly #runs: Run[] = [];
+  #rows: TimedRow[] = [];
+  #length = 0;
+
+  constructor(scratch: Scratch, runLength = RUN_LENGTH) {
+    this.#scratch = scratch;
+    this.#runLength = runLength;
+  }
+
+  add(cells: readonly string[], time: Moment | null): void {
+    this.#rows.push([time?.seconds ?? null, time?.nanos ?? 0, cells]);
+    this.#length += lengthOf(cells);
+    if (this.#length >= this.#runLength) this.#storeRun();
+  }
+
+  /** Visits all rows in order. Call it once, after the last `add`. */
+  async drain(visit: (cells: readonly string[], time: Moment | null) => void): Promise<void> {
+    this.#storeRun();
+    const runs = this.#runs;
+    // Only neighbouring runs are merged, which keeps the sort stable.
+    for (let first = 0; runs.length > MERGED_RUNS_MAX; first = (first + 1) % runs.length) {
+      const merged = new Run(this.#scratch);
+      await merge(runs.splice(first, Math.min(MERGED_RUNS_MAX, runs.length - MERGED_RUNS_MAX + 1), merged), (row) => merged.add(row));
+      merged.flush();
+    }
+    await merge(runs, ([seconds, nanos, cells]) => visit(cells, seconds === null ? null : { seconds, nanos }));
+  }
+
+  #storeRun(): void {
+    const run = new Run(this.#scratch);
+    for (const row of this.#rows.sort(byTime)) run.add(row);
+    run.flush();
+    this.#runs.push(run);
+    this.#rows = [];
+    this.#length = 0;
+  }
+}
+
+function lengthOf(cells: readonly string[]): number {
+  let length = CELL_LENGTH * (cells.length + 1);
+  for (const cell of cells) length += cell.length;
+  return length;
+}
+
+function byTime([left, leftNanos]: TimedRow, [right, rightNanos]: TimedRow): number {
+  if (left === right) return leftNanos - rightNanos;
+  if (left === null || right === null) return left === null ? 1 : -1;
+  return left - right;
+}
+
+/** Sorted rows in consecutive pieces of the scratch. Only one run may be written at a time. */
+class Run {
+  readonly #scratch: Scratch;
+  readonly #sizes: number[] = [];
+  #position: number;
+  #rows: TimedRow[] = [];
+  #length = 0;
+
+  constructor(scratch: Scratch) {
+    this.#scratch = scratch;
+    this.#position = scratch.size;
+  }
+
+  add(row: TimedRow): void {
+    this.#rows.push(row);
+    this.#length += lengthOf(row[2]);
+    if (this.#length >= PIECE_LENGTH) this.flush();
+  }
+
+  flush(): void {
+    if (this.#rows.length === 0) return;
+    const bytes = utf8(JSON.stringify(this.#rows.reverse()));
+    this.#scratch.append(bytes);
+    this.#sizes.push(bytes.length);
+    this.#rows = [];
+    this.#length = 0;
+  }
+
+  /** Returns the next piece with its earliest row last, or an empty list at the end. */
+  async nextPiece(): Promise<TimedRow[]> {
+    const size = this.#sizes.shift();
+    if (size === undefined) return [];
+    const bytes = await this.#scratch.read(this.#position, size);
+    this.#position += size;
+    return JSON.parse(new TextDecoder().decode(bytes)) as TimedRow[];
+  }
+}
+
+/** The next row of a run, and the rest of its piece. */
+interface Head {
+  row: TimedRow;
+  rest: TimedRow[];
+  readonly run: Run;
+  readonly place: number;
+}
+
+async function merge(runs: readonly Run[], visit: (row: TimedRow) => void): Promise<void> {
+  const heads: Head[] = [];
+  for (const [place, run] of runs.entries()) {
+    const rest = await run.nextPiece();
+    const row = rest.pop();
+    if (row !== undefined) heads.push({ row, rest, run, place });
+  }
+  // `heads` is a binary min-heap. A sorted list is a valid heap.
+  heads.sort(byHead);
+  for (let top = heads[0]; top !== undefined; top = heads[0]) {
+    visit(top.row);
+    if (top.rest.length === 0) top.rest = await top.run.nextPiece();
+    const row = top.rest.pop();
+    if (row !== undefined) top.row = row;
+    else {
+      const last = heads.pop() as Head;
+      if (heads.length > 0) heads[0] = last;
+    }
+    sinkTop(heads);
+  }
+}
+
+function byHead(left: Head, right: Head): number {
+  return byTime(left.row, right.row) || left.place - right.place;
+}
+
+function sinkTop(heads: Head[]): void {
+  for (let place = 0; ; ) {
+    let child = 2 * place + 1;
+    const [left, right] = [heads[child], heads[child + 1]];
+    if (left === undefined) return;
+    if (right !== undefined && byHead(right, left) < 0) child++;
+    const [upper, lower] = [heads[place] as Head, heads[child] as Head];
+    if (byHead(upper, lower) <= 0) return;
+    heads[place] = lower;
+    heads[child] = upper;
+    place = child;
+  }
+}

@@ -1,0 +1,27 @@
+/** Temporary storage for rows that are being sorted. */
+
+export interface Scratch {
+  /** The number of bytes appended so far. */
+  readonly size: number;
+  append(bytes: Uint8Array): void;
+  /** Reads the bytes of one earlier `append`. */
+  read(position: number, length: number): Promise<Uint8Array>;
+}
+
+/** Provides a scratch for the duration of `work`. */
+export type WithScratch = (work: (scratch: Scratch) => Promise<void>) => Promise<void>;
+
+export function memoryScratch(): Scratch {
+  const pieces = new Map<number, Uint8Array>();
+  let size = 0;
+  return {
+    get size() {
+      return size;
+    },
+    append(bytes) {
+      pieces.set(size, bytes);
+      size += bytes.length;
+    },
+    read: async (position) => pieces.get(position) as Uint8Array,
+  };
+}

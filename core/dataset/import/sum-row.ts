@@ -1,0 +1,26 @@
+/** Detects the unlabelled row of sums that spreadsheets often have below a table. */
+import { toNumber } from './column-summary.ts';
+import { parseNumber } from './numbers.ts';
+import type { Plan } from './rows.ts';
+import { TimeReader } from './time-reader.ts';
+
+/**
+ * Returns a test for rows without a time. The sample may be only a part of the file, so a number counts as a sum if it reaches the sum of the sample.
+ */
+export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
+  if (time === null) return () => false;
+  const reader = new TimeReader(time, mark);
+  const rows = layout.sample.filter((cells) => reader.read(cells) === 'time');
+  const numberIn = (cell = '') => toNumber(parseNumber(cell.trim(), mark)?.value ?? { digits: 0n, exponent: 0 });
+  const limitOf = (column: number): number => {
+    const values = rows.map((cells) => numberIn(cells[column]));
+    const sum = values.reduce((total, value) => total + value, 0);
+    // A sum close to a single reading proves nothing. The factor 0.99 allows for rounding.
+    return values.every((value) => Math.abs(value) * 2 < sum) ? sum * 0.99 : Number.POSITIVE_INFINITY;
+  };
+  let limits: readonly number[] | undefined;
+  return (cells) => {
+    limits ??= layout.names.map((_, column) => limitOf(column));
+    return limits.some((limit, column) => numberIn(cells[column]) >= limit);
+  };
+}

@@ -1,0 +1,60 @@
+/** Reads settings from the title lines above the header: the start time, the time zone and the marks for missing values. */
+import type { ReadingAnswers } from './answers.ts';
+import type { Layout } from './layout.ts';
+import type { TimePlan } from './time-columns.ts';
+import { type Moment, TimeScanner } from './times.ts';
+import { Zone } from './zones.ts';
+
+type Titled = Pick<Layout, 'titles'>;
+
+/** The start of a measurement, on the local clock. */
+interface Start extends Moment {
+  /** Minutes east of UTC, if the text names a zone. */
+  readonly offset: number | null;
+  /** Set if day and month could be swapped. */
+  readonly ambiguity: Pick<TimePlan, 'order' | 'otherOrder' | 'example'> | null;
+}
+
+/** Returns the values of the lines `name: value` whose name matches. */
+function entries({ titles }: Titled, label: RegExp): readonly string[] {
+  return titles.flatMap(({ cells }) => {
+    const [, name = '', value = ''] = /^[#\s_]{0,9}(\p{L}[\p{L} _/]{0,40})[:=\t]+(.*)$/u.exec(cells.join('\t')) ?? [];
+    return label.test(name.trim()) ? [value.replaceAll('\t', ' ').trim()] : [];
+  });
+}
+
+/** A start in the answers overrides the title lines. */
+export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, isEuropean: boolean): Start | null {
+  const named = entries(layout, /start|begin|trigger/i);
+  const plain = [/^(date|datum|date.?time)$/i, /^(time|zeit|uhrzeit)$/i].map((label) => entries(layout, label)[0] ?? '');
+  const scanner = new TimeScanner();
+  for (const text of start === undefined ? [...named, named.join(' '), `${plain[0]} ${named[0]}`, plain.join(' ')] : [start]) {
+    const example = text.trim();
+    const hasPoints = /^\d+\./.test(example);
+    const likely = dateOrder ?? (isEuropean || hasPoints ? 'day-first' : 'month-first');
+    const order = ([likely, 'day-first', 'month-first'] as const).find((each) => scanner.date(example, each));
+    const { days, clock, nanos, offset, hasClock } = scanner;
+    if (order === undefined || (!hasClock && start === undefined)) continue;
+    const otherOrder = order === 'day-first' ? 'month-first' : 'day-first';
+    const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
+    return {
+      seconds: days * 86_400 + clock,
+      // LabVIEW writes the start with many more decimals than the six in its rows.
+      nanos: Math.floor(nanos / 1000) * 1000,
+      offset,
+      ambiguity: isAmbiguous ? { order, otherOrder, example } : null,
+    };
+  }
+  return null;
+}
+
+/** Accepts only `UTC+01:00` or `Europe/Berlin`. A text such as `(UTC+01:00) Berlin` does not say whether summer time applies. */
+export function zoneInTitles(layout: Titled): Zone | null {
+  const [text = ''] = entries(layout, /^(time.?zone|zeitzone|utc.offset)$/i);
+  const name = text.replace(/^(UTC|GMT) ?(?=[+-])/, '').replace(/^GMT$/, 'UTC');
+  return /^(UTC|[+-][\d:]+|\w+\/[\w/-]+)$/.test(name) ? Zone.named(name) : null;
+}
+
+export function missingInTitles(layout: Titled): readonly string[] {
+  return entries(layout, /^((missing|fill|no.?data).?value|no.?data|fehlwert|fehlkennung)$/i);
+}

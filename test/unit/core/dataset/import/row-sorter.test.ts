@@ -1,0 +1,14 @@
+/** The external sort of rows. */
+import { expect, test } from 'vitest';
+import { RowSorter } from '../../../../../core/dataset/import/row-sorter.ts';
+import { memoryScratch } from '../../../../../core/dataset/import/scratch.ts';
+
+test.each([100, 50_000, 1e9])('sorts stably with runs of length %i', async (runLength) => {
+  const rows = Array.from({ length: 3000 }, (_, row) => ({ id: String(row), seconds: (row * 7919) % 101 }));
+  const sorter = new RowSorter(memoryScratch(), runLength);
+  sorter.add(['no time'], null);
+  for (const { id, seconds } of rows) sorter.add([id], { seconds, nanos: 0 });
+  const sorted: string[] = [];
+  await sorter.drain((cells) => sorted.push(...cells));
+  expect(sorted).toEqual([...rows.toSorted((left, right) => left.seconds - right.seconds).map(({ id }) => id), 'no time']);
+});
