@@ -1,15 +1,15 @@
-/** Lists of what is in a home, with what PKG and chain say of each entry. They show the entries also while nobody answers. */
+/** Lets list commands show a home's entries even while the PKG or the chain is offline. */
 import { AppError } from '../base/app-error.ts';
 import { printError } from './output.ts';
 
-/** Gives the answer to a question, or the error that came instead. */
+/** Runs a query and returns its result or its error. */
 export type Ask = <Answer>(question: () => Promise<Answer>) => Promise<Answer | AppError>;
 
-/** Runs `work`, which asks. At its end, prints each kind of error that came instead of an answer, and then ends the command with status 1. */
+/** Runs `work`. If any query failed, prints each kind of error once and sets exit status 1. */
 export async function askingOthers(work: (ask: Ask) => Promise<void>): Promise<void> {
   const failures = new Map<string, AppError>();
   await work(async (question) => {
-    // A chain that does not answer is not asked again for the next entry: each attempt may take minutes.
+    // Do not ask an unreachable chain again, because each attempt may take minutes.
     const silent = failures.get('CHAIN_UNREACHABLE');
     if (silent !== undefined) return silent;
     try {

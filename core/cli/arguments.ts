@@ -1,4 +1,4 @@
-/** What users type: numbers, coins, ids, addresses and files, each read once and refused in words. */
+/** Parses and validates command arguments: numbers, coins, ids, addresses and files. */
 import { textFile } from '../adapters/system/text-file.ts';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -8,7 +8,6 @@ import { typedHex, typedValue } from '../base/typed-text.ts';
 
 export { formatCoins } from '../base/coins.ts';
 
-/** The error for an argument that cannot be used. */
 export function argumentInvalid(what: string): AppError {
   return new AppError('ARGUMENT_INVALID', {
     what: `${what.slice(0, 1).toUpperCase()}${what.slice(1)}.`,
@@ -30,15 +29,15 @@ export function parseCoins(text: string): bigint {
   return wei;
 }
 
-/** Bytes of a fixed length in hexadecimal, in any case. */
+/** Parses a fixed number of bytes in hexadecimal, in upper or lower case. */
 export function hexArgument(text: string, byteLength: number, what: string): Hex {
   const hex = typedHex(text, byteLength);
   if (hex === null) throw argumentInvalid(`"${text}" is not ${what}`);
   return hex;
 }
 
-/** The id of a dataset or requirement. */
-export function id32(text: string, kind: 'dataset' | 'requirement'): Hex {
+/** The id of a dataset or request. */
+export function id32(text: string, kind: 'dataset' | 'request'): Hex {
   return hexArgument(text, 32, `the id of a ${kind}`);
 }
 

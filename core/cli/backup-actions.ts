@@ -1,4 +1,4 @@
-/** What `vouchsafe backup` and `vouchsafe identity restore` do. */
+/** Implements `vouchsafe backup` and `vouchsafe identity restore`. */
 import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../services/backup.ts';
@@ -11,7 +11,7 @@ interface BackupOptions {
   readonly backupPassphraseFd?: string;
 }
 
-/** What a backup of each kind of home holds, and what comes after its restoration. */
+/** For each kind of home: the contents of its backup, and the next step after a restore. */
 const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; readonly next: (home: string) => string }>> = {
   person: {
     holds: 'everything of yours: keys, trades, datasets and received data',
@@ -48,7 +48,7 @@ export async function save(file: string, options: HomeOptions & BackupOptions & 
   print(`Try it before you need it: vouchsafe backup check ${shellWord(file)}`);
 }
 
-/** Rehearses a restoration. */
+/** Verifies a backup without restoring it. */
 export async function check(file: string, options: BackupOptions): Promise<void> {
   const summary = await rehearseBackup(file, await readPassphrase(backupSecret(options, 'Passphrase of the backup: ')));
   addResult({ file, ...summaryView(summary) });
@@ -56,7 +56,7 @@ export async function check(file: string, options: BackupOptions): Promise<void>
   print('The backup is whole: it can be restored.');
 }
 
-/** Makes the home of a backup again. */
+/** Restores a home from a backup. */
 export async function restore(file: string, options: HomeOptions & BackupOptions): Promise<void> {
   const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
   const summary = await restoreBackup(file, passphrase, options.home, await newLockOf(options, 'New passphrase for the home: '));
@@ -87,7 +87,7 @@ function contentsOf({ kind, documents, datasets, received, ciphertexts }: Backup
   return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
 }
 
-/** The backup's own passphrase, which is not the home's: a backup leaves this machine. */
+/** A backup has its own passphrase, because it leaves this machine. */
 function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
   return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
 }

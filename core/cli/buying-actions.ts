@@ -1,4 +1,4 @@
-/** What `vouchsafe requirement|purchase ...` does in a network of version 2. */
+/** Implements `vouchsafe requirement|purchase ...` in a network of version 2. */
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -32,13 +32,13 @@ const DAY_SECONDS = 24 * 3600;
 /** The requirement that the options describe, or that a file holds. */
 async function requirementAsked(options: PublishOptions): Promise<Requirement> {
   if (options.file !== undefined) {
-    const content = await jsonFile(options.file, 'a requirement');
+    const content = await jsonFile(options.file, 'a request');
     if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
     return checked(content);
   }
   const { column, between, mean, timeFrom, timeTo, minRows, minDays } = options;
   if (column === undefined || between?.length !== 2)
-    throw argumentInvalid('a requirement names --column NAME and --between LOW HIGH, or --file');
+    throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
   if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
   if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to go together');
   const days = wholeNumber(minDays, '--min-days');
@@ -50,17 +50,17 @@ async function requirementAsked(options: PublishOptions): Promise<Requirement> {
 /** A requirement that was written for version 1. */
 function fromFirstVersion(content: unknown): Requirement {
   const requirement = requirementOfDocument(parseRequirementDocument(content));
-  if (requirement === null) throw argumentInvalid('this requirement asks for more columns than the market takes');
+  if (requirement === null) throw argumentInvalid('this request asks for more columns than the market takes');
   return requirement;
 }
 
 function checked(content: unknown): Requirement {
   const read = parseRequirement(content);
-  if ('problem' in read) throw argumentInvalid(`this is not a requirement: ${read.problem}`);
+  if ('problem' in read) throw argumentInvalid(`this is not a request: ${read.problem}`);
   return read.requirement;
 }
 
-/** Options of version 1, with what they are unless somebody gives them. */
+/** Options of version 1 that have no effect, with their defaults. */
 const withoutEffect = {
   scale: ['--scale', '0'],
   width: ['--width', '32'],
@@ -99,9 +99,9 @@ export async function publish(participant: Participant, options: PublishOptions)
   await goOnPublishing(participant, requestId, options.home);
 }
 
-/** Goes on with a publication. */
+/** Resumes publishing a request. */
 export async function goOnPublishing(participant: Participant, requestId: string, home: string): Promise<void> {
-  const work = await publishRequest(participant, id32(requestId, 'requirement'), { onState: tell });
+  const work = await publishRequest(participant, id32(requestId, 'request'), { onState: tell });
   addResult({ requestId: work.requestId, state: work.state, block: work.state === 'published' ? work.publishedInBlock : null });
   if (work.state !== 'published') return;
   print(
@@ -161,7 +161,7 @@ export async function listOpen(participant: Participant, home: string): Promise<
 
 /** Shows the offers for a request. */
 export async function listOffers(participant: Participant, requestId: string, home: string): Promise<void> {
-  const found = await offersFor(participant, id32(requestId, 'requirement'));
+  const found = await offersFor(participant, id32(requestId, 'request'));
   addEntries([]);
   if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
@@ -190,7 +190,7 @@ function stepOf(decimals: number): string {
   return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
 }
 
-/** Goes on with a purchase as far as the buyer has decided. */
+/** Advances a purchase as far as the buyer has decided. */
 export async function goOn(
   participant: Participant,
   offer: string,
@@ -208,7 +208,7 @@ export async function goOn(
   print(await nextStep(participant, work, home));
 }
 
-/** What the buyer does next, or who is waited for. */
+/** Describes the buyer's next step, or whose turn it is. */
 async function nextStep({ trade }: Participant, work: BoughtWork, home: string): Promise<string> {
   const { offerId } = work;
   if (work.state === 'received')
@@ -245,7 +245,7 @@ export async function save(participant: Participant, offerId: string, file: stri
   await saveNote(participant, offerId, file);
 }
 
-/** Writes beside a saved file where it comes from. */
+/** Writes the origin note next to a saved file. */
 export async function saveNote(participant: Participant, offerId: string, file: string): Promise<void> {
   const path = await writeOriginNote(participant, String(offerIdArgument(offerId)), file, {
     spoken: english,

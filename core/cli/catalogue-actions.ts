@@ -1,4 +1,4 @@
-/** What `vouchsafe catalogue|terms ...` does. */
+/** Implements `vouchsafe catalogue|terms ...`. */
 import { textFile } from '../adapters/system/text-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type Licence, licences } from '../base/licences.ts';

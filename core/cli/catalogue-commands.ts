@@ -1,4 +1,4 @@
-/** `vouchsafe catalogue|terms ...`: which datasets there are, and what a buyer may do with them. */
+/** Defines `vouchsafe catalogue|terms ...`. */
 import { Command, Option } from 'commander';
 import { licenceNames } from '../base/licences.ts';
 import { homeCommand } from './owner-commands.ts';
@@ -12,7 +12,7 @@ export function catalogueCommands(): Command[] {
     .action(async (words, options) => (await actions()).list(words, options));
   homeCommand(catalogue, 'add', 'show all members the title, columns, period, rows, keywords and terms of a recorded dataset')
     .argument('<dataset>', 'id of the dataset')
-    .option('--title <title>', 'the name of the dataset unless given')
+    .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'words by which buyers find it', [])
     .action(async (datasetId, options) => (await actions()).add(datasetId, options));
   homeCommand(catalogue, 'remove', 'take an entry back')
@@ -27,7 +27,7 @@ export function catalogueCommands(): Command[] {
     .option('--none', 'remove the terms')
     .action(async (datasetId, options) => (await actions()).setTerms(datasetId, options));
   homeCommand(terms, 'show', 'print terms of use')
-    .argument('<id>', 'their hash, as an offer or the catalogue names it, or the id of a dataset of yours')
+    .argument('<id>', 'their hash from an offer or the catalogue, or the id of one of your datasets')
     .action(async (id, options) => (await actions()).showTerms(id, options));
   return [catalogue, terms];
 }

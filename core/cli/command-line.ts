@@ -1,4 +1,4 @@
-/** The command line: every role and every step on its own, and the whole story as one command. */
+/** Assembles and runs the command line. */
 import { Command, CommanderError } from 'commander';
 import { english } from '../base/sentence.ts';
 import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
@@ -14,10 +14,12 @@ import { personCommands } from './person-commands.ts';
 import { serviceCommands } from './service-commands.ts';
 import { verifyCommand } from './verify-command.ts';
 
-/** All commands with their words. What they do is loaded when one runs: help, and a mistyped word, wait for none of it. */
+/** Defines all commands. Actions are imported only when they run, so help and usage errors appear quickly. */
 export function commandLine(): Command {
   const program = new Command('vouchsafe')
-    .description('Vouch for data, share it safely: prove what data satisfies without showing it, and re-encrypt it for who accepts.')
+    .description(
+      'Vouch for data, share it safely: prove that data meets a request without showing it, and deliver it encrypted to the buyer.',
+    )
     .version('0.1.0')
     // An option belongs to the command that it follows: `pkg` and `pkg list` both have a passphrase.
     .enablePositionalOptions()
@@ -40,7 +42,7 @@ export function commandLine(): Command {
   return program;
 }
 
-/** Gives every command `--json`, and leaves the end of the process to the caller. */
+/** Adds `--json` to every command, and stops commander from exiting the process. */
 function addSharedRules(command: Command): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
   if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');
@@ -48,7 +50,7 @@ function addSharedRules(command: Command): void {
   command.commands.forEach(addSharedRules);
 }
 
-/** Does what the words after the program's name say; `process.exitCode` tells whether it could. */
+/** Runs the command for these arguments, and sets `process.exitCode` on failure. */
 export async function runCommandLine(words: readonly string[]): Promise<void> {
   watchOutput();
   try {
@@ -60,7 +62,7 @@ export async function runCommandLine(words: readonly string[]): Promise<void> {
   finishOutput();
 }
 
-/** Ends after help, the version or a mistyped word, which commander has printed. */
+/** Finishes after commander has printed help, the version or a usage error. */
 async function endUnparsed({ exitCode, code, message }: CommanderError, words: readonly string[]): Promise<void> {
   process.exitCode = exitCode;
   if (exitCode === 0 || !words.includes('--json')) return;

@@ -1,8 +1,11 @@
-/** `vouchsafe completion SHELL`: a script that completes commands and options. It holds all their words, so a Tab starts no program. */
+/**
+ * `vouchsafe completion SHELL` prints a completion script. The script lists all commands and options, so pressing Tab starts no
+ * program.
+ */
 import { Argument, Command } from 'commander';
 import { addResult, print } from './output.ts';
 
-/** What may follow the words of `path`. Each list is joined by spaces. */
+/** The completions after the command `path`. Each list is joined by spaces. */
 interface Place {
   readonly path: string;
   readonly words: string;
@@ -11,10 +14,9 @@ interface Place {
 
 const scripts = { bash, zsh, fish, powershell };
 
-/** The command. */
 export function completionCommand(program: Command): Command {
   return new Command('completion')
-    .description('print a script with which your shell completes commands and options')
+    .description('print a shell completion script')
     .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(scripts)))
     .action((shell: keyof typeof scripts) => {
       const script = scripts[shell](placesOf(program, program.name()));

@@ -1,4 +1,4 @@
-/** What `vouchsafe dataset ...` does. */
+/** Implements `vouchsafe dataset ...`. */
 import type { Inputs } from '../adapters/import/input-file.ts';
 import { inspectTable } from '../adapters/import/inspect.ts';
 import { english } from '../base/sentence.ts';
@@ -20,14 +20,14 @@ interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'
   readonly preset?: string;
 }
 
-/** Shows what a file holds, or several as one. */
+/** Shows the contents of a file, or of several files read as one table. */
 export async function inspect(paths: readonly string[], options: InspectOptions): Promise<void> {
   await withFiles(paths, (files, signal) => inspectFiles(files, options, signal));
 }
 
 async function inspectFiles(files: Inputs, options: InspectOptions, signal: AbortSignal): Promise<void> {
   const { home, preset } = options;
-  if (home === undefined && preset !== undefined) throw argumentInvalid('--preset needs --home, where the preset is');
+  if (home === undefined && preset !== undefined) throw argumentInvalid('--preset needs --home, because presets are stored there');
   const { chosen, suggested } =
     home === undefined
       ? {}

@@ -1,4 +1,4 @@
-/** What `vouchsafe dataset list` does. It looks into the home and no further, so it loads little. */
+/** Implements `vouchsafe dataset list`. It reads only the home, so it loads little code. */
 
 import { recordsIn } from '../services/person-home.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';

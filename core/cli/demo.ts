@@ -1,6 +1,6 @@
 /**
- * What `vouchsafe demo` does: makes a network, runs its services as processes of their own,
- * tells the story with the given data, and says what was checked. Exits with an error if any check fails.
+ * Implements `vouchsafe demo`. It creates a network, starts its services as child processes, and runs a trade with the given data. It
+ * exits with an error if any check fails.
  */
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -30,7 +30,7 @@ import { printTrial } from './trade-words.ts';
 const SAMPLE = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const OWN_CHAIN_ID = 76401;
 
-/** Slowing down a guess protects words that people choose. Nobody guesses 18 random bytes, and a network has many homes to open. */
+/** The passphrase is 18 random bytes, so it needs no slow hash. That saves time, because a network has many homes. */
 const leastCost: PassphraseCost = { memoryKibibytes: 8, passes: 1, lanes: 1 };
 
 interface DemoOptions {
@@ -43,20 +43,19 @@ interface DemoOptions {
   readonly force?: boolean;
 }
 
-/** Tells the story. */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const [low, high, ...more] = options.between;
   if (low === undefined || high === undefined || more.length > 0) throw argumentInvalid('--between takes two numbers');
   const folder = options.keep ?? (await mkdtemp(join(tmpdir(), 'vouchsafe-demo-')));
   await writing(folder, () => mkdir(folder, { recursive: true }));
-  // Made for this run alone; with --keep it is shown, so that the homes can be opened again.
+  // Used for this run only. With --keep it is printed, so the homes can be opened later.
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
   const services: ChildProcess[] = [];
   const leave = async () => {
     await Promise.all(services.map(stopService));
-    // An interrupted story may still be writing: what it adds while the folder is taken away is taken away as well.
+    // An interrupted demo may still be writing files, so the removal retries.
     if (options.keep === undefined) await rm(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 50 });
   };
   let isInterrupted = false;
@@ -127,7 +126,7 @@ async function dataOf(options: DemoOptions, folder: string): Promise<string> {
   if (rows < 1) throw argumentInvalid('--rows takes at least 1');
   const target = join(folder, 'data.csv');
   const output = createWriteStream(target);
-  let left = rows + 1; // the header and the rows; a cell with a line break inside ends up as a shorter file, which is still a file
+  let left = rows + 1; // Copies the header and the first lines. Cells with line breaks result in fewer rows.
   for await (const line of createInterface({ input: createReadStream(source), crlfDelay: Number.POSITIVE_INFINITY })) {
     if (left-- === 0) break;
     output.write(`${line}\n`);
@@ -136,7 +135,7 @@ async function dataOf(options: DemoOptions, folder: string): Promise<string> {
   return target;
 }
 
-/** Starts the network's services, each a process; every one that was started is in `services`, also when a later one fails. */
+/** Starts the services as child processes. Each is added to `services` at once, so the caller can stop them if a later one fails. */
 async function startServices(services: ChildProcess[], networkHome: string, passphrase: string, report: Report): Promise<void> {
   const folders = networkFolders(networkHome, await networkShape(networkHome));
   const start = async (kind: string, homes: readonly string[]): Promise<void> => {
@@ -144,7 +143,7 @@ async function startServices(services: ChildProcess[], networkHome: string, pass
     services.push(service);
     await ready(service, kind, homes.length);
   };
-  // A process a group: its validators share what they verified.
+  // One process per group, so its validators share a signature cache.
   await Promise.all(folders.validators.map((group) => start('validator', group)));
   await Promise.all([start('pkg', [folders.pkg]), ...folders.proxies.map((proxy) => start('proxy', [proxy]))]);
   const validators = folders.validators.flat().length;

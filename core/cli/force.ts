@@ -1,6 +1,6 @@
 /**
- * What happens to an owner who goes on although its data does not meet the requirement: the circuit has no witness for the false statement, and the
- * contract refuses a true proof of something else. Shown by `demo --force`.
+ * `demo --force` offers data that does not meet the requirement. The circuit finds no witness for the false statement, and the contract
+ * refuses a valid proof of another statement.
  */
 import { join } from 'node:path';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

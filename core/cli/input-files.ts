@@ -1,4 +1,4 @@
-/** The files that a user names to read a table from them. */
+/** Prepares a command's input files, including pipes and standard input. */
 
 import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -14,12 +14,12 @@ import { cancelled } from '../dataset/import/refusals.ts';
 import { stopSignals } from './service-processes.ts';
 
 const STANDARD_INPUT = '-';
-/** Within this time a signal ends the program. */
+/** Time allowed for a signal to terminate the process. */
 const SIGNAL_MS = 1000;
 
 /**
- * Does work on files; `-` is standard input. What comes through a pipe is kept in an encrypted file, because it is read more than once. Ctrl-C stops the
- * work, removes what it wrote, and then ends the program.
+ * Runs `work` on files, where `-` is standard input. Piped data is stored in an encrypted file, because it is read more than once.
+ * Ctrl-C stops the work, removes its files, and exits.
  */
 export async function withFiles<Result>(
   paths: readonly string[],
@@ -42,23 +42,23 @@ export async function withFiles<Result>(
     for (const signal of stopSignals) process.off(signal, stop);
     if (received !== undefined) {
       process.kill(process.pid, received);
-      // Libraries that clean up at an exit hear the signal first, and send it again.
+      // Libraries with exit handlers catch the signal first and raise it again.
       await wait(SIGNAL_MS);
     }
   }
 }
 
-/** The path of a file, or what came through a pipe. */
+/** Returns the path of a regular file, or an encrypted copy of a pipe's data. */
 async function throughPipe(path: string, place: string, signal: AbortSignal): Promise<string | InputFile> {
   if (path !== STANDARD_INPUT) {
-    const found = await stat(path).catch(() => null); // what is missing is named when it is read
+    const found = await stat(path).catch(() => null); // a missing file is reported when it is read
     if (found === null || found.isFile() || found.isDirectory()) return path;
   }
   const key = randomBytes(32);
   const file = await KeyedFile.create(place, key);
   try {
     const source: Readable = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
-    // A read of a silent pipe cannot be ended, so the signal ends a stream behind it.
+    // A read from an idle pipe cannot be aborted, so the signal aborts this stream instead.
     const pieces = new PassThrough({ signal });
     source.pipe(pieces);
     source.on('error', (error: Error) => pieces.destroy(error));

@@ -6,10 +6,10 @@ import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import type { MarketOffer } from '../version-1/market.ts';
 import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 
-/** The last second that a date can have. */
+/** The largest time that a Date can hold. */
 const secondsMax = 8_640_000_000_000;
 
-/** A time of the chain in ISO 8601. Others choose some of them, which no calendar may have. */
+/** Formats a chain time in ISO 8601. Other members choose some times, which may be outside the range of Date. */
 export function isoTime(seconds: bigint | number): string {
   return new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString();
 }
@@ -25,7 +25,7 @@ export function errorView(error: unknown) {
   };
 }
 
-/** An offer as the chain has it; `offer` is null when it is not there yet. */
+/** `offer` is null if it is not on the chain yet. */
 export function offerView(offerId: string | bigint, offer: TradeOffer | MarketOffer | null) {
   if (offer === null) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
   const { state, requestId, datasetId, owner, dueAt } = offer;
@@ -33,7 +33,6 @@ export function offerView(offerId: string | bigint, offer: TradeOffer | MarketOf
   return { offerId: offer.offerId, state, requestId, datasetId, owner, buyer, dueAt: dueAt === 0n ? null : isoTime(dueAt) };
 }
 
-/** A purchase as the home has it. */
 export function purchaseView(work: BoughtWork | PurchaseWork) {
   const { offerId, state, requestId, datasetId } = work;
   return {
@@ -46,7 +45,7 @@ export function purchaseView(work: BoughtWork | PurchaseWork) {
   };
 }
 
-/** What a dry run found. Columns count from 1, as in `--columns`. */
+/** The result of a dry run. Columns count from 1, as in `--columns`. */
 export function trialView(tried: readonly TriedSlot[]) {
   return tried.map(({ slot, position, fits, claims }) => ({
     asks: slot.asks,

@@ -1,4 +1,4 @@
-/** The command line as a program of Electron's Node. */
+/** The entry point of the command line on Electron's Node. */
 import { runCommandLine } from './command-line.ts';
 
 await runCommandLine(process.argv.slice(2));

@@ -1,4 +1,4 @@
-/** What `vouchsafe network members ...` does. */
+/** Implements `vouchsafe network members ...`. */
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { clockComplaint } from '../ledger/block-time.ts';
 import type { LedgerEpoch } from '../ledger/system-transactions.ts';
@@ -22,20 +22,20 @@ export async function list(options: HomeOptions): Promise<void> {
   });
 }
 
-/** Takes a validator in. */
+/** Adds a validator. */
 export async function add(file: string, options: HomeOptions & { readonly group: string }): Promise<void> {
   const validator = await listedIn(file);
   const group = wholeNumber(options.group, '--group') - 1;
   await change(options, { kind: 'add', group, validator }, `${validator.key} is a member of group ${group + 1}`);
 }
 
-/** Lets a validator go. */
+/** Removes a validator. */
 export async function remove(text: string, options: HomeOptions): Promise<void> {
   const key = hexArgument(text, 32, 'the key of a validator');
   await change(options, { kind: 'remove', key }, `${key} is no member any more`);
 }
 
-/** Puts a validator in the place of another. */
+/** Replaces a validator. */
 export async function replace(text: string, file: string, options: HomeOptions): Promise<void> {
   const key = hexArgument(text, 32, 'the key of a validator');
   const by = await listedIn(file);
@@ -51,12 +51,12 @@ async function change(options: HomeOptions, what: ValidatorChange, done: string)
 }
 
 async function listedIn(file: string): Promise<ListedValidator> {
-  const parsed = listedValidatorSchema.safeParse(await jsonFile(file, 'what a new validator says of itself'));
+  const parsed = listedValidatorSchema.safeParse(await jsonFile(file, 'the file of a validator'));
   if (parsed.success) return parsed.data;
   throw argumentInvalid(`the file ${file} is not the validator.json that \`vouchsafe validator init\` wrote`);
 }
 
-/** What is said of validators that do not take part. */
+/** Labels for validators that do not take part. */
 const absences: Readonly<Partial<Record<MemberState, string>>> = {
   behind: 'has not all blocks yet',
   alone: 'NOT CONNECTED with the others',

@@ -1,4 +1,4 @@
-/** What `vouchsafe network ...` does. */
+/** Implements `vouchsafe network ...`. */
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -62,7 +62,7 @@ export async function create(options: CreateOptions): Promise<void> {
   print(`Run its services with: ${command('network start', options.home)}`);
 }
 
-/** Runs the services of a network that are in its folder. One of version 1 is upgraded as soon as its chain runs. */
+/** Runs the services in a network's folder. A network of version 1 is upgraded as soon as its chain runs. */
 export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
   const { home } = options;
   const lock = await lockOf(options);
@@ -71,7 +71,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
   if (absent.length === all.length) return serveUntilStopped(all, options);
-  // A validator that was replaced may be gone, and on a new machine only some homes were restored.
+  // Homes can be missing after a validator was replaced, or after a partial restore.
   if (absent.length > 0) tell(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
   await serveUntilStopped(validators.filter(existsSync), options, async () => {
     if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(home, lock);
@@ -80,7 +80,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   });
 }
 
-/** A network that cannot be upgraded now goes on as it is. */
+/** If the upgrade fails, the network keeps running unchanged. */
 async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<void> {
   try {
     await upgradeHere(home, lock);
@@ -90,14 +90,14 @@ async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<v
   }
 }
 
-/** Upgrades a network whose services run by themselves. */
+/** Upgrades a network whose services run separately. */
 export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult({ upgraded: false });
   if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
   if (await isUpgraded(options.home)) return print('The network has the trade of version 2 already.');
   await upgradeHere(options.home, await lockOf(options));
   addResult({ upgraded: true });
-  tell('Start its PKG and its proxies again: they read the new network file when they start.');
+  tell('Restart its PKG and its storage nodes, so that they read the new network file.');
 }
 
 async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
@@ -144,7 +144,7 @@ export async function showMisbehaviour(options: { readonly home?: string; readon
   }
 }
 
-/** Checks a network file and shows what it names. */
+/** Verifies a network file and shows its contents. */
 export async function show(file: string): Promise<void> {
   const { network: content, signer } = readNetworkFile(await textFile(file, say`the network file`));
   addResult({ ...content, signer, signerCode: signerCode(signer) });

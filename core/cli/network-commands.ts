@@ -1,4 +1,4 @@
-/** `vouchsafe network ...`: make a network, run its services, fund accounts, look into its file. */
+/** Defines `vouchsafe network ...`: create and run a network, fund accounts, inspect its file. */
 
 import { Command } from 'commander';
 import { membersCommand } from './member-commands.ts';
@@ -9,46 +9,45 @@ const actions = () => import('./network-actions.ts');
 const DEFAULT_CHAIN_ID = 76401;
 const DEFAULT_FIRST_PORT = 17600;
 
-/** The command group. */
 export function networkCommand(): Command {
   const network = new Command('network').description('make and run a network');
   network
     .command('create')
     .description('make keys, chain, contracts, proving keys and the signed network file')
     .requiredOption('--home <folder>', 'folder of the network')
-    .option('--name <name>', 'what the network is called', 'Development network')
-    .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of a chain of our own')
-    .option('--chain-id <number>', 'id of the chain of our own', String(DEFAULT_CHAIN_ID))
-    .option('--confirmations <number>', 'blocks on top until a transaction counts as final, on an existing chain', '0')
-    .option('--groups <number>', 'groups of validators of a chain of our own, at least 4', '4')
+    .option('--name <name>', 'name of the network', 'Development network')
+    .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of creating a chain')
+    .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
+    .option('--confirmations <number>', 'on an existing chain: the number of later blocks that make a transaction final', '0')
+    .option('--groups <number>', 'number of validator groups of the new chain, at least 4', '4')
     .option('--members <number>', 'validators in each group, at least 3', '3')
-    .option('--proxies <number>', 'how many proxies, one less than twice the threshold or more', '4')
+    .option('--proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', '4')
     .option('--threshold <number>', 'how many of them must answer', '2')
-    .option('--templates <names...>', 'has no effect: every network proves all requirements')
+    .option('--templates <names...>', 'has no effect: every network supports all conditions')
     .option('--host <name>', 'name or address under which other machines reach this one; without it the network serves this machine only')
-    .option('--certificate <file>', 'certificate for that name (PEM, with those above it); without it the network makes its own authority')
+    .option('--certificate <file>', 'certificate chain for that name (PEM); without it the network creates its own authority')
     .option('--private-key <file>', 'its key (PEM)')
     .option(
       '--first-port <number>',
-      'PKG, proxies and validators listen on this port and the next ones; 0 takes free ones',
+      'PKG, storage nodes and validators listen on this port and the next ones; 0 picks free ports',
       String(DEFAULT_FIRST_PORT),
     )
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).create(options));
   network
     .command('start')
-    .description("run the network's services (chain, PKG, proxies) until stopped")
+    .description("run the network's services (chain, PKG, storage nodes) until stopped")
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await actions()).start(options));
   network
     .command('upgrade')
-    .description('make a new market with other storage nodes; without such options, give a network of version 1 the trade of version 2')
-    .requiredOption('--home <folder>', 'folder of the network, whose validators run')
-    .option('--proxy <files...>', 'add the storage nodes of these files, which `proxy init` wrote; they must run')
+    .description('change the storage nodes by creating a new market, or upgrade a network of version 1')
+    .requiredOption('--home <folder>', 'folder of the network; its validators must be running')
+    .option('--proxy <files...>', 'add running storage nodes, using the files that `proxy init` wrote')
     .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
-    .option('--threshold <number>', 'how many storage nodes must answer in new trades; as before unless given')
+    .option('--threshold <number>', 'how many storage nodes must answer in new trades (default: unchanged)')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).upgrade(options));
   network
@@ -62,13 +61,13 @@ export function networkCommand(): Command {
   network.addCommand(membersCommand()).addCommand(settlementCommand());
   network
     .command('misbehaviour')
-    .description('which validators are proven to have broken the rules, as the chain has recorded it')
+    .description('list the recorded proofs that validators broke the rules')
     .option('--home <folder>', 'folder of the network')
     .option('--network <file>', 'the network file')
     .action(async (options) => (await actions()).showMisbehaviour(options));
   network
     .command('show')
-    .description('check a network file and say what it names')
+    .description('verify a network file and show its contents')
     .argument('<file>', 'network file')
     .action(async (file) => (await actions()).show(file));
   return network;
@@ -80,7 +79,7 @@ function settlementCommand(): Command {
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--month <month>', 'only this month, such as 2026-03')
     .option('--paid <application>', 'mark that month of this member as paid outside the network')
-    .option('--note <text>', 'keep this with the mark, such as an invoice number', '')
+    .option('--note <text>', 'a note for the mark, such as an invoice number', '')
     .option('--unpaid <application>', 'remove the mark')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await import('./settlement-action.ts')).settlement(options));

@@ -1,4 +1,4 @@
-/** Where a command learns of its network: from the home of one, or from a chain that exists. */
+/** Reads a command's network settings from a home, an external chain or its options. */
 
 import { join, resolve } from 'node:path';
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
@@ -8,15 +8,15 @@ import { say } from '../base/sentence.ts';
 import { readNetworkFile, type SignedNetwork } from '../sharing/network-file.ts';
 import { argumentInvalid } from './arguments.ts';
 
-/** The network whose home this is. @throws AppError `FILE_NOT_READABLE` */
+/** Reads the network file in `home`. @throws AppError `FILE_NOT_READABLE` */
 export async function networkOf(home: string): Promise<SignedNetwork> {
   return readNetworkFile(await textFile(join(home, 'network.json'), say`the file of the network in this home`));
 }
 
-/** Stands for the id while it is asked for. */
+/** Placeholder until the chain reports its id. */
 const UNKNOWN_CHAIN = 1;
 
-/** The id that an existing chain says of itself. @throws AppError `CHAIN_UNREACHABLE` */
+/** Asks an external chain for its id. @throws AppError `CHAIN_UNREACHABLE` */
 export async function chainIdOf(url: string): Promise<number> {
   if (!URL.canParse(url)) throw argumentInvalid(`"${url}" is not an address such as http://127.0.0.1:8545`);
   const provider = new ChainProvider([url], UNKNOWN_CHAIN);
@@ -35,7 +35,7 @@ export interface ReachOptions {
   readonly privateKey?: string;
 }
 
-/** How other machines reach what a command makes; undefined if they do not. */
+/** The public host and certificate from the options. Undefined for a service that is local only. */
 export function reachOf(options: ReachOptions) {
   const { host, certificate, privateKey } = options;
   const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;

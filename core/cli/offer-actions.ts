@@ -1,4 +1,4 @@
-/** What `vouchsafe offer ...` does. */
+/** Implements `vouchsafe offer ...`. */
 import { AppError } from '../base/app-error.ts';
 import type { Participant } from '../services/participant.ts';
 import { advanceOffer, offers } from '../version-1/offers.ts';
@@ -19,15 +19,11 @@ export async function check(requestId: string, datasetId: string, options: HomeO
 }
 
 /** Offers a dataset and proves it. */
-export async function make(
-  requestId: string,
-  datasetId: string,
-  options: HomeOptions & { readonly shortWindows?: boolean; readonly columns?: string },
-): Promise<void> {
+export async function make(requestId: string, datasetId: string, options: HomeOptions & { readonly columns?: string }): Promise<void> {
   await trading(options, async (participant) => (await second()).make(participant, requestId, datasetId, options));
 }
 
-/** Goes on with an offer. */
+/** Resumes an offer. */
 export async function goOn(offerId: string, options: HomeOptions): Promise<void> {
   await byVersion(
     options,
@@ -74,7 +70,7 @@ export async function step(name: 'revoke' | 'claim' | 'expire' | 'post', offerId
     async (participant) => {
       const actions = await second();
       if (name === 'revoke') return actions.revoke(participant, offerId);
-      if (name === 'post') return notNeeded('offer post is not needed: the proxies have all that the buyer needs.');
+      if (name === 'post') return notNeeded('offer post is not needed: the storage nodes have all that the buyer needs.');
       return actions.goOn(participant, offerId, options.home);
     },
     { kind: 'offer', id: offerId },

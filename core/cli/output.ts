@@ -1,41 +1,41 @@
 /**
- * What the command line prints: plain lines on standard output, errors in three sentences on standard error. With `--json`, standard output
- * has one JSON value instead (docs/scripting.md). So a command gives its result twice: to `print`, and to `addResult` or `addEntries`.
+ * Prints results to standard output and errors to standard error. With `--json`, standard output is one JSON value (docs/scripting.md).
+ * So a command passes its result both to `print`, and to `addResult` or `addEntries`.
  */
 import { AppError } from '../base/app-error.ts';
 import { errorView, isoTime } from './json-views.ts';
 
 let isJson = false;
 const result: Record<string, unknown> = {};
-/** The result of a command that lists. */
+/** The result of a list command. */
 let entries: readonly object[] | undefined;
 
-/** Whether what is printed is a service's log: the service goes on if nobody can read it. */
+/** Whether the output is a service log. */
 let isLog = false;
 
-/** Says that what is printed from now on is the log of services, which must not end with it. */
+/** Marks all further output as a service log. Services keep running if their log cannot be written. */
 export function printLog(): void {
   isLog = true;
 }
 
-/** Decides what a command does when its output cannot be written: a full disk, a closed terminal, a reader that has ended. */
+/** Handles write errors on the output, such as a full disk, a closed terminal or a broken pipe. */
 export function watchOutput(): void {
   let isTold = false;
-  // Whoever reads errors may be gone, too: the exit status still tells.
+  // Standard error may be closed too. The exit status still reports a failure.
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (isLog || isTold) return;
     isTold = true;
-    // Whoever read the output has enough (`| head`): end as at a signal, so that what was begun is put away.
+    // The reader has closed the pipe (`| head`). Exit through a signal, so that cleanup handlers run.
     if (error.code === 'EPIPE') return void process.kill(process.pid, 'SIGTERM');
     process.exitCode = 1;
     printError(
       new AppError(
         'OUTPUT_LOST',
         {
-          what: `What this command prints cannot be written: ${error.message}.`,
-          consequence: 'The command goes on to its end; only what it prints is lost, or a part of it.',
-          remedy: 'Make room on the disk or print to another place. Then look at the result with the command that lists or shows it.',
+          what: `The output of this command cannot be written: ${error.message}.`,
+          consequence: 'The command still finishes, but some or all of its output is lost.',
+          remedy: 'Free disk space or redirect the output. Then check the result with the matching list or show command.',
         },
         { cause: error },
       ),
@@ -43,12 +43,12 @@ export function watchOutput(): void {
   });
 }
 
-/** Says that the user asked for JSON. */
+/** Switches the output to JSON. */
 export function chooseJson(): void {
   isJson = true;
 }
 
-/** Prints one line of the result for a reader. `--json` leaves it out. */
+/** Prints one line of the human-readable result. `--json` leaves it out. */
 export function print(line: string): void {
   if (!isJson) process.stdout.write(`${line}\n`);
 }
@@ -63,12 +63,12 @@ export function addResult(fields: object): void {
   Object.assign(result, fields);
 }
 
-/** Adds entries to the list that `--json` prints. A command that lists calls it even when it has none. */
+/** Adds entries to the list that `--json` prints. A list command must call it even with no entries. */
 export function addEntries(more: readonly object[]): void {
   entries = [...(entries ?? []), ...more];
 }
 
-/** Prints an entry of a service's log at once, as one line. `text` replaces the usual line for a reader. */
+/** Prints a log entry at once, as one line. `text` overrides the human-readable form. */
 export function printEvent(event: string, data: unknown, text?: string): void {
   const time = new Date().toISOString();
   if (isJson) printJson({ time, event, data });
@@ -94,13 +94,13 @@ function printJson(value: object): void {
   process.stdout.write(`${text}\n`);
 }
 
-/** Prints rows of named values, one a line, aligned. */
+/** Prints named values, one per line, aligned. */
 export function printFields(fields: Readonly<Record<string, string | number | bigint>>): void {
   const width = Math.max(...Object.keys(fields).map((name) => name.length));
   for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(width)}  ${value}`);
 }
 
-/** Prints an error as a user reads it; an unexpected one with its stack, for a report. */
+/** Prints an error for the user. An unexpected error includes its stack, for a bug report. */
 export function printError(error: unknown): void {
   if (error instanceof AppError) {
     const { what, consequence, remedy } = error.text;
@@ -108,7 +108,7 @@ export function printError(error: unknown): void {
   } else process.stderr.write(`\nUNEXPECTED\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
 }
 
-/** A time of the chain, for a reader. */
+/** Formats a chain time for display. */
 export function formatSeconds(seconds: bigint): string {
   return `${isoTime(seconds).slice(0, 16).replace('T', ' ')} UTC`;
 }

@@ -1,15 +1,14 @@
-/** `vouchsafe dataset|offer ...`: what an owner does, step by step. A command that is repeated goes on from where it stopped. */
+/** Defines the owner's commands, `vouchsafe dataset|offer ...`. Repeating a command resumes it. */
 import { Command } from 'commander';
 
 const datasetActions = () => import('./dataset-actions.ts');
 const offerActions = () => import('./offer-actions.ts');
 
-/** The owner's commands. */
 export function ownerCommands(): Command[] {
   return [datasetCommand(), offerCommand()];
 }
 
-/** Adds the options of a command about a home. */
+/** Adds a subcommand with the options that open a home. */
 export function homeCommand(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)
@@ -21,29 +20,29 @@ export function homeCommand(parent: Command, name: string, description: string):
 /** Adds the options that say how a file is read. */
 function readAs(command: Command): Command {
   return command
-    .option('--encoding <name>', 'of a text, such as utf-8, utf-16le or windows-1252')
-    .option('--delimiter <character>', 'what stands between cells; also tab, or space for aligned columns')
-    .option('--sheet <name>', 'name or number of a sheet; the largest unless given')
+    .option('--encoding <name>', 'encoding of a text file, such as utf-8, utf-16le or windows-1252')
+    .option('--delimiter <character>', 'the character between cells, or tab, or space for aligned columns')
+    .option('--sheet <name>', 'name or number of a sheet (default: the largest)')
     .option('--range <cells>', 'read only these cells or lines, with the header: B3:F200, B3:F or 3:200')
-    .option('--table <number>', 'which of several tables below each other; the largest unless given')
+    .option('--table <number>', 'number of the table, if several follow each other (default: the largest)')
     .option('--header-line <line>', 'the line with the names of the columns, or none')
     .option('--units-line <line>', 'the line with the units, or none')
     .option('--time <columns...>', 'names or numbers of the columns that make the time of a row, or none')
-    .option('--start <time>', 'the time from which a column counts, such as 2026-01-30T08:00:00')
+    .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
     .option('--sensor <columns...>', 'the columns that name the sensor of a row, or none to keep the rows as they are')
     .option('--value <column>', 'the column with the values of these sensors')
-    .option('--kind <column=kind...>', 'what a column or sensor holds: number or text')
-    .option('--dates <order>', 'day-first, month-first or year-first, where the file leaves it open')
-    .option('--decimal-mark <mark>', 'a point or a comma, where the file leaves it open')
-    .option('--reading <texts...>', 'numbers and words that would count as missing, and do not', [])
-    .option('--missing <texts...>', 'numbers and words that count as missing where they stand among numbers', [])
-    .option('--zone <zone>', 'zone of times that name none, such as Europe/Berlin or +01:00; an import takes UTC unless given')
-    .option('--repeated-hour <which>', 'summer or standard: which hour it is, where one exists twice and the file has it once');
+    .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
+    .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
+    .option('--decimal-mark <mark>', 'a point or a comma, if the file is ambiguous')
+    .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])
+    .option('--missing <texts...>', 'values to treat as missing in number columns', [])
+    .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
+    .option('--repeated-hour <which>', 'summer or standard: how to read an ambiguous hour when the clocks go back');
 }
 
 function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
-  readAs(dataset.command('inspect').description('what files hold and how they would be imported; writes nothing'))
+  readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
     .argument('<files...>', 'CSV and other text, Excel, Parquet or JSON; several of one kind are read as one; - is standard input')
     .option('--home <folder>', 'your home, to find a preset for the file')
     .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
@@ -52,59 +51,55 @@ function datasetCommand(): Command {
   readAs(homeCommand(dataset, 'import', 'import files; without --for it needs no network'))
     .argument('<files...>', 'CSV and other text, Excel, Parquet or JSON; several of one kind are read as one; - is standard input')
     .option('--columns <names...>', 'record only these columns, and the times')
-    .option('--preset <name>', 'take answers, units and columns from a preset; other options count more')
+    .option('--preset <name>', 'take answers, units and columns from a preset; other options override it')
     .option('--save-preset <name>', 'keep the answers, units and columns for files with the same header')
-    .option('--for <requirement>', 'take units, decimal places and widths from a requirement on the chain')
+    .option('--for <requirement>', 'take the units from this request')
     .option('--unit <column=unit...>', 'unit of a column', [])
-    .option('--scale <column=places...>', 'decimal places kept of a column', [])
-    .option('--width <column=bits...>', 'width of a column: 16, 32 or 64', [])
-    .option('--keyword <words...>', 'keywords that requirements may ask for', [])
-    .option('--name <name>', 'what you call it; the file’s name unless given')
+    .option('--scale <column=places...>', 'has no effect: every decimal place is kept', [])
+    .option('--width <column=bits...>', 'has no effect', [])
+    .option('--keyword <words...>', 'has no effect', [])
+    .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which pseudonym owns it', '0')
     .action(async (files, options) => (await datasetActions()).importFile(files, options));
-  homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and fetch the key of its identity')
+  homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
-  homeCommand(dataset, 'list', 'your datasets and how far they are').action(async (options) =>
+  homeCommand(dataset, 'list', 'your datasets and their states').action(async (options) =>
     (await import('./dataset-list-action.ts')).listDatasets(options),
   );
-  const preset = dataset.command('preset').description('how you import files with the same header');
+  const preset = dataset.command('preset').description('saved import choices for files with the same header');
   homeCommand(preset, 'list', 'your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));
-  homeCommand(preset, 'remove', 'delete a preset; what was imported with it stays')
+  homeCommand(preset, 'remove', 'delete a preset; datasets that were imported with it are kept')
     .argument('<name>', 'name of the preset')
     .action(async (name, options) => (await import('./preset-actions.ts')).removeNamed(name, options));
   return dataset;
 }
 
 function offerCommand(): Command {
-  const offer = new Command('offer').description('try a requirement, offer data for it, prove it, grant it');
-  homeCommand(
-    offer,
-    'check',
-    'dry run: which of a requirement’s predicates hold on your data, and which rows fail; nothing leaves this home',
-  )
-    .argument('<requirement>', 'id of the requirement')
+  const offer = new Command('offer').description('check your data against a request, and offer it');
+  homeCommand(offer, 'check', 'dry run: show which conditions of a request your data meets; nothing leaves this home')
+    .argument('<requirement>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
-    .option('--columns <numbers>', 'the columns that answer, such as 3,1; those with the names asked for unless given')
+    .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
     .action(async (requestId, datasetId, options) => (await offerActions()).check(requestId, datasetId, options));
-  homeCommand(offer, 'make', 'offer a dataset for a requirement, prove it and have the contract verify it')
-    .argument('<requirement>', 'id of the requirement')
+  homeCommand(offer, 'make', 'prove that a dataset meets a request, and offer it with a deposit')
+    .argument('<requirement>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
-    .option('--columns <numbers>', 'the columns that answer, such as 3,1; those with the names asked for unless given')
-    .option('--short-windows', 'offer even if you have less than an hour to grant or to deliver')
+    .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+    .option('--short-windows', 'has no effect')
     .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
-  homeCommand(offer, 'continue', 'go on with an offer: finish proofs, grant once it is accepted, see how it ended')
+  homeCommand(offer, 'continue', 'resume an interrupted offer, or see how it ended')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await offerActions()).goOn(offerId, options));
   homeCommand(offer, 'list', 'your offers and whose turn it is').action(async (options) => (await offerActions()).list(options));
   const steps = {
-    revoke: 'take back an offer, a promise, or further re-encryption',
-    claim: 'collect the price after the consumer kept silent beyond its time',
-    expire: 'take the bond back after the offer’s deadline',
-    post: 'put the delivery on chain, when the consumer says that nothing arrived',
+    revoke: 'take back an offer',
+    claim: 'settle a sold offer that has timed out',
+    expire: 'take the deposit back after the offer’s deadline',
+    post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
   } as const;
   for (const [step, description] of Object.entries(steps))
     homeCommand(offer, step, description)

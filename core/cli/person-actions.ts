@@ -1,4 +1,4 @@
-/** What `vouchsafe join|identity|activity` does. */
+/** Implements `vouchsafe join|identity|activity`. */
 
 import { readPhrase } from '../adapters/home/passphrase-input.ts';
 import { textFile } from '../adapters/system/text-file.ts';
@@ -51,7 +51,7 @@ export async function join(options: JoinOptions): Promise<void> {
   }
 }
 
-/** Applies when joining could not. */
+/** Submits the application if that failed during `join`. */
 export async function applyAgain(options: HomeOptions & ApplicantOptions): Promise<void> {
   const applicant = applicantOf(options);
   await withParticipant(options, (participant) => apply(participant, applicant, options.home));
@@ -70,7 +70,7 @@ export async function show(options: HomeOptions): Promise<void> {
   await withParticipant(options, (participant) => askingOthers((ask) => showIdentity(participant, ask, options.home)));
 }
 
-/** Has pseudonyms enrolled. */
+/** Enrols pseudonyms. */
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
   await withParticipant(options, async (participant) => {
     await participant.enrol(wholeNumber(options.count, '--count'));
@@ -80,7 +80,7 @@ export async function enrol(options: HomeOptions & { readonly count: string }): 
   });
 }
 
-/** Pays out what the market holds. */
+/** Pays out a pseudonym's balance. */
 export async function withdraw(options: HomeOptions & { readonly to: string; readonly pseudonym: string }): Promise<void> {
   await withParticipant(options, async (participant) => {
     const to = addressArgument(options.to);
@@ -97,7 +97,7 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
   });
 }
 
-/** Shows what the chain holds about an offer. */
+/** Shows the recorded events of an offer. */
 export async function showActivity(offerId: string, options: HomeOptions): Promise<void> {
   const first = async ({ market, pseudonyms }: Participant) => {
     const offer = await market.marketOffer(offerIdArgument(offerId));
@@ -132,10 +132,10 @@ function printTimeline(timeline: readonly TimelineEntry[]): void {
     print(`block ${String(blockNumber).padStart(6)}  ${event.padEnd(22)}  ${transactionHash}`);
 }
 
-/** Prints what the home knows of a person, and what PKG and chain answer. */
+/** Prints the person's identity, with its status from the PKG and the chain. */
 async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
   const { applied, chain, market, pseudonyms } = participant;
-  // A home that has not applied has nothing to ask about: that is the error, and no list.
+  // If the home has not applied, let this call throw instead of printing a list.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
   if (status instanceof AppError) {
     addResult({
@@ -173,7 +173,7 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
 
 type Applicant = Parameters<Participant['apply']>[0];
 
-/** Who applies, refused before a home is made if the PKG would not take it. */
+/** Validates the applicant's details before a home is created. */
 function applicantOf(options: ApplicantOptions): Applicant {
   const { name, contact } = options;
   const applicant = { name, contact, roles: rolesOf(options.roles) };

@@ -1,12 +1,11 @@
-/** `vouchsafe join|identity|activity`: a person's home, its enrolment, and what happened in its trades. */
+/** Defines `vouchsafe join|identity|activity`. */
 import { Command } from 'commander';
 
 const actions = () => import('./person-actions.ts');
 
-/** The commands of a person. */
 export function personCommands(): Command[] {
   const join = new Command('join')
-    .description('join a network with nothing but its file: makes a home, a phrase of 24 words, and applies at the PKG')
+    .description('join a network with its file: create a home and a recovery phrase, and apply for membership')
     .requiredOption('--home <folder>', 'folder for the new home')
     .requiredOption('--network <file>', 'the network file')
     .requiredOption('--name <name>', "your real name: only the PKG's operator sees it")
@@ -21,25 +20,25 @@ export function personCommands(): Command[] {
     command
       .requiredOption('--home <folder>', 'your home')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
-  home(identity.command('apply').description('apply at the PKG, when joining could not'))
+  home(identity.command('apply').description('apply for membership, if that failed during join'))
     .requiredOption('--name <name>', "your real name: only the PKG's operator sees it")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--roles <names...>', 'owner, consumer', ['owner', 'consumer'])
     .action(async (options) => (await actions()).applyAgain(options));
-  home(identity.command('phrase').description('show the 24 words that restore everything that is yours')).action(async (options) =>
+  home(identity.command('phrase').description('show your recovery phrase of 24 words')).action(async (options) =>
     (await actions()).showPhrase(options),
   );
   home(identity.command('show').description('application, pseudonyms and their coins')).action(async (options) =>
     (await actions()).show(options),
   );
-  home(identity.command('enrol').description('have fresh pseudonyms enrolled by the PKG and recorded on chain'))
+  home(identity.command('enrol').description('enrol and record new pseudonyms'))
     .option('--count <number>', 'how many', '4')
     .action(async (options) => (await actions()).enrol(options));
-  home(identity.command('withdraw').description('pay out what the market holds for a pseudonym, to any address'))
+  home(identity.command('withdraw').description('pay out the balance of a pseudonym to any address'))
     .requiredOption('--to <address>', 'where the coins go')
     .option('--pseudonym <index>', 'whose coins', '0')
     .action(async (options) => (await actions()).withdraw(options));
-  const activity = home(new Command('activity').description('everything the chain holds about an offer, in order'))
+  const activity = home(new Command('activity').description('all recorded events of an offer, in order'))
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await actions()).showActivity(offerId, options));
   return [join, identity, activity];

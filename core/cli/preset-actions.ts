@@ -1,4 +1,4 @@
-/** What `vouchsafe dataset preset ...` does, and how `dataset import` and `inspect` find presets. */
+/** Implements `vouchsafe dataset preset ...`, and finds presets for `dataset import` and `inspect`. */
 
 import type { Inputs } from '../adapters/import/input-file.ts';
 import { readHeader } from '../adapters/import/inspect.ts';
@@ -25,7 +25,7 @@ export async function removeNamed(name: string, options: HomeOptions): Promise<v
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 
-/** The preset that the user names. Without one, the name of that which is for the file. */
+/** Returns the named preset. Without a name, it suggests a preset that matches the file's header. */
 export async function findPreset(
   documents: Documents,
   files: Inputs,
@@ -38,7 +38,6 @@ export async function findPreset(
   return found === undefined ? {} : { suggested: found.name };
 }
 
-/** How a suggested preset is used. */
 export function presetHint(name: string): string {
   return `A preset is for files with this header. Use it with: --preset ${shellWord(name)}`;
 }

@@ -1,4 +1,4 @@
-/** What `vouchsafe proxy init` and `network upgrade --proxy` do. */
+/** Implements `vouchsafe proxy init` and `network upgrade --proxy`. */
 import { join } from 'node:path';
 import { textFile } from '../adapters/system/text-file.ts';
 import { say } from '../base/sentence.ts';

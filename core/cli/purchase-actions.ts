@@ -1,4 +1,4 @@
-/** What `vouchsafe purchase ...` does. */
+/** Implements `vouchsafe purchase ...`. */
 import { exportFormatOf } from '../adapters/export/export-table.ts';
 import { AppError } from '../base/app-error.ts';
 import { exportReceived } from '../services/buying.ts';
@@ -16,7 +16,7 @@ import { type HomeOptions, withParticipant } from './unlock.ts';
 
 const second = () => import('./buying-actions.ts');
 
-/** Goes on with a purchase as far as the buyer has decided. */
+/** Advances a purchase as far as the buyer has decided. */
 export async function goOn(
   offerId: string,
   decided: { readonly accept: boolean; readonly confirm: boolean },
@@ -25,7 +25,8 @@ export async function goOn(
   const first = async (participant: Participant) => {
     const work = await advancePurchase(participant, offerIdArgument(offerId), decided, { onState: tell });
     if ('faultyProxies' in work)
-      for (const index of work.faultyProxies) tell(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
+      for (const index of work.faultyProxies)
+        tell(`Storage node ${index} sent invalid data, which was not used. Tell the network's operator.`);
     addResult(purchaseView(work));
     print(await nextStep(participant, work, options.home));
   };
@@ -80,7 +81,7 @@ export async function list(options: HomeOptions): Promise<void> {
   await byVersion(options, first, async (participant) => (await second()).listBought(participant, options.home), 'all');
 }
 
-/** Takes one of the steps beside the ordinary ones. */
+/** Runs a step outside the normal course of a purchase. */
 export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offerId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await trade(participant, name, String(offerIdArgument(offerId)));
@@ -99,7 +100,7 @@ export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offe
   );
 }
 
-/** What the buyer does next, or who is waited for. The chain is asked only where the home does not know. */
+/** Describes the buyer's next step, or whose turn it is. It asks the chain only if the stored state is not enough. */
 async function nextStep({ market }: Participant, work: PurchaseWork, home: string): Promise<string> {
   const { offerId } = work;
   if (work.state === 'received')

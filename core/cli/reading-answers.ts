@@ -1,4 +1,4 @@
-/** What a command line says of a file that is to be read, and what it prints of the reading. */
+/** Parses the options for reading a file, and prints how the file was read. */
 import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
 import type { Reading } from '../dataset/import/reading.ts';
@@ -66,7 +66,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
   return read.data;
 }
 
-/** What was decided, and what was taken where the file leaves it open. */
+/** Describes the reader's decisions, and its assumptions where the file is ambiguous. */
 export function readingLines({ decisions, questions }: Pick<Reading, 'decisions' | 'questions'>): readonly string[] {
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),

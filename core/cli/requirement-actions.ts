@@ -1,4 +1,4 @@
-/** What `vouchsafe requirement ...` does. */
+/** Implements `vouchsafe requirement ...`. */
 import type { Participant } from '../services/participant.ts';
 import { offersFor, requirements } from '../version-1/buying.ts';
 import type { RequirementDocument } from '../version-1/requirement-document.ts';
@@ -46,7 +46,7 @@ export async function publish(options: PublishOptions): Promise<void> {
   await trading(options, async (participant) => (await second()).publish(participant, options));
 }
 
-/** Goes on with a publication. */
+/** Resumes publishing a request. */
 export async function goOn(requestId: string, options: HomeOptions): Promise<void> {
   await trading(options, async (participant) => (await second()).goOnPublishing(participant, requestId, options.home));
 }
@@ -73,7 +73,7 @@ export async function listOpen(options: HomeOptions): Promise<void> {
 /** Shows the offers for a requirement. */
 export async function listOffers(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
-    const found = await offersFor(participant, id32(requestId, 'requirement'));
+    const found = await offersFor(participant, id32(requestId, 'request'));
     addEntries(found.map((offer) => offerView(offer.offerId, offer)));
     if (found.length === 0) print('No offer yet: waiting for owners.');
     for (const offer of found) {
@@ -95,11 +95,11 @@ export async function fund(options: HomeOptions): Promise<void> {
 /** Takes back the unused escrow. */
 export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
-    const { blockNumber } = await reclaimEscrow(participant, id32(requestId, 'requirement'));
+    const { blockNumber } = await reclaimEscrow(participant, id32(requestId, 'request'));
     addResult({ block: blockNumber });
     print(`reclaim: final in block ${blockNumber}`);
   };
-  await byVersion(options, first, async () => notNeeded('requirement reclaim is not needed: a requirement locks no money.'), {
+  await byVersion(options, first, async () => notNeeded('requirement reclaim is not needed: a request locks no money.'), {
     kind: 'requirement',
     id: requestId,
   });

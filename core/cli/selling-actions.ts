@@ -1,4 +1,4 @@
-/** What `vouchsafe dataset|offer ...` does in a network of version 2. */
+/** Implements `vouchsafe dataset|offer ...` in a network of version 2. */
 
 import type { TableDocument } from '../adapters/datasets/table-folder.ts';
 import type { Inputs } from '../adapters/import/input-file.ts';
@@ -56,7 +56,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   const columns = options.columns ?? chosen?.columns ?? null;
   const answers = withAnswer(chosen?.answers ?? {}, answersIn(options));
   if (options.for !== undefined) {
-    const { requirement } = await requestNamed(participant, id32(options.for, 'requirement'));
+    const { requirement } = await requestNamed(participant, id32(options.for, 'request'));
     for (const slot of requirement.slots) if (slot.kind === 'number') units.set(slot.asks, slot.unit);
   }
   for (const pair of options.unit) {
@@ -123,7 +123,7 @@ export async function publish(participant: Participant, datasetId: string, home:
   print(`Which requirements are open: ${command('requirement open', home)}`);
 }
 
-/** The dataset to work with: one of version 1 gets another id. */
+/** The id of the dataset to use. A dataset of version 1 is imported again under a new id. */
 async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const { datasetId } = await tableOfDataset(participant, asked);
@@ -135,7 +135,7 @@ function printProgress({ step, done, total }: { readonly step: string; readonly 
   if (total > 0) tell(`  ${step} ${done} of ${total}`);
 }
 
-/** The columns that a user names, by their numbers from 1. */
+/** Parses `--columns`, which counts from 1. */
 function chosenColumns(text: string | undefined): readonly number[] | undefined {
   return text?.split(',').map((number) => {
     const position = wholeNumber(number.trim(), '--columns') - 1;
@@ -146,12 +146,7 @@ function chosenColumns(text: string | undefined): readonly number[] | undefined 
 
 /** Tries a requirement on a dataset. */
 export async function check(participant: Participant, requestId: string, datasetId: string, columns?: string): Promise<void> {
-  const { holds, slots } = await tryRequest(
-    participant,
-    id32(requestId, 'requirement'),
-    id32(datasetId, 'dataset'),
-    chosenColumns(columns),
-  );
+  const { holds, slots } = await tryRequest(participant, id32(requestId, 'request'), id32(datasetId, 'dataset'), chosenColumns(columns));
   printTrial(slots);
   addResult({ holds, trial: trialView(slots) });
   if (!holds) process.exitCode = 1;
@@ -165,7 +160,7 @@ export async function make(
   datasetId: string,
   { home, columns }: { readonly home: string; readonly columns?: string },
 ): Promise<void> {
-  const [request, dataset, chosen] = [id32(requestId, 'requirement'), await currentId(participant, datasetId), chosenColumns(columns)];
+  const [request, dataset, chosen] = [id32(requestId, 'request'), await currentId(participant, datasetId), chosenColumns(columns)];
   const { holds, slots } = await tryRequest(participant, request, dataset, chosen);
   addResult({ holds, trial: trialView(slots) });
   if (!holds) {
@@ -183,7 +178,7 @@ export async function make(
   await goOn(participant, offerId, home);
 }
 
-/** Goes on with an offer. */
+/** Resumes an offer. */
 export async function goOn(participant: Participant, offer: string, home: string): Promise<void> {
   const offerId = String(offerIdArgument(offer));
   await advanceSale(participant, offerId, { onState: tell, onProgress: printProgress });

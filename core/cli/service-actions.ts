@@ -1,4 +1,4 @@
-/** What `vouchsafe validator|pkg|proxy` does. */
+/** Implements `vouchsafe validator|pkg|proxy`. */
 
 import { join } from 'node:path';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
@@ -15,8 +15,8 @@ import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
 /**
- * Runs the services of these homes in this process until it is told to stop (by a signal or a closed terminal), who started it with a channel is
- * gone, or one of them fails. Once they run, `next` gives the homes of those that need them.
+ * Runs the services of these homes in this process. It stops on a signal, when the parent's IPC channel closes, or when a service
+ * fails. After they have started, `next` returns the homes of services that depend on them.
  */
 export async function serveUntilStopped(
   homes: readonly string[],
@@ -32,7 +32,7 @@ export async function serveUntilStopped(
     isStopped = true;
     stopped.resolve();
   };
-  // A terminal and npm may both pass on the same signal: the second must not end the process before the services have stopped.
+  // A terminal and npm may both forward the same signal. The second one must not kill the process before the services have stopped.
   for (const signal of stopSignals) process.on(signal, stop);
   process.once('disconnect', stop);
   printLog();
@@ -177,19 +177,16 @@ export async function compare(first: string, second: string, options: OperatorOp
     for (const { titles, compared, equal } of columns)
       print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);
     if (columns.length === 0) print('No two columns agree in half of their readings.');
-    else
-      print(
-        'If somebody sold the same data to several buyers who were promised to be the only one, `pkg revoke` ends what they can begin.',
-      );
+    else print('If an owner broke an exclusive sale, `pkg revoke` stops them from starting new trades.');
   });
 }
 
-/** Which roles the bits name. */
+/** The names of the roles in a bit mask. */
 export function namesOfRoles(roles: number): string[] {
   return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
 }
 
-/** The roles for a reader. */
+/** Formats roles for display. */
 export function rolesText(roles: number): string {
   return namesOfRoles(roles).join('+') || 'no role';
 }
@@ -202,7 +199,7 @@ async function serveKind(kind: Running['name'], homes: readonly string[], option
   await serveUntilStopped(homes, options);
 }
 
-/** Does `work` with the powers of the network's operator. */
+/** Runs `work` as the network's operator. */
 export async function asOperator(
   options: { readonly networkHome: string; readonly lock: DocumentLock },
   work: (operator: NetworkOperator) => Promise<void>,

@@ -1,4 +1,4 @@
-/** `vouchsafe validator|pkg|proxy`: one service each, without a display, until it is stopped; and the PKG operator's decisions. */
+/** Defines `vouchsafe validator|pkg|proxy`, which run services without a window, and the commands of the PKG's operator. */
 
 import { Command } from 'commander';
 import { metricsOption } from './metrics-option.ts';
@@ -6,27 +6,26 @@ import { proxyCommand } from './proxy-commands.ts';
 
 const actions = () => import('./service-actions.ts');
 
-/** The services' commands. */
 export function serviceCommands(): Command[] {
   const validator = new Command('validator')
     .description('run validators of the chain (blocks, contracts, JSON-RPC), or make one')
     .enablePositionalOptions()
-    .option('--home <folders...>', "the validator's home; several run in one process, which share what they verified")
+    .option('--home <folders...>', "the validator's home; several validators run in one process and share signature checks")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await actions()).runValidators(options));
   validator
     .command('init')
-    .description('make the home of a validator that is to join a network, and say what its operator needs to take it in')
+    .description('create a validator, and the file that the operator needs to add it to the network')
     .requiredOption('--home <folder>', 'folder of the validator')
     .requiredOption(
       '--network <path>',
-      "the network's file, whose validators are asked how the chain began; or its genesis document, or the folder that holds that",
+      'the network file (its validators must be running), the genesis document, or a folder with that document',
     )
-    .requiredOption('--port <number>', 'where the other validators reach it')
+    .requiredOption('--port <number>', 'the port for other validators')
     .option('--host <name>', 'name or address under which they reach it', '127.0.0.1')
-    .option('--listen-host <address>', 'address to listen on for them; every one of this machine unless given')
-    .option('--rpc-port <number>', 'where clients on this machine reach it; 0 takes any that is free at each start', '0')
+    .option('--listen-host <address>', 'address to listen on for them (default: all addresses of this machine)')
+    .option('--rpc-port <number>', 'the port for clients on this machine; 0 picks a free port at each start', '0')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).initValidator(options));
   const pkg = new Command('pkg')
@@ -42,13 +41,13 @@ export function serviceCommands(): Command[] {
       .description(description)
       .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
-  operator('list', 'who has applied, with real names').action(async (options) => (await actions()).listApplications(options));
+  operator('list', 'list the applicants, with real names').action(async (options) => (await actions()).listApplications(options));
   for (const outcome of ['approve', 'refuse', 'revoke'] as const)
     operator(outcome, `${outcome} an application`)
       .argument('<application>', 'id of the application')
-      .option('--reason <text>', 'why, for the applicant', '')
+      .option('--reason <text>', 'the reason that the applicant sees', '')
       .action(async (text, options) => (await actions()).decide(outcome, text, options));
-  operator('compare', 'compare the readings of two recorded datasets, when a buyer found data elsewhere that nobody else should have')
+  operator('compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
     .argument('<dataset>', 'id of a dataset')
     .argument('<other>', 'id of the other one')
     .action(async (first, second, options) => (await actions()).compare(first, second, options));

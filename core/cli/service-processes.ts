@@ -1,12 +1,12 @@
-/** Services as processes of their own: started with their passphrase, awaited, stopped. */
+/** Starts and stops services as child processes. */
 import type { ChildProcess } from 'node:child_process';
 import { startOwnProcess } from '../adapters/system/own-process.ts';
 import { AppError } from '../base/app-error.ts';
 
-/** Signals that tell a program to stop; the last comes when its terminal is closed. */
+/** SIGHUP arrives when the terminal is closed. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Tells a service to stop and waits until it has. */
+/** Stops a service and waits for its exit. */
 export function stopService(service: ChildProcess): Promise<void> {
   return new Promise((resolve) => {
     if (service.exitCode !== null || service.signalCode !== null) return resolve();
@@ -15,7 +15,7 @@ export function stopService(service: ChildProcess): Promise<void> {
   });
 }
 
-/** Starts a service of the command line as a process; the passphrase goes through file descriptor 3, and the service ends when this process is gone. */
+/** Starts a service as a child process, and passes the passphrase through file descriptor 3. The service stops when this process exits. */
 export function spawnService(kind: string, homes: readonly string[], passphrase: string): ChildProcess {
   const child = startOwnProcess(
     'command-line',
@@ -23,13 +23,13 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
     ['ignore', 'pipe', 'pipe', 'pipe', 'ipc'],
   );
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  // A process that dies before it has read leaves a broken pipe; its exit says so.
+  // The pipe breaks if the child dies before reading. Its exit reports that failure.
   pipe.on('error', () => undefined);
   pipe.end(`${passphrase}\n`);
   return child;
 }
 
-/** Waits until the service says so often that it is ready; what it printed goes into the error if it ends instead. */
+/** Waits until the child has printed `times` ready lines. If it exits first, the error includes its output. */
 export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';
@@ -37,8 +37,8 @@ export function ready(child: ChildProcess, kind: string, times = 1): Promise<voi
       reject(
         new AppError('SERVICE_NOT_STARTED', {
           what: `The ${kind} did not start: ${text.trim().slice(-600)}`,
-          consequence: 'The story was not begun.',
-          remedy: 'Correct what it names and try again.',
+          consequence: 'The demo was not started.',
+          remedy: 'Fix that problem and try again.',
         }),
       );
     const hear = (chunk: Buffer) => {

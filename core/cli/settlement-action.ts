@@ -1,4 +1,4 @@
-/** What `vouchsafe network settlement` does. */
+/** Implements `vouchsafe network settlement`. */
 import { formatCoins } from '../base/coins.ts';
 import { typedHex } from '../base/typed-text.ts';
 import { type MonthlyStatement, monthPattern, noteLengthMax } from '../sharing/settlement.ts';

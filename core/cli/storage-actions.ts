@@ -1,4 +1,4 @@
-/** What `vouchsafe proxy storage ...` does. */
+/** Implements `vouchsafe proxy storage ...`. */
 import { join } from 'node:path';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';

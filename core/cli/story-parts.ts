@@ -1,32 +1,32 @@
-/** What the stories of both versions share. */
+/** Types and functions that the stages of the demo share. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../base/app-error.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 
-/** What is told. */
+/** The inputs of a demo run. */
 export interface StoryPlan {
-  /** Folder with the network's home (`network`), where the two homes and the received file go. */
+  /** The folder that contains `network`. The two homes and the received file are created in it. */
   readonly folder: string;
   readonly lock: DocumentLock;
   readonly data: string;
-  /** The column that the requirement asks for; the first number column unless given. */
+  /** The column that the requirement asks for. Defaults to the first number column. */
   readonly column?: string;
-  /** Both bounds are allowed values; decimals. */
+  /** Inclusive bounds, as decimals. */
   readonly between: readonly [string, string];
   readonly keywords: readonly string[];
   /** Real names that the two give to the PKG, and to nobody else. */
   readonly names?: { readonly owner: string; readonly consumer: string };
 }
 
-/** Hears the story as it goes. */
+/** Receives the demo's progress. */
 export interface StoryListener {
   /** A stage of the paper begins. */
   stage(number: number, title: string): void;
-  /** Something was done or found to be done. */
+  /** A step has finished, in this run or an earlier one. */
   done(what: string): void;
-  /** Something was checked; a failed check ends the story. */
+  /** Reports a check. A failed check stops the demo. */
   check(what: string, holds: boolean): void;
   progress(what: string): void;
 }

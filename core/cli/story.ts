@@ -1,7 +1,6 @@
 /**
- * The whole story over running services: an owner and a consumer with homes of their own, from joining to the payment,
- * through the paper's ten stages. Every stage looks at what is there first, so the story can be killed anywhere and
- * told again with the same folders: it goes on and does nothing twice.
+ * Runs the paper's ten stages against live services, from joining to payment. Owner and buyer each have their own home. Every stage
+ * checks the existing state first, so an interrupted run resumes and repeats nothing.
  */
 
 import { readFile, rm } from 'node:fs/promises';
@@ -20,7 +19,7 @@ const ETHER = 10n ** 18n;
 /** Each side gets this much to trade with. */
 const FUNDS = 20n * ETHER;
 
-/** Tells the story to its end. @throws `DataNotFitting`, and AppErrors of the steps */
+/** Runs all stages. @throws `DataNotFitting`, and AppErrors of the steps */
 export async function tellStory(plan: StoryPlan, listener: StoryListener): Promise<void> {
   listener.stage(1, 'Join the network');
   const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Consumer' };
@@ -45,14 +44,14 @@ async function tellTrade(plan: StoryPlan, owner: Participant, consumer: Particip
   return tellSale(plan, owner, consumer, listener);
 }
 
-/** Opens the home or joins; then applies, is approved, enrolled and funded, as far as that is not done. */
+/** Opens or creates a person's home, then completes any missing steps: application, approval, funding, enrolment. */
 async function person(plan: StoryPlan, folder: string, name: string, roles: number, listener: StoryListener): Promise<Participant> {
   const home = join(plan.folder, folder);
   const networkHome = join(plan.folder, 'network');
   const participant = await joined(home, plan, await readFile(join(networkHome, 'network.json'), 'utf8'));
   try {
     const { address } = participant.keysOf(0).account;
-    // First, since on a chain with fees even its enrolment costs coins.
+    // Fund the account first, because enrolment costs coins on a chain with fees.
     if ((await participant.market.balance(address)) < FUNDS / 4n) {
       await asOperator({ networkHome, lock: plan.lock }, (operator) => operator.fund(address, FUNDS));
     }
@@ -66,7 +65,7 @@ async function person(plan: StoryPlan, folder: string, name: string, roles: numb
       await participant.enrol(1);
     }
     const entity = await whenVisible(() => participant.chain.entity(address));
-    // The name is for the PKG alone: not even this line puts it beside the pseudonym.
+    // Only the PKG may link the real name to the pseudonym, so this line omits the name.
     listener.check(`the ${folder} acts as pseudonym ${address}, enrolled on chain`, entity !== null && (entity.roles & roles) === roles);
     return participant;
   } catch (error) {
@@ -81,7 +80,7 @@ async function joined(home: string, plan: StoryPlan, networkFile: string): Promi
     try {
       return await openParticipant({ home, lock });
     } catch (error) {
-      // Killed while it joined: nothing of value was in it.
+      // Joining was interrupted, so the home holds nothing of value.
       if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
       await rm(home, { recursive: true });
     }

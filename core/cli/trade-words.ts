@@ -1,4 +1,4 @@
-/** Trade of version 2 as the command line says it. */
+/** Selects the trade version for a command, and formats the trades of version 2 for display. */
 import type { AppError } from '../base/app-error.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
@@ -17,7 +17,7 @@ export type OldTrades = { readonly kind: 'offer' | 'requirement'; readonly id: s
 const newDocuments = ['sale-', 'bought-', 'request-'];
 const oldDocuments = { offer: ['offer-', 'purchase-'], requirement: ['requirement-'] } as const;
 
-/** Does something new. @throws AppError `NETWORK_NOT_UPGRADED` */
+/** Runs a command that needs version 2. @throws AppError `NETWORK_NOT_UPGRADED` */
 export function trading(options: HomeOptions, work: (participant: Participant) => Promise<void>): Promise<void> {
   return withParticipant(options, async (participant) => {
     requireUpgraded(participant);
@@ -26,8 +26,8 @@ export function trading(options: HomeOptions, work: (participant: Participant) =
 }
 
 /**
- * Does what a command means for the trades that it is about. In a network that began with version 1, trades of that time go on by its rules: `old` says
- * which ones the command may be about.
+ * Runs a command's implementation for the right version. Trades from before an upgrade follow the rules of version 1. `old` selects the
+ * old trades that the command may apply to.
  */
 export function byVersion(
   options: HomeOptions,
@@ -52,13 +52,13 @@ async function hasOldTrades(participant: Participant, old: OldTrades): Promise<b
   );
 }
 
-/** Whether the home has a document whose name begins like one of these. */
+/** Whether any document's name has one of these prefixes. */
 async function hasAny({ documents }: Participant, prefixes: readonly string[]): Promise<boolean> {
   for (const prefix of prefixes) if ((await documents.list(prefix)).length > 0) return true;
   return false;
 }
 
-/** Says that a command has nothing to do, which is no failure. */
+/** Reports that a command has nothing to do. This is not a failure. */
 export function notNeeded(why: string): void {
   addResult({ needed: false });
   tell(why);
@@ -74,7 +74,7 @@ export const stateWords: Readonly<Record<SaleState, string>> = {
   unsold: 'not sold; the owner has the deposit back',
 };
 
-/** What an offer waits for, as `side` sees it. */
+/** Describes the next step of an offer for `side`. */
 export function turnWords(offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const { actions, until } = turnOf(side, offer, now);
@@ -134,7 +134,7 @@ export function requirementLines({ title, slots, keywords }: Requirement): strin
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])].map(visibleLine);
 }
 
-/** What a dry run found. */
+/** Prints the result of a dry run. */
 export function printTrial(tried: readonly TriedSlot[]): void {
   for (const { slot, position, fits, claims } of tried) {
     if (position === null) {
@@ -148,7 +148,7 @@ export function printTrial(tried: readonly TriedSlot[]): void {
   }
 }
 
-/** The error text of a question that was not answered. */
+/** The text to show if an offer's state could not be fetched. */
 export function unanswered(error: AppError): string {
   return `Whose turn it is is not known. ${error.text.what}`;
 }

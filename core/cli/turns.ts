@@ -1,21 +1,21 @@
-/** Whose turn it is in a trade, and the command that goes on: said the same way wherever an offer is shown. */
+/** Describes whose turn it is in a trade, and which command continues it. */
 import type { MarketOffer } from '../version-1/market.ts';
 import { formatSeconds } from './output.ts';
 
 /** A side of an offer. */
 type Side = 'owner' | 'consumer';
 
-/** A command of the program about an offer and a home, as the user types it. */
+/** Formats a command with its `--home` option, ready to paste into a shell. */
 export function command(words: string, home: string): string {
   return `vouchsafe ${words} --home ${shellWord(home)}`;
 }
 
-/** A word as a POSIX shell takes it: in quotes if it has more than the characters of a plain path. */
+/** Quotes an argument for a POSIX shell, unless it is a plain path. */
 export function shellWord(text: string): string {
   return /^[\p{L}\p{N}_./~@:+-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** What an offer waits for, as `side` sees it; `offer` is what the chain has, null when it is not there yet. */
+/** Describes the next step of an offer for `side`. `offer` is null if it is not on the chain yet. */
 export function turnOf(offer: MarketOffer | null, offerId: string, side: Side, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const until = `until ${formatSeconds(offer.dueAt)}`;

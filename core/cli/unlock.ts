@@ -1,4 +1,4 @@
-/** Options that every command about a home shares, and how it is unlocked. */
+/** Reads passphrases and unlocks homes for commands. */
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { isAppError } from '../base/app-error.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
@@ -7,7 +7,6 @@ import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError } from './output.ts';
 
-/** Options of a command about a home. */
 export interface HomeOptions {
   readonly home: string;
   readonly passphraseFd?: string;
@@ -27,14 +26,14 @@ export async function newLockOf(options: Pick<HomeOptions, 'passphraseFd'>, prom
   return { passphrase: await read };
 }
 
-/** Where a secret comes from: a file descriptor that an option names, or a prompt. One descriptor may give several, a line each. */
+/** Selects the source of a secret: a file descriptor or a prompt. One descriptor can supply several secrets, one per line. */
 export function secretFrom(fd: string | undefined, option: string, prompt: string): PassphraseRequest {
   if (fd === undefined) return { prompt };
   if (!/^\d{1,4}$/.test(fd)) throw argumentInvalid(`${option} takes the number of a file descriptor`);
   return { fd: Number(fd) };
 }
 
-/** Does work that needs nothing but the documents of a home. It loads little. */
+/** Runs `work` on a home's documents, without loading the code for chain and proofs. */
 export async function withDocuments<Result>(options: HomeOptions, work: (documents: Documents) => Promise<Result>): Promise<Result> {
   const [{ HomeStore }, { readHome }] = await Promise.all([import('../adapters/home/home-store.ts'), import('../services/person-home.ts')]);
   const store = await HomeStore.open(options.home, await lockOf(options));
@@ -45,14 +44,14 @@ export async function withDocuments<Result>(options: HomeOptions, work: (documen
   }
 }
 
-/** Opens the home, does the work, and closes it whatever happens. */
+/** Opens the home, runs `work`, and always closes the home. */
 export async function withParticipant<Result>(options: HomeOptions, work: (participant: Participant) => Promise<Result>): Promise<Result> {
   const { openParticipant } = await import('../services/participant-home.ts');
   const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError };
   let participant = await openParticipant(config);
   const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
     if (!isAppError(error)) throw error;
-    // A file that cannot be used must not keep anybody from their money on the markets that they know.
+    // An unusable new network file must not block access to money on the known markets.
     printError(error);
     return false;
   });

@@ -1,4 +1,4 @@
-/** What `vouchsafe verify` does. */
+/** Implements `vouchsafe verify`. */
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
 import { chainFailure } from '../adapters/chain/ethers-transaction-sender.ts';
 import { certifiedBlockSchema, certifiedBytes, epochSchema } from '../adapters/chain/validator-client.ts';
@@ -11,7 +11,7 @@ import { argumentInvalid, wholeNumber } from './arguments.ts';
 import { isoTime } from './json-views.ts';
 import { addResult, formatSeconds, print, printFields } from './output.ts';
 
-/** Shows why a block is final. */
+/** Verifies and prints a block's certificate. */
 export async function verify(options: {
   readonly block: string;
   readonly genesis: string;
