@@ -235,7 +235,7 @@ export class Profiles {
     return id;
   }
 
-  /** Rebuilds the profile's history from the network while its vault is stopped. After a failure the rebuild can be repeated. */
+  /** Rebuilds the profile's history from the network while its vault is stopped. An operating error is only logged. */
   async #rebuild(id: string, context: CallContext): Promise<void> {
     const { places, log } = this.#ports;
     try {
