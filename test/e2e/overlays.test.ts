@@ -168,7 +168,7 @@ describe('before and over the screens', () => {
       await window.getByRole('button', { name: 'More actions' }).click();
       await lookAtMenu('dataset-menu');
       await window.getByRole('button', { name: 'More actions' }).click();
-      await window.getByRole('menuitem', { name: 'Remove from this machine' }).click();
+      await window.getByRole('menuitem', { name: 'Remove from this computer' }).click();
       await lookAndCancel('ask-remove-dataset');
     }));
 

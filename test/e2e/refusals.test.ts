@@ -37,7 +37,7 @@ describe('what is refused', () => {
     await window.getByLabel('What it measures').fill('value');
     await hands.type({ 'At least': '110', 'At most': '0', Price: '5' });
     await hands.press('Publish');
-    await window.getByText('This must not be below the other end.').first().waitFor();
+    await window.getByText('This must not be below the lower bound.').first().waitFor();
     expect(await ask(window, 'requirement.mine', {})).toEqual([]);
   });
 
