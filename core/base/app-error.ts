@@ -1,7 +1,7 @@
 /**
- * Operating errors: things that go wrong although the program is right. Each says what happened,
- * what that means for the user's data, and what to do next. Programmer errors are assertions
- * (assert.ts); untrusted input that may be wrong yields a verdict, not an exception.
+ * Operating errors: failures that can occur in a correct program. Each says what happened, what it means for the user's data, and what
+ * to do next.
+ * Programmer errors are assertions (assert.ts). Checks of untrusted input return a verdict and do not throw.
  */
 import { english, type Said, type Sentence, sentenceOf } from './sentence.ts';
 
@@ -19,8 +19,8 @@ export interface ErrorText<Text extends Said = string> {
 }
 
 /**
- * An operating error with a stable code (`AREA_REASON`). `text` is its `sentences` in English, and
- * `message` is all three of them, so that an uncaught one still reads well.
+ * An operating error with a stable code (`AREA_REASON`). `text` holds its `sentences` in English. `message` joins all three, so an
+ * uncaught error is still readable.
  */
 export class AppError<Code extends string = string> extends Error {
   readonly code: Code;
@@ -39,7 +39,6 @@ export class AppError<Code extends string = string> extends Error {
   }
 }
 
-/** Whether `error` is an operating error, optionally one of the given code. */
 export function isAppError(error: unknown, code?: string): error is AppError {
   return error instanceof AppError && (code === undefined || error.code === code);
 }

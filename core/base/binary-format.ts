@@ -1,25 +1,24 @@
 /**
- * Descriptions of binary formats over the codec: one description both writes and reads, so that the two cannot differ. Whatever `read` takes,
- * `write` gives the same bytes for; whatever `write` takes, `read` takes too, because both know the same limits.
+ * Declarative binary formats. One description drives both `write` and `read`, so they enforce the same limits. Every accepted value and
+ * every accepted encoding survives a round trip.
  */
 import { assert } from './assert.ts';
 import { fromHex, type Hex, toHex } from './bytes.ts';
 import { DecodeError, Decoder, Encoder } from './codec.ts';
 
-/** How values of a type are written and read. `write` asserts the limits, `read` refuses what is beyond them with a {@link DecodeError}. */
+/** If a value exceeds the limits, `write` fails an assertion and `read` throws {@link DecodeError}. */
 export interface Format<T> {
   write(encoder: Encoder, value: T): void;
   read(decoder: Decoder): T;
 }
 
-/** The bytes of a value. */
 export function encodeAs<T>(format: Format<T>, value: T): Uint8Array {
   const encoder = new Encoder();
   format.write(encoder, value);
   return encoder.finish();
 }
 
-/** The value of bytes, all of them. Errors: {@link DecodeError}. */
+/** Decodes the whole input. @throws DecodeError */
 export function decodeAs<T>(format: Format<T>, bytes: Uint8Array): T {
   const decoder = new Decoder(bytes);
   const value = format.read(decoder);
@@ -27,7 +26,7 @@ export function decodeAs<T>(format: Format<T>, bytes: Uint8Array): T {
   return value;
 }
 
-/** An integer of 0 to `max`, which is a safe one. */
+/** An integer from 0 to `max`. `max` must be a safe integer. */
 export function uint(byteLength: number, max = Math.min(Number.MAX_SAFE_INTEGER, 2 ** (8 * byteLength) - 1)): Format<number> {
   return {
     write: (encoder, value) => {
@@ -53,7 +52,7 @@ export function fixed(length: number): Format<Uint8Array> {
   return { write: (encoder, value) => encoder.fixed(value, length), read: (decoder) => decoder.fixed(length) };
 }
 
-/** Bytes, after their length. */
+/** Bytes with a length prefix. */
 export function bytes(lengthMax: number): Format<Uint8Array> {
   return {
     write: (encoder, value) => {
@@ -70,7 +69,7 @@ export const hash: Format<Hex> = {
   read: (decoder) => toHex(decoder.fixed(32)),
 };
 
-/** Values of one format, after their number in 2 bytes. */
+/** A 2-byte count, followed by the items. */
 export function list<T>(item: Format<T>, lengthMax: number): Format<readonly T[]> {
   const length = uint(2, lengthMax);
   return {
@@ -82,7 +81,7 @@ export function list<T>(item: Format<T>, lengthMax: number): Format<readonly T[]
   };
 }
 
-/** A flag, and the value where there is one. */
+/** A presence flag, followed by the value if there is one. */
 export function optional<T>(format: Format<T>): Format<T | null> {
   return {
     write: (encoder, value) => {
@@ -93,7 +92,7 @@ export function optional<T>(format: Format<T>): Format<T | null> {
   };
 }
 
-/** One of a few words, as its number. */
+/** An enumeration, encoded as the index of the value. */
 export function oneOf<T extends string>(...words: readonly T[]): Format<T> {
   const position = uint(1, words.length - 1);
   return {
@@ -113,7 +112,7 @@ export function fields<T extends object>(formats: { readonly [Name in keyof T]-?
   };
 }
 
-/** Alternatives told apart by `kind`: the tag of the kind in one byte, and its other fields. */
+/** A tagged union: one byte for `kind`, followed by the other fields. */
 export function alternatives<T extends { readonly kind: string }>(
   cases: {
     readonly [Kind in T['kind']]: readonly [tag: number, format: Format<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>>];

@@ -1,14 +1,13 @@
 /** Reading a stream of bytes in pieces of known length. */
 import { concatBytes } from './bytes.ts';
 
-/** Cuts a stream of chunks into the pieces that are asked for. */
 export class ByteSource {
   readonly #chunks: AsyncIterator<Uint8Array>;
   #chunk: Uint8Array = new Uint8Array();
 
   readonly #earlyEnd: () => Error;
 
-  /** @param earlyEnd what is thrown if more is asked for than there is */
+  /** @param earlyEnd creates the error for a read past the end of the stream */
   constructor(chunks: AsyncIterable<Uint8Array>, earlyEnd: () => Error) {
     this.#chunks = chunks[Symbol.asyncIterator]();
     this.#earlyEnd = earlyEnd;

@@ -1,18 +1,18 @@
 /**
- * The one binary encoding of the project: fixed-width big-endian integers, fixed-length bytes, and
- * byte strings with a 32-bit length before them. A value has exactly one encoding, so that an
- * encoding may be hashed and signed. The layouts are listed in docs/formats.md.
+ * The project's binary encoding: big-endian integers, fixed-length bytes, and byte strings with a 32-bit length prefix
+ * (docs/formats.md).
+ * Each value has exactly one encoding, so encodings can be hashed and signed.
  */
 import { assert } from './assert.ts';
 import { fromBigEndian, toBigEndian, utf8 } from './bytes.ts';
 
-/** Buffers of encoders that finished, for the next ones: encodings are many, short and short-lived. */
+/** A pool of buffers for reuse, because the program creates many small encodings. */
 const spareBuffers: Uint8Array[] = [];
 const spareBuffersMax = 16;
 const bufferBytes = 512;
 const finished = new Uint8Array(0);
 
-/** Appends fields; `finish` gives the encoding, once. */
+/** Appends fields. Call `finish` once to get the encoding. */
 export class Encoder {
   #buffer = spareBuffers.pop() ?? new Uint8Array(bufferBytes);
   #length = 0;
@@ -20,7 +20,7 @@ export class Encoder {
   /** An unsigned integer of `byteLength` bytes. */
   uint(value: bigint | number, byteLength: number): this {
     if (typeof value === 'bigint') return this.fixed(toBigEndian(value, byteLength), byteLength);
-    // Most fields are small numbers: no detour by bigint.
+    // Fast path without bigint, because most fields are small numbers.
     assert(Number.isSafeInteger(value) && value >= 0, 'a number in an encoding is a safe integer');
     this.#reserve(byteLength);
     let rest = value;
@@ -32,7 +32,7 @@ export class Encoder {
     return this;
   }
 
-  /** Bytes whose length the format fixes. */
+  /** Bytes of a fixed length, without a prefix. */
   fixed(bytes: Uint8Array, length: number): this {
     assert(bytes.length === length, `field has ${length} bytes`);
     this.#reserve(length);
@@ -40,7 +40,7 @@ export class Encoder {
     return this;
   }
 
-  /** Bytes of any length, after their length in 4 bytes. */
+  /** Bytes with a 4-byte length prefix. */
   bytes(bytes: Uint8Array): this {
     return this.uint(bytes.length, 4).fixed(bytes, bytes.length);
   }
@@ -59,7 +59,7 @@ export class Encoder {
     return encoding;
   }
 
-  /** Makes `length` more bytes part of the encoding. */
+  /** Extends the encoding by `length` bytes. */
   #reserve(length: number): void {
     assert(this.#buffer !== finished, 'nothing is appended to a finished encoding');
     this.#length += length;
@@ -70,12 +70,12 @@ export class Encoder {
   }
 }
 
-/** Why a decoding stopped; callers turn it into the verdict or error of their area. */
+/** Malformed input. Callers convert it to their own verdict or error. */
 export class DecodeError extends Error {
   override name = 'DecodeError';
 }
 
-/** Reads fields in order; every read beyond the end, and bytes left at `finish`, is a {@link DecodeError}. */
+/** Reads fields in order. Throws {@link DecodeError} on a read past the end, or if bytes remain at `finish`. */
 export class Decoder {
   readonly #input: Uint8Array;
   #offset = 0;
@@ -91,7 +91,7 @@ export class Decoder {
   /** An unsigned integer that is a safe JavaScript number. */
   count(byteLength: number): number {
     const begin = this.#take(byteLength);
-    // No detour by bigint. What is too large may be rounded, but never to a safe number.
+    // Avoids bigint. An oversized value may be rounded, but never to a safe integer.
     let value = 0;
     for (let index = begin; index < this.#offset; index++) value = 256 * value + (this.#input[index] as number);
     if (value > Number.MAX_SAFE_INTEGER) throw new DecodeError('integer too large');
@@ -120,7 +120,7 @@ export class Decoder {
     }
   }
 
-  /** Goes on by so many bytes; where they begin. */
+  /** Advances by `length` bytes and returns the previous offset. */
   #take(length: number): number {
     if (length > this.#input.length - this.#offset) throw new DecodeError('input ends early');
     this.#offset += length;

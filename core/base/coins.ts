@@ -1,4 +1,4 @@
-/** Amounts of coins in decimal, and in wei, of which a coin has 10^18. */
+/** Converts between decimal coin amounts and wei. One coin is 10^18 wei. */
 
 const decimals = 18;
 const weiOfCoin = 10n ** BigInt(decimals);

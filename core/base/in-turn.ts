@@ -1,4 +1,4 @@
-/** Steps that must not overlap. */
+/** A queue that runs asynchronous steps one at a time. */
 
 /** Runs a step after all earlier ones have ended. */
 export type InTurn = <Result>(step: () => Promise<Result>) => Promise<Result>;

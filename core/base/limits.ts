@@ -1,8 +1,8 @@
 /** Limits that files, forms and messages share. */
 
-/** Most proxies of a network. */
+/** Maximum number of proxies in a network. */
 export const proxiesMax = 32;
-/** UTF-16 code units of a network's name. */
+/** In UTF-16 code units. */
 export const networkNameMax = 80;
-/** Words of a person's phrase. */
+/** Number of words in a recovery phrase. */
 export const phraseWordCount = 24;

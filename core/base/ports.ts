@@ -1,6 +1,5 @@
-/** What the pure layers ask of the outside: time and randomness are arguments, never globals. */
+/** Ports for time and randomness. The pure layers receive them as arguments and never use globals. */
 
-/** The current time. */
 export interface Clock {
   /** Milliseconds since 1970-01-01 UTC. */
   nowMs(): number;

@@ -1,8 +1,8 @@
-/** What a sentence looks like when it comes from outside. Apart from the sentences, which even the shortest command loads. */
+/** Validates sentences from other processes. This file is separate from sentence.ts, which every command loads, to keep start-up fast. */
 import { z } from 'zod';
 import type { Said, Sentence, SentenceValue } from './sentence.ts';
 
-/** The shape of what was said elsewhere: `text` is that of every piece, and sentences stand in sentences `depth` deep at most. */
+/** `text` validates each string. `depth` limits how deeply sentences can nest. */
 export function saidShape(text: z.ZodType<string>, depth: number): z.ZodType<Said> {
   return depth === 0 ? text : z.union([text, sentenceShape(text, depth)]);
 }

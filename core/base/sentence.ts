@@ -1,6 +1,6 @@
 /**
- * Sentences as data: a template in English, which is its name in every other language's catalogue, and the values that stand
- * in it. The command line and the logs fill the template as it is; a window fills the user's.
+ * Translatable sentences: an English template and its values. The template is also the key in the translation catalogues. The command
+ * line and logs use English, and windows use the user's language.
  */
 
 /** A point in time, in Unix milliseconds. */
@@ -8,13 +8,10 @@ interface Moment {
   readonly atMs: number;
 }
 
-/**
- * What stands in a sentence: text that stays as it is, a number or a moment, which each language writes in its own way, or words
- * that it translates.
- */
+/** Strings are inserted unchanged. Numbers and moments are formatted for the language. Nested sentences are translated. */
 export type SentenceValue = string | number | Moment | Sentence;
 
-/** A sentence, or a part of one, with the places of its values as `{0}`, `{1}` and so on. */
+/** A sentence or phrase with the placeholders `{0}`, `{1}` and so on. */
 export interface Sentence {
   readonly template: string;
   readonly values: readonly SentenceValue[];
@@ -23,7 +20,7 @@ export interface Sentence {
 /** Plain text is a sentence without values. */
 export type Said = string | Sentence;
 
-/** The sentence that is written behind it: say`There is no file ${path}.` */
+/** Template tag that creates a sentence: say`There is no file ${path}.` */
 export function say(parts: TemplateStringsArray, ...values: readonly (SentenceValue | bigint | Date)[]): Sentence {
   return {
     template: parts.reduce((text, part, index) => `${text}{${index - 1}}${part}`),
@@ -34,29 +31,29 @@ export function say(parts: TemplateStringsArray, ...values: readonly (SentenceVa
   };
 }
 
-/** What was said, to stand in another sentence: plain text, too, is translated there. */
+/** Wraps plain text as a sentence, so it is translated when nested in another one. */
 export function sentenceOf(said: Said): Sentence {
   return typeof said === 'string' ? { template: said, values: [] } : said;
 }
 
-/** A sentence as it travels: as plain text where it has no values. */
+/** Returns plain text if the sentence has no values. This is the form sent between processes. */
 export function plainly(sentence: Sentence): Said {
   return sentence.values.length === 0 ? sentence.template : sentence;
 }
 
-/** Words of others, which stay as they are. */
+/** Wraps external text that must not be translated. */
 export function verbatim(text: string): Sentence {
   return { template: '{0}', values: [text] };
 }
 
-/** The parts one after another. */
+/** Joins the parts with `separator`. */
 export function listed(parts: readonly Sentence[], separator: string): Sentence {
   return { template: parts.map((_, index) => `{${index}}`).join(separator), values: parts };
 }
 
-/** How a language writes what it does not merely repeat. */
+/** The translation and formatting rules of a language. */
 export interface Speech {
-  /** Its template for the English one. */
+  /** Translates an English template. */
   readonly template: (english: string) => string;
   readonly number: (value: number) => string;
   readonly moment: (moment: Moment) => string;
@@ -68,7 +65,7 @@ const englishAsWritten: Speech = {
   moment: ({ atMs }) => new Date(atMs).toISOString(),
 };
 
-/** What was said, in a language. */
+/** Renders a sentence in the given language. */
 export function spoken(said: Said, speech: Speech): string {
   if (typeof said === 'string') return speech.template(said);
   const written = said.values.map((value) => {
@@ -79,7 +76,7 @@ export function spoken(said: Said, speech: Speech): string {
   return speech.template(said.template).replaceAll(/\{(\d+)\}/g, (place, index: string) => written[Number(index)] ?? place);
 }
 
-/** What was said, in English, as programs and the command line quote it. */
+/** Renders a sentence in English, for logs and the command line. */
 export function english(said: Said): string {
   return spoken(said, englishAsWritten);
 }

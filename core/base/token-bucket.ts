@@ -1,14 +1,13 @@
-/** A token bucket: bursts up to a limit, then a steady rate. What a token is (a request, a byte, a millisecond), its user says. */
+/** A token bucket: allows bursts up to a limit, then a steady rate. A token can stand for a request, a byte or a millisecond. */
 
-/** How much may be used. */
 export interface RateLimit {
   /** Tokens that may be used at once. */
   readonly burst: number;
-  /** Tokens a second in the long run. */
+  /** Refill rate. */
   readonly perSecond: number;
 }
 
-/** One bucket. Times are in milliseconds of any clock; one that is set back fills nothing. */
+/** Times are in milliseconds, from any clock. Setting the clock back adds no tokens. */
 export class TokenBucket {
   readonly #rate: RateLimit;
   #tokens: number;
@@ -19,20 +18,20 @@ export class TokenBucket {
     this.#tokens = rate.burst;
   }
 
-  /** Takes tokens if there are so many. The answer is 0 then, and otherwise the seconds until there will be. */
+  /** Takes the tokens and returns 0 if they are available. Otherwise returns the seconds to wait. */
   take(tokens: number, nowMs: number): number {
     const seconds = this.secondsUntil(tokens, nowMs);
     if (seconds === 0) this.#tokens -= tokens;
     return seconds;
   }
 
-  /** Takes tokens that were used already, also where there are fewer: the rest is owed. */
+  /** Takes the tokens unconditionally. The balance may become negative. */
   spend(tokens: number, nowMs: number): void {
     this.#fill(nowMs);
     this.#tokens -= tokens;
   }
 
-  /** Seconds until there are so many tokens. */
+  /** Seconds until `tokens` are available. */
   secondsUntil(tokens: number, nowMs: number): number {
     this.#fill(nowMs);
     return Math.max(0, tokens - this.#tokens) / this.#rate.perSecond;

@@ -1,7 +1,4 @@
-/**
- * Text that people typed, pasted or saved with programs of their own, brought to one form before anything reads it: editors add marks and line
- * breaks, and copying adds characters that nobody sees.
- */
+/** Normalizes text that users type, paste or save. Editors add byte-order marks and line breaks, and copying adds invisible characters. */
 import { type Hex, isHex } from './bytes.ts';
 
 /** Text of a file in UTF-8 or UTF-16, with or without a byte-order mark. */
@@ -14,7 +11,7 @@ export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
-/** One value that was typed or pasted, such as an address: without invisible characters, and spaces or quotes around it. */
+/** Removes invisible characters, and surrounding spaces and quotes, from a typed value. */
 export function typedValue(text: string): string {
   return text
     .normalize('NFKC')
@@ -22,13 +19,13 @@ export function typedValue(text: string): string {
     .replace(/^[\s"'<]+|[\s"'>]+$/g, '');
 }
 
-/** Bytes of a fixed length, such as an address, that were typed or pasted in hexadecimal, in any case; null where they are none. */
+/** Parses typed hexadecimal in upper or lower case. Returns null unless it has exactly `byteLength` bytes. */
 export function typedHex(text: string, byteLength: number): Hex | null {
   const hex = typedValue(text).toLowerCase();
   return isHex(hex) && hex.length === 2 + 2 * byteLength ? hex : null;
 }
 
-/** The words of a phrase, however they were written down: on several lines, numbered, with commas, in capitals. */
+/** Splits a recovery phrase into words. Accepts line breaks, numbering, commas and capitals. */
 export function wordsOf(text: string): string[] {
   return (
     text

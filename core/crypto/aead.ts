@@ -1,27 +1,24 @@
 /**
- * Authenticated encryption as the pure code asks for it: AES-256-GCM (NIST SP 800-38D) with 96-bit
- * nonces and 128-bit tags. `core/adapters/system/node-aead.ts` implements it on node:crypto.
- *
- * Invariant of every caller: one (key, nonce) pair seals at most once. Here each key is derived for
- * one file or one document, so the nonces need no randomness.
+ * The port for AES-256-GCM (NIST SP 800-38D), with 96-bit nonces and 128-bit tags.
+ * Callers must never reuse a (key, nonce) pair. Each key is derived for one file or document, so nonces need not be random.
  */
 
 export const aeadKeyBytes = 32;
 export const aeadNonceBytes = 12;
 export const aeadTagBytes = 16;
 
-/** A key that is ready for use. The output arrays are given, so that a file of any size needs a fixed amount of memory. */
+/** The caller supplies the output arrays, so a file of any size needs constant memory. */
 export interface AeadKey {
   /** Encrypts into `sealed`, which is {@link aeadTagBytes} longer than `plaintext` and ends with the tag. */
   sealInto(sealed: Uint8Array, nonce: Uint8Array, associatedData: Uint8Array, plaintext: Uint8Array): void;
   /**
-   * Decrypts into `plaintext`, which is {@link aeadTagBytes} shorter than `sealed`. When the tag does
-   * not fit the answer is false and `plaintext` holds zeros: nothing unauthenticated gets out.
+   * Decrypts into `plaintext`, which is {@link aeadTagBytes} shorter than `sealed`. If the tag is invalid, zeroes `plaintext` and
+   * returns false.
    */
   openInto(plaintext: Uint8Array, nonce: Uint8Array, associatedData: Uint8Array, sealed: Uint8Array): boolean;
 }
 
-/** Makes keys of {@link aeadKeyBytes} bytes ready. */
+/** Imports keys of {@link aeadKeyBytes} bytes. */
 export interface Aead {
   key(bytes: Uint8Array): AeadKey;
 }

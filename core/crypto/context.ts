@@ -1,16 +1,14 @@
 /**
- * Contexts: the labels that bind an encapsulation to one source, and a re-encryption key to one grant.
- * They enter every hash of the scheme, so both are encoded in exactly one way (docs/formats.md).
- *
- * Invariant: the identities in a context name the same chain, contract and id as its other fields;
- * encoding asserts it and decoding refuses anything else.
+ * Contexts bind an encapsulation to one dataset, and a re-encryption key to one grant. They are hashed, so each has exactly one
+ * encoding (docs/formats.md).
+ * Invariant: the identities in a context name the same chain, contract and id as its other fields.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
 import { identityLengthMax, parseIdentity } from './identity.ts';
 
-/** `ctx`: what an encapsulation is of. Carried unchanged through re-encryption. */
+/** `ctx`: describes the encrypted dataset. Re-encryption leaves it unchanged. */
 export interface SourceContext {
   readonly chainId: bigint;
   /** Address of DataRecords. */
@@ -29,10 +27,10 @@ export interface SourceContext {
   readonly chunkSize: number;
 }
 
-/** `grantCtx`: what a re-encryption key is for. */
+/** `grantCtx`: describes the offer that a re-encryption key belongs to. */
 export interface GrantContext {
   readonly chainId: bigint;
-  /** Address of SharingMarket. */
+  /** Address of the market. */
   readonly contract: Hex;
   readonly offerId: bigint;
   /** ID_u, the identity whose key is granted. */

@@ -1,12 +1,7 @@
 /**
- * The encrypted file: a short header, then chunks of a fixed size under AES-256-GCM in the STREAM
- * construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015, as in age and Tink): the nonce of a
- * chunk is its number and a flag that marks the last one, its associated data is the source context.
- * docs/formats.md, "The encrypted file".
- *
- * Invariants: a key seals one file, once. The header is in the key, the context in every chunk, so
- * both are authenticated with the first one. A plaintext of n bytes has exactly one ciphertext length,
- * and a chunk that is truncated, moved, doubled, swapped or changed does not open.
+ * File encryption: a header, then AES-256-GCM chunks (docs/formats.md, "The encrypted file"). This is the STREAM construction (Hoang,
+ * Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in age and Tink.
+ * Invariant: a key encrypts one file, once. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -25,16 +20,16 @@ export const fileHeaderBytes = magic.length + 2 + 4;
 
 export const chunkBytesMin = 4 * 1024;
 export const chunkBytesMax = 4 * 1024 * 1024;
-/** Keeps the bound of AES-GCM on the blocks under one key far away: 2^36 blocks, advantage below 2^-56. */
+/** Stays far below the AES-GCM limit for one key: 2^36 blocks give an attacker an advantage below 2^-56. */
 export const plaintextBytesMax = 2 ** 40;
 
-/** What a file's header says. */
+/** The header is authenticated because the file key derives from it. */
 interface FileHeader {
   /** Plaintext bytes of every chunk but the last: a power of two from {@link chunkBytesMin} to {@link chunkBytesMax}. */
   readonly chunkBytes: number;
 }
 
-/** What key, nonces and lengths of an encrypted file depend on, besides the encapsulated key. */
+/** The parameters of a file's encryption, apart from the key. */
 export interface FileLabel {
   /** The encoded source context: associated data of every chunk. */
   readonly context: Uint8Array;
@@ -43,7 +38,7 @@ export interface FileLabel {
   readonly chunkBytes: number;
 }
 
-/** Why a ciphertext is refused. `changed` is everything that the mathematics cannot tell apart. */
+/** The reason for refusing a ciphertext. `changed` covers all other authentication failures. */
 export type FileDefect = 'truncated' | 'trailing' | 'changed';
 
 /** The label of the file that a source context describes. */
@@ -55,7 +50,7 @@ export function fileLabelOf(context: SourceContext): FileLabel {
   };
 }
 
-const refetch = say`Fetch the ciphertext again from a proxy and compare its SHA-256 with the record on chain.`;
+const refetch = say`Download the encrypted file again from a storage node.`;
 
 /** The error for a refused ciphertext. `chunk` counts from 0. */
 export function fileRefused(defect: FileDefect, chunk: number): AppError {
@@ -71,7 +66,7 @@ export function fileRefused(defect: FileDefect, chunk: number): AppError {
     case 'trailing':
       return new AppError(
         'FILE_TRAILING_BYTES',
-        { what: say`The encrypted file goes on after its last chunk (${chunk}).`, consequence, remedy: refetch },
+        { what: say`The encrypted file has extra bytes after its last chunk (${chunk}).`, consequence, remedy: refetch },
         { data },
       );
     case 'changed':
@@ -90,7 +85,6 @@ export function fileRefused(defect: FileDefect, chunk: number): AppError {
   }
 }
 
-/** Whether `chunkBytes` is a chunk size of the format. */
 export function isChunkSize(chunkBytes: number): boolean {
   return (
     Number.isInteger(chunkBytes) && chunkBytes >= chunkBytesMin && chunkBytes <= chunkBytesMax && (chunkBytes & (chunkBytes - 1)) === 0
@@ -127,7 +121,7 @@ export function decodeFileHeader(bytes: Uint8Array): FileHeader {
     throw new AppError('FILE_NOT_ENCRYPTED', {
       what: 'The file is not a Vouchsafe ciphertext: its first bytes are not those of the format.',
       consequence,
-      remedy: 'Choose the ciphertext of the dataset, or fetch it again from a proxy.',
+      remedy: 'Choose the encrypted file of the dataset, or download it again from a storage node.',
     });
   const fields = new Decoder(bytes.subarray(magic.length));
   const version = fields.count(2);
@@ -180,8 +174,8 @@ export class FileSealer {
   #ended = false;
 
   /**
-   * @param encapsulatedKey 32 bytes of a fresh encapsulation. The array is remembered: a second sealer
-   * on it is a bug, because two plaintexts under one key betray each other.
+   * @param encapsulatedKey 32 bytes of a fresh encapsulation. Passing the same array twice fails an assertion, because key reuse leaks
+   * plaintext.
    * @param context the encoded source context.
    */
   constructor(aead: Aead, encapsulatedKey: Uint8Array, context: Uint8Array, header: FileHeader) {
@@ -192,7 +186,10 @@ export class FileSealer {
     this.#context = context;
   }
 
-  /** Encrypts the next chunk into `sealed` ({@link aeadTagBytes} longer). Only the last may be short; only an only one may be empty. */
+  /**
+   * Encrypts the next chunk into `sealed` ({@link aeadTagBytes} longer). Only the last chunk may be short. It may be empty only in an
+   * empty file.
+   */
   seal(sealed: Uint8Array, plaintext: Uint8Array, last: boolean): void {
     assert(!this.#ended, 'nothing follows the last chunk');
     assert(
@@ -226,8 +223,8 @@ export class FileOpener {
   }
 
   /**
-   * Decrypts the next chunk into `plaintext` ({@link aeadTagBytes} shorter). `last` says that the file
-   * ends with it. Answers null, or why the file is refused; then `plaintext` holds nothing of it.
+   * Decrypts the next chunk into `plaintext` ({@link aeadTagBytes} shorter). Returns null on success. Otherwise returns the defect and
+   * leaves no data in `plaintext`.
    */
   open(plaintext: Uint8Array, sealed: Uint8Array, last: boolean): FileDefect | null {
     assert(sealed.length === this.#chunkBytes + aeadTagBytes || last, 'every chunk but the last is full');
@@ -236,7 +233,7 @@ export class FileOpener {
       this.#index++;
       return null;
     }
-    // The same chunk with the other flag: an authentic chunk at the wrong end of the file tells which way it was cut.
+    // Retry with the opposite `last` flag. If that succeeds, the chunk is authentic and the file was truncated or extended.
     if (!this.#fits(new Uint8Array(plaintext.length), sealed, !last)) return 'changed';
     return last ? 'truncated' : 'trailing';
   }

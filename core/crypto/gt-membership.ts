@@ -1,6 +1,6 @@
 /**
- * Membership in GT, the subgroup of order p of Fp12. Decoders of both engines ask here: an element
- * with a factor of small order would pass a fragment's proof in a few tries.
+ * Tests membership in GT, the subgroup of order p of Fp12. Decoders must check it: an element with a factor of small order would pass a
+ * fragment's proof after a few tries.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { DecodeError } from '../base/codec.ts';
@@ -15,10 +15,11 @@ export type Fp12Element = typeof Fp12.ONE;
 export const parameterMagnitude = bls12_381.params.ateLoopSize;
 
 /**
- * Whether the order of `value` divides p (M. Scott, "A note on group membership tests for G1, G2 and
- * GT on BLS pairing-friendly curves", 2021). It has to lie in the cyclotomic subgroup, whose order is
- * q^4 - q^2 + 1, and its Frobenius map, the power q, has to equal its power u, so that its order
- * divides q - u as well. The greatest common divisor of the two is p; a test computes it.
+ * Whether the order of `value` divides p (M. Scott, "A note on group membership tests for G1, G2 and GT on BLS pairing-friendly
+ * curves", 2021).
+ * 1. `value` is in the cyclotomic subgroup, so its order divides q^4 - q^2 + 1.
+ * 2. value^q (the Frobenius map) equals value^u, so its order divides q - u.
+ * The greatest common divisor of these two numbers is p, as a test confirms.
  */
 export function hasGroupOrder(value: Fp12Element): boolean {
   if (Fp12.is0(value)) return false;

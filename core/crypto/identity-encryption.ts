@@ -1,9 +1,8 @@
 /**
- * Identity-based encryption: Setup, KeyGen, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9,
- * repaired as docs/paper-scheme.md says).
- *
- * Invariant: a header opens only if encapsulating what came out, for the same identity and context,
- * gives exactly this header again; a tampered header is a refusal, never garbage.
+ * Identity-based encryption: Setup, KeyGen, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9, with the fixes in
+ * docs/paper-scheme.md).
+ * Invariant: decapsulation re-encapsulates its result and compares the headers. A tampered header is refused and never yields a wrong
+ * key.
  */
 import { equalBytes } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -74,7 +73,7 @@ export function isEncapsulationOf(
   return equalBytes(encodeHeader(engine, expected), encodeHeader(engine, header));
 }
 
-/** The element in `header`, or null if it is not an encapsulation for this identity and context that this key opens. */
+/** Returns the element in `header`, or null if the header does not match this identity, context and key. */
 export function decapsulateElement(
   engine: PairingEngine,
   parameters: PublicParameters,

@@ -1,10 +1,8 @@
 /**
- * Identities of the scheme. An identity is never a person: it names one dataset, or the reception of
- * one offer, so that a key that leaks opens that one thing and nothing else.
- *
- * Grammar (ASCII, no other spelling of the same identity is accepted):
- *   vouchsafe:1:dataset:<chainId>:<contract>:<pseudonym>:<datasetId>
- *   vouchsafe:1:receive:<chainId>:<contract>:<pseudonym>:<offerId>
+ * An identity names one dataset or one received offer, never a person. A leaked key therefore opens only that item.
+ * Identities are ASCII and have exactly one spelling:
+ * vouchsafe:1:dataset:<chainId>:<contract>:<pseudonym>:<datasetId>
+ * vouchsafe:1:receive:<chainId>:<contract>:<pseudonym>:<offerId>
  */
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -13,7 +11,7 @@ import { DecodeError } from '../base/codec.ts';
 interface IdentityOwner {
   /** Chain on which the contract lives, below 2^64. */
   readonly chainId: bigint;
-  /** The contract that records the id: DataRecords for a dataset, SharingMarket for an offer. 20 bytes. */
+  /** The contract that records the id: DataRecords for a dataset, the market for an offer. 20 bytes. */
   readonly contract: Hex;
   /** Chain address of the pseudonym to which the PKG may give the key. 20 bytes. */
   readonly pseudonym: Hex;
@@ -26,7 +24,7 @@ interface DatasetIdentity extends IdentityOwner {
   readonly datasetId: Hex;
 }
 
-/** The identity with which a consumer receives one offer. */
+/** The identity with which a buyer receives one offer. */
 interface ReceivingIdentity extends IdentityOwner {
   readonly kind: 'receive';
   /** Below 2^256. */
@@ -35,7 +33,6 @@ interface ReceivingIdentity extends IdentityOwner {
 
 export type Identity = DatasetIdentity | ReceivingIdentity;
 
-/** No identity is longer. */
 export const identityLengthMax = 256;
 
 const decimal = '(0|[1-9][0-9]*)';
@@ -44,7 +41,7 @@ const pattern = new RegExp(
   `^vouchsafe:1:(?:dataset:${decimal}:${address}:${address}:(0x[0-9a-f]{64})|receive:${decimal}:${address}:${address}:${decimal})$`,
 );
 
-/** The one spelling of an identity. */
+/** Returns the canonical spelling. */
 export function formatIdentity(identity: Identity): string {
   const id = identity.kind === 'dataset' ? identity.datasetId : identity.offerId;
   const text = `vouchsafe:1:${identity.kind}:${identity.chainId}:${identity.contract}:${identity.pseudonym}:${id}`;
@@ -65,7 +62,6 @@ export function parseIdentity(text: string): Identity {
     : { kind: 'dataset', chainId, contract: datasetContract as Hex, pseudonym: datasetPseudonym as Hex, datasetId: datasetId as Hex };
 }
 
-/** Whether `text` is an identity. */
 function isIdentity(text: string): boolean {
   try {
     parseIdentity(text);

@@ -1,9 +1,7 @@
 /**
- * Every key of a person from one phrase of 24 words (BIP-39, English list): chain accounts by BIP-32
- * on the paths of BIP-44, all other keys by HKDF-SHA-256 (RFC 5869) of the BIP-39 seed with a label of
- * their own. docs/formats.md lists paths and labels with known answers.
- *
- * Invariant: two keys of different purpose or index share no label, so knowing one says nothing of another.
+ * Derives all keys of a person from a 24-word BIP-39 phrase. Chain accounts use BIP-32 with BIP-44 paths. Other keys use HKDF-SHA-256
+ * (RFC 5869) of the seed. docs/formats.md lists paths and labels.
+ * Invariant: each purpose and index has its own label, so one key reveals nothing about another.
  */
 import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -122,7 +120,7 @@ export function pseudonymKeys(seed: PersonSeed, index: number): PseudonymKeys {
   };
 }
 
-/** The key that signs a person's application at the PKG: the PKG knows the person by it, the chain never sees it. */
+/** The key that signs a person's application. It identifies the person to the PKG and never appears on the chain. */
 export function applicantKey(seed: PersonSeed): RequestKey {
   return requestKeyFrom(labelledKey(seed, 'applicant-key'));
 }

@@ -1,11 +1,7 @@
 /**
- * The pairing engine on mcl (herumi/mcl, as WebAssembly in mcl-wasm): two to three times as fast as
- * one on @noble/curves, and equal to it byte for byte.
- *
- * mcl-wasm's own wrapper has one curve for the whole process, which the ledger sets to BN254; this
- * engine instantiates the WebAssembly module itself, so that each has its own memory and curve.
- *
- * Invariant: elements are copies outside of the module's memory, in its internal representation.
+ * The pairing engine on mcl-wasm. It gives the same bytes as @noble/curves and is two to three times as fast.
+ * The package's wrapper allows one curve per process, and the ledger needs BN254. So this file creates its own WebAssembly instance.
+ * Invariant: elements are stored outside the module's memory, in mcl's internal representation.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import createModule from 'mcl-wasm/dist/mcl_c.js';
@@ -92,7 +88,7 @@ const element1 = (value: Uint32Array): G1Element => value as unknown as G1Elemen
 const element2 = (value: Uint32Array): G2Element => value as unknown as G2Element;
 const elementT = (value: Uint32Array): GtElement => value as unknown as GtElement;
 
-/** mcl writes each Fp2 with its c1 first; the format has c0 first. Its own inverse. */
+/** mcl writes each Fp2 with c1 first, and our format has c0 first. This converts in both directions. */
 function swapCoefficients(bytes: Uint8Array): Uint8Array {
   const swapped = new Uint8Array(bytes.length);
   for (let offset = 0; offset < bytes.length; offset += 96) {
@@ -157,7 +153,7 @@ function instantiate(module: MclModule): PairingEngine {
     return result;
   };
 
-  /** The one encoding of an element: what the library writes for what it read. */
+  /** Accepts only canonical encodings: serializing the element must give the same bytes. */
   const decode = (
     group: string,
     bytes: Uint8Array,

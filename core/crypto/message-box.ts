@@ -1,10 +1,7 @@
 /**
- * Message boxes: HPKE (RFC 9180) in base mode with DHKEM(X25519, HKDF-SHA256), HKDF-SHA256 and
- * AES-256-GCM, by which identity keys, shares and evidence reach one recipient.
- *
- * Invariant: the purpose and the context of a box are part of the key (HPKE `info`), so a box made for
- * one purpose, offer or dataset never opens as another. Base mode names no sender: what must come from
- * somebody is signed inside or outside the box.
+ * Message boxes encrypt secrets for one recipient. They use HPKE (RFC 9180) in base mode with X25519, HKDF-SHA256 and AES-256-GCM. Base
+ * mode does not authenticate the sender, so callers sign where needed.
+ * Invariant: purpose and context are part of the HPKE `info`, so a box opens only for its own purpose, offer or dataset.
  */
 import { Aes256Gcm, CipherSuite, HkdfSha256 } from '@hpke/core';
 import { DhkemX25519HkdfSha256 } from '@hpke/dhkem-x25519';
@@ -16,14 +13,13 @@ import { Encoder } from '../base/codec.ts';
 import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 
-/** What a box may carry; each is a label of its own. */
 type BoxPurpose = 'identity-key' | 'proxy-share' | 'opening';
 
 export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;
 const encapsulatedBytes = 32;
 const tagBytes = 16;
-/** What a box adds to its plaintext: version, encapsulated key, tag. */
+/** Version, encapsulated key and tag. */
 export const boxOverheadBytes = 1 + encapsulatedBytes + tagBytes;
 
 /** An X25519 key. */
@@ -34,7 +30,7 @@ export interface MessageKey {
   readonly publicKey: Uint8Array;
 }
 
-/** Names what a box is for. `context` is an unambiguous encoding (a grant context, an identity, a request's hash). */
+/** Binds a box to one use. `context` must be an unambiguous encoding, such as a grant context or an identity. */
 export interface BoxLabel {
   readonly purpose: BoxPurpose;
   readonly context: Uint8Array;
@@ -85,7 +81,7 @@ export async function sealBox(
       {
         what: 'The message key of the recipient is not a usable X25519 public key.',
         consequence: 'Nothing was encrypted and nothing was sent.',
-        remedy: 'Fetch the enrolment of the recipient again; if it still holds this key, the recipient must enrol anew.',
+        remedy: "Fetch the recipient's enrolment again. If it still has this key, the recipient must enrol again.",
       },
       { cause },
     );
@@ -93,9 +89,8 @@ export async function sealBox(
 }
 
 /**
- * The plaintext of a box, or null when it does not open: made for another key, purpose, context or
- * associated data, or changed on the way.
- * @throws AppError `BOX_NEWER_VERSION` when the box is of a format this program does not know.
+ * Returns the plaintext. Returns null if the box was changed, or if the key, label or associated data is wrong.
+ * @throws AppError `BOX_NEWER_VERSION`
  */
 export async function openBox(
   key: MessageKey,
@@ -128,6 +123,6 @@ export async function openBox(
     );
     return new Uint8Array(plaintext);
   } catch {
-    return null; // HPKE has one answer for every wrong key, label and changed byte
+    return null; // HPKE does not distinguish a wrong key, a wrong label and a changed byte
   }
 }

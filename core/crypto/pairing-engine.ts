@@ -1,10 +1,7 @@
 /**
- * The groups under the scheme: a type-3 pairing e : G1 x G2 -> GT of prime order p on BLS12-381.
- * The scheme is written once over this interface. mcl-engine.ts implements it; tests compare that byte for byte
- * with a plain implementation, test/kit/noble-engine.ts.
- *
- * Invariant: an element that came out of an engine has order p in its group or is the identity,
- * and decoding never yields the identity. Elements of one engine mean nothing to another.
+ * The interface of a type-3 pairing e : G1 x G2 -> GT of prime order p on BLS12-381. mcl-engine.ts implements it, and tests compare
+ * that with test/kit/noble-engine.ts.
+ * Invariant: every element has order p or is the identity. Decoding never returns the identity.
  */
 import type { Scalar } from './scalar.ts';
 
@@ -70,10 +67,10 @@ export interface PairingEngine {
   /** {@link gtBytes} bytes. */
   encodeGt(element: GtElement): Uint8Array;
 
-  /** Throws DecodeError unless the bytes are the one encoding of a point of order p. */
+  /** Throws DecodeError unless the bytes are the canonical encoding of a point of order p. */
   decodeG1(bytes: Uint8Array): G1Element;
-  /** Throws DecodeError unless the bytes are the one encoding of a point of order p. */
+  /** Throws DecodeError unless the bytes are the canonical encoding of a point of order p. */
   decodeG2(bytes: Uint8Array): G2Element;
-  /** Throws DecodeError unless the bytes are the one encoding of an element of order p. */
+  /** Throws DecodeError unless the bytes are the canonical encoding of an element of order p. */
   decodeGt(bytes: Uint8Array): GtElement;
 }

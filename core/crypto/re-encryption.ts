@@ -1,9 +1,7 @@
 /**
- * Proxy re-encryption with a threshold: ReKeyGen, shares, fragments with proofs, ReEncrypt and Open
- * (paper sections 6.8 and 6.9, repaired as docs/paper-scheme.md says). One proxy is t = n = 1.
- *
- * Invariant: what is opened re-encapsulates to the header whose hash the chain recorded; otherwise the
- * verdict names who is at fault. One identity has exactly one header: old shares would open a new one.
+ * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/paper-scheme.md).
+ * Invariant: Open returns a key only if it matches the header recorded on the chain. Otherwise it names the party at fault.
+ * An identity must have exactly one header, because old shares would also open a new one.
  */
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -56,8 +54,8 @@ export function generateReEncryptionKey(
 }
 
 /**
- * Splits a re-encryption key so that any `threshold` of the proxies can serve and fewer cannot.
- * `proxies` are their Ed25519 keys (distinct, at most 32); share i is for `proxies[i - 1]` and its eyes only.
+ * Splits a re-encryption key so that any `threshold` proxies can re-encrypt, and fewer cannot. `proxies` are their distinct Ed25519
+ * keys, at most 32. Only `proxies[i - 1]` may see share i.
  */
 export function shareReEncryptionKey(
   engine: PairingEngine,
@@ -88,8 +86,8 @@ function firstPoints(grant: Grant): [SharedValue, ...SharedValue[]] {
 }
 
 /**
- * Whether W_1..W_n lie on one polynomial of degree below t. Otherwise some sets of fragments open and
- * others do not, and the blame would fall wrong: proxies refuse to keep, and receivers to open, such a grant.
+ * Whether W_1..W_n lie on one polynomial of degree below t. Otherwise only some sets of fragments would work, and the wrong party would
+ * be blamed. Proxies and receivers refuse such a grant.
  */
 export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
   const points = firstPoints(grant);
@@ -98,7 +96,7 @@ export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
     .every((commitment, position) => engine.equalGt(commitment, interpolate(engine, points, grant.threshold + 1 + position)));
 }
 
-/** Whether `share` is the one behind the grant's commitment of that index. A proxy checks it before it keeps the share. */
+/** Whether `share` matches its commitment in the grant. A proxy checks this before it stores the share. */
 export function checkProxyShare(engine: PairingEngine, grant: Grant, share: ProxyShare): boolean {
   const commitment = grant.commitments[share.index - 1];
   return commitment !== undefined && engine.equalGt(commitmentOf(engine, share.share), commitment);
@@ -160,16 +158,16 @@ export function checkReEncryptionKey(
   return reEncryptionKeyFits(engine, parameters, ownerPoint, grant.k1, mask, interpolate(engine, firstPoints(grant), 0));
 }
 
-/** What a receiver, or an arbiter to whom it shows its key, has in hand. */
+/** The inputs that a receiver needs to open a header. */
 export interface Delivery {
   readonly sourceContext: SourceContext;
   readonly grantContext: GrantContext;
   /** The original header, as stored. */
   readonly header: Header;
   readonly grant: Grant;
-  /** In any order, each with its proxy's signature already checked; at least t from distinct proxies have to prove. */
+  /** In any order. The caller has checked the signatures. At least t, from distinct proxies, must have valid proofs. */
   readonly fragments: readonly Fragment[];
-  /** What the chain says: the hashes and the t of n that the owner signed, and the identity of the offer's receiver. */
+  /** Values from the chain: the hashes, t and n, and the identity of the offer's receiver. */
   readonly recorded: {
     readonly headerHash: Hex;
     readonly grantHash: Hex;
@@ -179,28 +177,28 @@ export interface Delivery {
   };
 }
 
-/** Why a delivery does not open, in the order in which it is tested. */
+/** Reasons why a delivery does not open, in the order of the checks. {@link faultParty} assigns the blame. */
 type OpenFault =
-  /** The key is not one of the receiving identity: the receiver's own fault. */
+  /** The key does not belong to the receiving identity. */
   | 'RECEIVING_KEY'
-  /** Header and context do not hash to what is recorded: whoever supplied them. */
+  /** Header and context do not match the recorded hash. */
   | 'HEADER_NOT_RECORDED'
-  /** The grant does not hash to what is recorded: whoever supplied it. */
+  /** The grant does not match the recorded hash. */
   | 'GRANT_NOT_RECORDED'
-  /** The recorded grant is of another header or identity, for another receiver, or of another t or n than its record says: the owner. */
+  /** The recorded grant has the wrong header, identity, receiver, t or n. */
   | 'GRANT_CONTEXT'
-  /** Fewer than t distinct fragments prove: the proxies named, or nobody if too few were asked. */
+  /** Fewer than t distinct fragments have valid proofs. No proxy is at fault if too few were asked. */
   | 'FRAGMENTS'
-  /** W_1..W_n lie on no polynomial of degree below t: the owner. */
+  /** W_1..W_n do not lie on a polynomial of degree below t. */
   | 'COMMITMENTS'
-  /** R does not open for the receiver: the owner. */
+  /** The receiver cannot open R. */
   | 'RECEIVER_HEADER'
-  /** K1, K2 and X do not belong together: the owner. */
+  /** K1, K2 and X do not belong together. */
   | 'RE_ENCRYPTION_KEY'
-  /** The recorded header is no encapsulation for the owner's identity and context: the owner. */
+  /** The recorded header is not an encapsulation for the owner's identity and context. */
   | 'HEADER';
 
-/** Who answers for a fault. */
+/** The party responsible for each fault. */
 const faultParty = {
   RECEIVING_KEY: 'receiver',
   HEADER_NOT_RECORDED: 'supplier',
@@ -213,7 +211,7 @@ const faultParty = {
   HEADER: 'owner',
 } as const satisfies Record<OpenFault, 'receiver' | 'supplier' | 'proxies' | 'owner'>;
 
-/** The outcome of {@link open}. `faultyProxies` are indices whose fragment fails its proof, ascending, also when others sufficed. */
+/** The result of {@link open}. `faultyProxies` lists the indices with invalid proofs in ascending order, even if opening succeeded. */
 export type OpenVerdict =
   | { readonly opened: true; readonly key: Uint8Array; readonly faultyProxies: readonly number[] }
   | {
@@ -223,19 +221,19 @@ export type OpenVerdict =
       readonly faultyProxies: readonly number[];
     };
 
-/** Whether the grant has the t of n under which the owner recorded it. */
+/** Whether the grant's t and n match the recorded values. */
 export function isOfRecordedSize({ threshold, proxies }: Grant, recorded: Pick<Delivery['recorded'], 'threshold' | 'proxies'>): boolean {
   return threshold === recorded.threshold && proxies.length === recorded.proxies;
 }
 
-/** Open: the data-encryption key (32 bytes) with the key of the receiving identity, or who is at fault. */
+/** Open: returns the 32-byte data-encryption key, or the party at fault. */
 export function open(engine: PairingEngine, parameters: PublicParameters, receiverKey: IdentityKey, delivery: Delivery): OpenVerdict {
   const { sourceContext, grantContext, header, grant, recorded } = delivery;
   const faulty = new Set<number>();
   const faultyProxies = () => [...faulty].sort((left, right) => left - right);
   const refused = (fault: OpenFault): OpenVerdict => ({ opened: false, fault, party: faultParty[fault], faultyProxies: faultyProxies() });
 
-  // Against the chain's word, not the grant's: whoever names another receiver in a grant must not make this key look wrong.
+  // Use the identity from the chain. Otherwise a grant that names another receiver would shift the blame to this key.
   if (!checkIdentityKey(engine, parameters, recorded.receiverIdentity, receiverKey)) return refused('RECEIVING_KEY');
   if (toHex(headerHash(engine, sourceContext, header)) !== recorded.headerHash) return refused('HEADER_NOT_RECORDED');
   if (toHex(grantHash(engine, grantContext, grant)) !== recorded.grantHash) return refused('GRANT_NOT_RECORDED');

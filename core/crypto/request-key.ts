@@ -1,7 +1,6 @@
 /**
- * Request signatures: Ed25519 (RFC 8032), by which a pseudonym signs what it asks of the PKG and the
- * proxies. Verification is strict: canonical encodings, no key or nonce of small order, so that a
- * signature names one key and one message.
+ * Ed25519 signatures (RFC 8032) on requests to the PKG and the proxies. Verification requires canonical encodings and refuses points of
+ * small order. So a signature is valid for only one key and one message.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { assert } from '../base/assert.ts';

@@ -1,9 +1,6 @@
 /**
- * Scalars of BLS12-381: integers modulo the order p of its groups. Branded, so that they cannot mix
- * with the scalars of BN254, in which proofs are made.
- *
- * Invariant: a Scalar lies in 0 .. p-1. JavaScript's big integers are neither constant in time nor
- * erasable (SECURITY.md).
+ * Scalars of BLS12-381: integers in 0 .. p-1. The type is branded to keep them apart from the BN254 scalars of proofs.
+ * JavaScript's bigint is not constant-time and cannot be erased from memory (SECURITY.md).
  */
 import { bls12_381_Fr as Fr } from '@noble/curves/bls12-381.js';
 import { assert } from '../base/assert.ts';
@@ -68,10 +65,7 @@ export function evaluatePolynomial(coefficients: readonly Scalar[], x: number): 
   );
 }
 
-/**
- * Lagrange's coefficient of the point at `index`, for a polynomial known at the distinct `indices`
- * (of which `index` is one) and wanted at `x`.
- */
+/** The Lagrange coefficient of `index` for interpolation at `x`. `indices` must be distinct and include `index`. */
 export function lagrangeCoefficient(index: number, indices: readonly number[], x: number): Scalar {
   assert(new Set(indices).size === indices.length && indices.includes(index), 'interpolation takes distinct points');
   let numerator = toScalar(1n);

@@ -1,17 +1,12 @@
 /**
- * The equations of the scheme, without hashes and without randomness: every function is determined by
- * its arguments, so that test/vectors can drive each one. Identity-based encryption is Boneh and
- * Boyen's BB1 (EUROCRYPT 2004), the re-encryption key is masked as in Green and Ateniese (ACNS 2007);
- * both mend sections 6.2 to 6.9 of Feng et al. (docs/paper-scheme.md says why).
- *
- * Symbols of the paper, as in docs/paper-scheme.md: a, b, c the master secret; Pa = g^a, Pb = g^b,
- * Zc = e(g,h)^c the public parameters; A1, A2 a key; C1, C2, C4 a header; K1, K2, R a re-encryption
- * key; W_i = e(g, K2_i) the public side of share K2_i. Groups are written multiplicatively in comments.
+ * The equations of the scheme, without hashes or randomness, so test vectors can check each one.
+ * Encryption is BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
+ * docs/paper-scheme.md defines the symbols and explains the fixes to Feng et al. Comments write all groups multiplicatively.
  */
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';
 import { addScalars, divideScalars, evaluatePolynomial, lagrangeCoefficient, multiplyScalars, type Scalar, toScalar } from './scalar.ts';
 
-/** MSK. Whoever holds it opens everything. */
+/** MSK = (a, b, c). It can decrypt every header. */
 export interface MasterSecret {
   readonly a: Scalar;
   readonly b: Scalar;
@@ -72,7 +67,7 @@ export function identityPoint(engine: PairingEngine, parameters: PublicParameter
   return engine.addG1(parameters.pa, engine.multiplyG1(parameters.pb, identity));
 }
 
-/** A1 = h^((c+t)/(a+b*I)), A2 = h^t; null when that makes A1 the identity or does not exist, and t must be drawn again. */
+/** A1 = h^((c+t)/(a+b*I)), A2 = h^t. Returns null if A1 is undefined or the identity element. The caller then draws a new t. */
 export function identityKeyOf(engine: PairingEngine, secret: MasterSecret, identity: Scalar, t: Scalar): IdentityKey | null {
   const numerator = addScalars(secret.c, t);
   const denominator = addScalars(secret.a, multiplyScalars(secret.b, identity));

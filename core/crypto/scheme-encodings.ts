@@ -1,9 +1,6 @@
 /**
- * The binary forms of the scheme's values, as they are stored, sent and hashed (docs/formats.md).
- * Each begins with its version in one byte.
- *
- * Invariant: a value has one encoding; decoding refuses every other byte string with a DecodeError,
- * and elements that are the identity, off the curve or not of order p.
+ * Binary encodings of the scheme's values (docs/formats.md). Each begins with a version byte.
+ * Invariant: a value has exactly one encoding. Decoders throw DecodeError on other bytes, and on elements that are not of order p.
  */
 import { assert } from '../base/assert.ts';
 import { toHex } from '../base/bytes.ts';
@@ -16,7 +13,7 @@ import type { Fragment, Header, IdentityKey, MasterSecret, PublicParameters } fr
 /** A proxy is named by its Ed25519 request key. */
 const proxyKeyBytes = 32;
 
-/** The public pieces of a re-encryption key, shared among proxies: all of it but the shares. */
+/** The public parts of a shared re-encryption key: everything except the shares. */
 export interface Grant {
   /** t: how many proxies must answer. */
   readonly threshold: number;
@@ -29,7 +26,7 @@ export interface Grant {
   readonly receiverHeader: Header;
 }
 
-/** What one proxy keeps of a re-encryption key. Secret. */
+/** One proxy's share of a re-encryption key. Secret. */
 export interface ProxyShare {
   /** Which proxy of the grant, from 1. */
   readonly index: number;
@@ -43,7 +40,7 @@ function begin(): Encoder {
   return new Encoder().uint(version, 1);
 }
 
-/** Reads the version, then the fields, then demands the end. */
+/** Reads the version and the fields, and refuses trailing bytes. */
 function decodeAll<Value>(bytes: Uint8Array, name: string, fields: (decoder: Decoder) => Value): Value {
   const decoder = new Decoder(bytes);
   const found = decoder.count(1);

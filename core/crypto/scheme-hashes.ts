@@ -28,7 +28,7 @@ export const hashTags = {
 
 /** Length of the key that a header encapsulates. */
 const keyBytes = 32;
-/** Bounds of the parts of a posted grant; the decoders are exact. */
+/** Upper limits for the parts of a posted grant. The decoders check the exact lengths. */
 const contextBytesMax = 2048;
 const grantBytesMax = 32 * 1024;
 
@@ -76,7 +76,7 @@ export function challengeOf(
   return hashToScalar(encoder.finish(), hashTags.challenge);
 }
 
-/** The bytes whose SHA-256 is {@link headerHash}: what is posted on chain when a delivery is disputed. */
+/** The bytes whose SHA-256 is {@link headerHash}. Version 1 posts them on the chain in a dispute. */
 export function headerPreimage(engine: PairingEngine, context: SourceContext, header: Header): Uint8Array {
   return new Encoder().text(hashTags.header).bytes(encodeSourceContext(context)).bytes(encodeHeader(engine, header)).finish();
 }
@@ -86,7 +86,7 @@ export function headerHash(engine: PairingEngine, context: SourceContext, header
   return sha256(headerPreimage(engine, context, header));
 }
 
-/** The bytes whose SHA-256 is {@link grantHash}: what is posted on chain when a delivery is disputed. */
+/** The bytes whose SHA-256 is {@link grantHash}. Version 1 posts them on the chain in a dispute. */
 export function grantPreimage(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
   return new Encoder().text(hashTags.grant).bytes(encodeGrantContext(context)).bytes(encodeGrant(engine, grant)).finish();
 }

@@ -1,11 +1,7 @@
 /**
- * Sealed documents: a JSON value encrypted under a passphrase (Argon2id, RFC 9106) or a given key, with
- * everything that is needed to open it in a header. docs/formats.md, "Sealed documents".
- *
- * Invariants: every sealing draws a fresh salt, so its AES-256-GCM key seals once. Header and name are
- * authenticated, so one document cannot be passed off as another. The header bounds what reading a
- * hostile file may cost. A digest of the header and a keyed check value tell a damaged header, a wrong
- * passphrase and a damaged body apart. No error repeats anything secret.
+ * Encrypts a JSON value under a passphrase (Argon2id) or a key (docs/formats.md, "Sealed documents").
+ * Each sealing uses a fresh salt, so no AES-256-GCM key is reused. Header and name are authenticated, so documents cannot be swapped.
+ * Errors never contain secrets.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -26,7 +22,7 @@ export interface PassphraseCost {
 
 /** 64 MiB and three passes: about half a second, RFC 9106's second recommended option with one lane. */
 const passphraseCostDefault: PassphraseCost = { memoryKibibytes: 64 * 1024, passes: 3, lanes: 1 };
-/** What a header may ask of a reader at most: 256 MiB and ten passes, some seconds. */
+/** Limits the cost of reading a hostile file: 256 MiB and ten passes take a few seconds. */
 const passphraseCostMax: PassphraseCost = { memoryKibibytes: 256 * 1024, passes: 10, lanes: 4 };
 const passphraseLengthMin = 8;
 export const passphraseLengthMax = 1024;
@@ -37,14 +33,13 @@ interface PassphraseHash {
   argon2id(passphrase: Uint8Array, salt: Uint8Array, cost: PassphraseCost): Promise<Uint8Array>;
 }
 
-/** What sealing and opening ask of the outside. */
 export interface SealingPorts {
   readonly aead: Aead;
   readonly passphraseHash: PassphraseHash;
   readonly random: Random;
 }
 
-/** What a document is locked with: a passphrase of a person, or 32 bytes that something else keeps. */
+/** A person's passphrase, or a 32-byte key that is stored elsewhere. */
 export type DocumentLock = { readonly passphrase: string; readonly cost?: PassphraseCost } | { readonly key: Uint8Array };
 
 const magic = utf8('vouchdoc');
@@ -59,7 +54,10 @@ const overheadBytes = headerBytes + headerDigestBytes + checkBytes + aeadTagByte
 
 const lockKinds = { passphrase: 1, key: 2 } as const;
 
-/** Seals `value`, which JSON can express, as the document called `name`. */
+/**
+ * Seals a JSON value as the document `name`. A header digest and a keyed check value let readers distinguish damage from a wrong
+ * passphrase.
+ */
 export async function sealDocument(ports: SealingPorts, name: string, lock: DocumentLock, value: unknown): Promise<Uint8Array> {
   const text = JSON.stringify(value);
   assert(text !== undefined, 'a document is a JSON value');

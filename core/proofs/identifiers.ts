@@ -1,9 +1,9 @@
-/** Identifiers: the keccak256 of the same words that the contracts hash with abi.encode. */
+/** Computes ids as the contracts do: keccak256 over ABI-encoded values. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { assert } from '../base/assert.ts';
 import { concatBytes, fromBigEndian, fromHex, type Hex, toBigEndian, toHex, utf8 } from '../base/bytes.ts';
 
-/** `datasetId` of a dataset that this owner records with this salt of 32 bytes: 31 bytes after a zero byte, hence a field element. */
+/** Derives a dataset's id from its owner and a 32-byte salt. The first byte is zero, so the id is a field element. */
 export function datasetIdOf(owner: Hex, salt: Hex): Hex {
   return toHex(toBigEndian(hashWords(word(owner), word(salt)) >> 8n, 32));
 }

@@ -1,6 +1,6 @@
 /**
- * A Groth16 proof on BN254 as snarkjs writes it and as the contracts take it. A proof is never identified by its bytes: (-A, -B, C) proves the
- * same, and anyone can re-randomize it.
+ * Groth16 proofs on BN254, in the formats of snarkjs and of the contracts. Never identify a proof by its bytes: anyone can turn it into
+ * a different valid proof, such as (-A, -B, C).
  */
 import { z } from 'zod';
 import { pointG1Shape, pointG2Shape, type VerifyingKey } from './verifying-key.ts';
@@ -15,7 +15,7 @@ export type WitnessInput = bigint | readonly WitnessInput[];
 /** A statement ready to be proved. */
 export interface Statement {
   readonly inputs: WitnessInputs;
-  /** What the contract sees, in the circuit's order. */
+  /** In the circuit's order. */
   readonly publicSignals: readonly bigint[];
 }
 
@@ -31,7 +31,6 @@ export const proofShape = z.object({
 /** Which prover makes proofs: the fast one in WebAssembly, or snarkjs where that does not work. */
 export type ProofEngineName = 'webassembly' | 'snarkjs';
 
-/** A proof. */
 export type Groth16Proof = z.infer<typeof proofShape>;
 
 /** The `Proof` of contracts/interfaces/IProofVerifier.sol: affine points, elements of Fp2 with the imaginary part first (EIP-197). */
@@ -102,6 +101,6 @@ export interface Prover {
   verify(key: VerifyingKey, publicSignals: readonly bigint[], proof: Groth16Proof): Promise<boolean>;
   /** The prover that made the last proof, or that will make the first. */
   engine(): Promise<ProofEngineName>;
-  /** Ends the process; a later call starts another. */
+  /** Stops the prover process. The next proof starts a new one. */
   close(): Promise<void>;
 }

@@ -1,6 +1,7 @@
 /**
- * A Groth16 verifying key as snarkjs writes it to JSON: decimal coordinates, points projective with a last coordinate of 1; a coordinate in
- * Fp2 is [c0, c1] for c0 + c1 * u, so the EIP-197 precompile takes [c1, c0]. Invariant: a parsed key has delta != gamma.
+ * A Groth16 verifying key in the JSON format of snarkjs: projective points with decimal coordinates and z = 1.
+ * An Fp2 coordinate c0 + c1 * u is written [c0, c1], whereas EIP-197 expects [c1, c0].
+ * Invariant: a parsed key has delta != gamma.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -30,9 +31,9 @@ const shape = z
 export type VerifyingKey = z.infer<typeof shape>;
 
 /**
- * Checks a verifying key from a file or from the network.
- * @throws AppError `PROOF_KEY_INVALID` when it is malformed, `PROOF_KEY_FORGEABLE` when delta equals gamma: the set-up has had no
- * contribution, and anyone can make a proof of anything
+ * Validates a verifying key from a file or the network.
+ * @throws AppError `PROOF_KEY_INVALID` if it is malformed
+ * @throws AppError `PROOF_KEY_FORGEABLE` if delta equals gamma, which lets anyone forge proofs
  */
 export function parseVerifyingKey(value: unknown): VerifyingKey {
   const result = shape.safeParse(value);
@@ -40,7 +41,7 @@ export function parseVerifyingKey(value: unknown): VerifyingKey {
     throw new AppError('PROOF_KEY_INVALID', {
       what: say`The verifying key is malformed: ${result.error.issues[0]?.message ?? 'unknown reason'}.`,
       consequence: 'No proof can be checked with it.',
-      remedy: "Fetch the network's keys again, or ask who runs the network for the right network file.",
+      remedy: "Fetch the network's keys again, or ask the operator for the correct network file.",
     });
   }
   refuseForgeableKey(JSON.stringify(result.data.vk_gamma_2) === JSON.stringify(result.data.vk_delta_2));

@@ -1,7 +1,4 @@
-/**
- * What services and workflows read from the chain. Every answer is about final state: a block that can
- * still be undone is not asked. `core/adapters/chain/ethers-chain-reader.ts` implements it over JSON-RPC.
- */
+/** The port for reading the chain. It reads only final blocks. `core/adapters/chain/ethers-chain-reader.ts` implements it over JSON-RPC. */
 import type { Hex } from '../base/bytes.ts';
 
 /** Roles of an enrolled pseudonym, as bits (docs/formats.md, "Contracts"). */
@@ -65,7 +62,7 @@ export interface ChainOffer {
   readonly requestId: Hex;
   readonly datasetId: Hex;
   readonly owner: Hex;
-  /** The consumer who published the requirement. */
+  /** The buyer who published the requirement. */
   readonly consumer: Hex;
 }
 
@@ -78,9 +75,9 @@ export interface ChainGrant {
   readonly proxies: number;
   /** Unix time in seconds. */
   readonly liveUntil: bigint;
-  /** Whether the owner took the grant back; for good. */
+  /** Whether the owner revoked the grant. This is permanent. */
   readonly revoked: boolean;
-  /** Whether the contract says that proxies may transform now: granted, not revoked, not over, the money not on its way back. */
+  /** Whether proxies may re-encrypt now: the grant is not revoked or expired, and no refund is under way. */
   readonly live: boolean;
 }
 

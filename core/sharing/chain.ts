@@ -1,13 +1,13 @@
 /**
- * What the workflows ask of a chain: reads at its final state, and transactions that are made durable before they
- * are sent. The adapter speaks plain Ethereum JSON-RPC, so that any EVM chain serves.
+ * The port for sending transactions. Signing and sending are separate, so callers can store a transaction first. The adapter uses plain
+ * Ethereum JSON-RPC and works with any EVM chain.
  */
 import type { Hex } from '../base/bytes.ts';
 
 /** The deployed contracts. `sharingMarket` is the market of version 1, `tradeMarket` that of version 2. */
 export type ContractName = 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
 
-/** Where they are. Networks of version 1 have no market of version 2. */
+/** Networks of version 1 have no `tradeMarket`. */
 export type ContractAddresses = Readonly<Record<Exclude<ContractName, 'tradeMarket'>, Hex> & { tradeMarket?: Hex }>;
 
 /** Stands for a contract that a network does not have. */
@@ -20,7 +20,7 @@ export function addressOf(addresses: ContractAddresses, name: ContractName): Hex
 /** A call of a contract's function, by the names of its ABI. */
 export interface ContractCall {
   readonly contract: ContractName;
-  /** Of a contract that the network has several times; the newest unless given. */
+  /** Selects one of several deployments of the contract. Defaults to the newest. */
   readonly address?: Hex;
   readonly method: string;
   readonly arguments: readonly unknown[];
@@ -28,7 +28,6 @@ export interface ContractCall {
   readonly value?: bigint;
 }
 
-/** A final transaction. */
 export interface FinalTransaction {
   readonly hash: Hex;
   readonly blockNumber: number;
@@ -43,7 +42,7 @@ export interface SignedTransaction {
   readonly nonce: number;
 }
 
-/** What became of a transaction. */
+/** The outcome of a transaction. */
 export type TransactionFate =
   | { readonly kind: 'final'; readonly transaction: FinalTransaction }
   | { readonly kind: 'reverted'; readonly reason: string; readonly hash: Hex }
@@ -52,7 +51,7 @@ export type TransactionFate =
 
 /** The sending side of a chain. */
 export interface TransactionSender {
-  /** Next nonce of the account, counting what waits in the chain's own queue. */
+  /** Next nonce of the account, including pending transactions. */
   nextNonce(account: Hex): Promise<number>;
   /**
    * Simulates the call at the latest state and signs it. A call that would revert is an AppError
@@ -61,6 +60,6 @@ export interface TransactionSender {
   prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;
   /** Whether the transaction does what the call asks for. */
   carries(transaction: SignedTransaction, call: ContractCall): boolean;
-  /** Hands the transaction to the chain (again, if it has it already) and waits until its fate is final. */
+  /** Sends the transaction and waits for its final outcome. Sending it twice is harmless. */
   deliver(transaction: SignedTransaction, signal?: AbortSignal): Promise<TransactionFate>;
 }

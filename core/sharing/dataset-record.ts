@@ -1,34 +1,32 @@
-/** What a home keeps of each of its datasets. */
+/** The record that a home stores for each of its datasets. */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-/** Most characters of what an owner calls a dataset. */
 export const DATASET_NAME_LENGTH_MAX = 200;
 
-/** Text that older versions saved at any length. */
+/** Truncates the text, because older versions saved it without a length limit. */
 const cutText = z.string().transform((text) => text.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed());
 
 const facts = z.strictObject({
-  /** Of the data: columns of integers beside a CSV file, or a table. */
+  /** The data format: 1 is a CSV file with integer columns, 2 is a table. */
   version: z.union([z.literal(1), z.literal(2)]),
   /** `datasetIdOf(owner, salt)`: nobody else can record it. */
   datasetId: hexOfLength(32),
   salt: hexOfLength(32),
-  /** What the user calls it. */
+  /** Chosen by the user. */
   name: cutText,
   /** Which of the user's pseudonyms owns it. */
   pseudonymIndex: z.int().min(0),
   owner: hexOfLength(20),
-  /** Secret to the owner and the receivers: salts of leaves and partials derive from it. */
+  /** Known only to the owner and the buyers. The commitment's salts derive from it. */
   seed: hexOfLength(32),
   keywords: z.array(cutText),
   createdAtMs: z.int(),
 });
 const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive() });
-/** What is committed to. */
 export type CommittedDataset = z.infer<typeof committed>;
 const encrypted = committed.extend({
   context: hexUpTo(2048),
@@ -39,12 +37,12 @@ const encrypted = committed.extend({
   recordedAt: z.int(),
 });
 const recorded = encrypted.extend({
-  /** Null when somebody else brought the signed record first. */
+  /** Null if another account submitted the signed record first. */
   recordedInBlock: z.int().nullable(),
 });
 const keyed = recorded.extend({ identityKey: hexUpTo(1024) });
 
-/** A dataset of the owner; `state` says how far it has come. */
+/** An owner's dataset in each state of its workflow. */
 export const datasetWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('imported') }),
   committed.extend({ state: z.literal('committed') }),

@@ -1,9 +1,7 @@
 /**
- * The life of an owner's dataset up to its record on chain (paper, sections 6.4 and 6.5): committed and encrypted
- * offline, then uploaded, recorded, and the key of its own identity fetched and checked.
- *
- * Invariants: what is encrypted is the snapshot that was committed to; every attempt to encrypt makes a fresh
- * encapsulation; a dataset identity gets one header, which is immutable once it is recorded.
+ * The workflow of an owner's dataset (paper sections 6.4 and 6.5): commit, encrypt, upload, record, fetch the identity key. The first
+ * two steps work offline.
+ * Invariants: the encrypted data is the committed snapshot. Each encryption attempt uses a fresh key. A recorded header never changes.
  */
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
@@ -35,15 +33,13 @@ import { bring, type Machine } from './workflow.ts';
 
 /** The dataset's files: its folder, its payload, its ciphertext. */
 export interface DatasetFiles {
-  /** Commits to the imported folder under the facts of `work`; gives the root and the length of the payload. */
+  /** Computes the commitment of the imported data. Returns the root and the payload length. */
   commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }>;
   /** Encrypts the payload; a leftover of an earlier attempt is replaced. */
   encrypt(work: DatasetWork, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }>;
-  /** Where the ciphertext is. */
   ciphertextPath(datasetId: Hex): string;
 }
 
-/** What the machine of a dataset needs. */
 export interface DatasetPorts {
   readonly documents: Documents;
   readonly files: DatasetFiles;
@@ -134,13 +130,13 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
           const ports = proxies(keys);
           const failures: AppError[] = [];
           const [header, context] = [fromHex(work.header), fromHex(work.context)];
-          // The file goes to one after another, those first that answer first.
+          // Upload to one proxy at a time, in the order in which they respond.
           for await (const answer of answersOf(ports, (proxy, _, signal) => proxy.putHeader(work.headerHash, header, context, signal))) {
             try {
               if ('failure' in answer) throw answer.failure;
               await ports[answer.position]?.uploadCiphertext(file);
             } catch (error) {
-              // Any t of them serve. One that is down or refuses must not stop every owner of the network.
+              // Any t proxies are enough. One failing proxy must not block all owners.
               if (!(error instanceof AppError)) throw error;
               failures.push(error);
             }

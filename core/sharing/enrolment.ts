@@ -1,7 +1,6 @@
 /**
- * Enrolments: the PKG's signed word that a pseudonym (a chain address) belongs to somebody it knows, with
- * the keys and roles of that pseudonym; and the proof of possession by which an applicant asks for one.
- * Both are EIP-712 messages of the domain of `EntityRegistry` (docs/formats.md).
+ * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member. An applicant
+ * requests one with a proof of possession. Both are EIP-712 messages for `EntityRegistry` (docs/formats.md).
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../base/bytes.ts';
@@ -19,10 +18,10 @@ export const hexUpTo = (byteLengthMax: number) =>
 /** A non-empty set of roles. */
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 
-/** Pseudonyms that one request enrols. */
+/** Maximum number of pseudonyms in one request. */
 export const enrolmentBatchMax = 32;
 
-/** What an applicant wants enrolled. */
+/** A pseudonym that an applicant wants to enrol. */
 export const pseudonymSchema = z.strictObject({
   pseudonym: hexOfLength(20),
   requestKey: hexOfLength(32),
@@ -35,7 +34,7 @@ export type Pseudonym = z.infer<typeof pseudonymSchema>;
 export const enrolmentSchema = pseudonymSchema.extend({
   /** Unix time in seconds. */
   expiry: z.int().positive(),
-  /** A field element in decimal; `0` until exclusivity is built. */
+  /** A field element in decimal. Reserved, and always `0`. */
   secretCommitment: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
 });
 export type Enrolment = z.infer<typeof enrolmentSchema>;
@@ -67,12 +66,12 @@ export const enrolmentTypes: TypedFields = {
   ],
 };
 
-/** EIP-712 type of a revocation, signed by the PKG's enrolment account; anybody may bring it to `EntityRegistry`. */
+/** EIP-712 type of a revocation, signed by the PKG's enrolment account. Anyone may submit it to `EntityRegistry`. */
 export const revocationTypes: TypedFields = { Revocation: [{ name: 'pseudonym', type: 'address' }] };
 
 /**
- * EIP-712 type of a proof of possession, signed by the pseudonym's chain key. `applicant` is the Ed25519 key
- * of the application, so that nobody else can have the pseudonym enrolled as theirs.
+ * EIP-712 type of a proof of possession, signed by the pseudonym's chain key. It includes the applicant's Ed25519 key, so no other
+ * applicant can claim the pseudonym.
  */
 export const possessionTypes: TypedFields = {
   Possession: [

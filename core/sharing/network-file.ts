@@ -1,9 +1,7 @@
 /**
- * The network file: all that an installation needs to join a network, signed by the network's operator.
- * It names the chain, the contracts, the PKG and proxies with their pinned keys, the public parameters, and the circuits with the hashes of their keys.
- *
- * Invariant: a `NetworkFile` value has passed the schema and its signature; nothing in it is fetched from
- * the places it names before its hash is known.
+ * The network file, signed by the operator, has everything needed to join a network. It lists the chain, contracts, services with their
+ * pinned keys, public parameters and circuits.
+ * Invariant: a file is used only after its schema and signature are checked. Circuit files are fetched by their listed hashes.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import canonicalize from 'canonicalize';
@@ -28,7 +26,7 @@ const anyHex = z.custom<Hex>(isHex, 'must be lower-case hexadecimal');
 /** Loopback may speak HTTP; every other address needs HTTPS. */
 export const serviceUrl = z.string().max(300).refine(isAllowedUrl, 'must be https, or http on a loopback address');
 
-/** Whether `text` is an address that a client may speak to: https, or http on this machine. */
+/** Whether clients may connect to this URL: https, or http on this machine. */
 export function isAllowedUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const url = new URL(text);
@@ -53,7 +51,7 @@ const circuit = z.strictObject({
   verifyingKey: z.record(z.string(), z.unknown()),
 });
 
-/** What both versions say of a network. */
+/** Fields that both versions have. */
 const common = {
   format: z.literal('vouchsafe-network'),
   name: z.string().min(1).max(networkNameMax),
@@ -137,7 +135,7 @@ const secondVersion = z.object({
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
-    /** Those of version 1, in a network that began with it. Its trades end there. */
+    /** Contracts of version 1. An upgraded network keeps them to finish old trades. */
     groth16Verifier: hexOf(20).optional(),
     sharingMarket: hexOf(20).optional(),
     markets: z.array(market).min(1).max(MARKETS_MAX),
@@ -150,7 +148,7 @@ export type TradeMarket = z.infer<typeof market>;
 /** The contents of a network file, as it is written. */
 export type NetworkContent = z.infer<typeof contentSchema>;
 
-/** A network, whatever the version of its file. Proxies, threshold and circuits are those of the market that takes new trades. */
+/** A network from a file of either version. Proxies, threshold and circuits are those of the newest market. */
 export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 'contracts' | 'proxies'> {
   readonly proxies: NetworkProxy[];
   readonly contracts: ContractAddresses;
@@ -183,7 +181,7 @@ function networkOf(content: NetworkContent): Network {
     templates: [],
   };
 }
-/** One circuit of a network: what is fetched by hash, and the verifying key itself. */
+/** A circuit's verifying key, and the hashes of its downloadable files. */
 export type NetworkCircuit = z.infer<typeof circuit>;
 
 const fileSchema = z.strictObject({
@@ -205,14 +203,14 @@ function signedBytes(network: unknown): Uint8Array {
   return utf8(`vouchsafe:network-file:1\n${text}`);
 }
 
-/** Checks `network` and signs it with the operator's Ed25519 secret key; gives the file's text. */
+/** Validates `network` and signs it with the operator's Ed25519 key. Returns the file's text. */
 export function signNetworkFile(network: NetworkContent, secretKey: Uint8Array): string {
   const checked = contentSchema.parse(network);
   const signature = ed25519.sign(signedBytes(checked), secretKey);
   return `${JSON.stringify({ network: checked, signer: toHex(ed25519.getPublicKey(secretKey)), signature: toHex(signature) }, null, 2)}\n`;
 }
 
-/** Reads a network file. Refuses, by AppError, what is not one, is damaged, or is of a newer version. */
+/** Parses a network file. @throws AppError if it is malformed, has an invalid signature, or has a newer version */
 export function readNetworkFile(text: string): SignedNetwork {
   const refuse = (code: string, what: Sentence, remedy: Sentence): never => {
     throw new AppError(code, { what, consequence: 'Nothing was joined and nothing was changed.', remedy });
@@ -243,7 +241,7 @@ export function readNetworkFile(text: string): SignedNetwork {
     refuse(
       'NETWORK_FILE_SIGNATURE_INVALID',
       say`The signature of the network file does not fit its contents: it was changed after it was signed.`,
-      say`Get the file again from the operator, over a way you trust.`,
+      say`Get the file again from the operator, through a channel that you trust.`,
     );
   const content = contentSchema.safeParse(file.data.network);
   if (!content.success)

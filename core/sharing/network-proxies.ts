@@ -1,4 +1,4 @@
-/** The proxies of a network whose markets do not all have the same ones. */
+/** Lists proxies across markets. Each market can have different proxies. */
 import type { Network, NetworkProxy } from './network-file.ts';
 
 /** Each proxy of these markets once, those of the newest market first. */

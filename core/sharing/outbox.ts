@@ -1,10 +1,7 @@
 /**
- * The durable outbox: every transaction is signed and stored under the name of the step that wants it before it is
- * sent, so that a step repeated after a crash sends the same bytes again and happens once.
- *
- * Invariant: of one step name at most one transaction whose fate is unknown is able to become final. A new one for the
- * same name is signed only when the last was reverted or its nonce was used elsewhere, or when it is final and the step
- * is repeated on purpose.
+ * The outbox stores each signed transaction under a step name before sending it. After a crash, the step resends the same bytes.
+ * Invariant: a step name has at most one pending transaction. A new one is signed only after a revert, a nonce conflict, or a
+ * deliberate repeat of a final step.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -24,10 +21,10 @@ const entrySchema = z.strictObject({
 type Entry = z.infer<typeof entrySchema>;
 
 const documentPrefix = 'outbox-';
-/** Times a step's transaction is signed anew after its nonce was taken by a use of the account elsewhere. */
+/** How often to sign again when another program has used the nonce. */
 const REPLACEMENTS_MAX = 3;
 
-/** Sends each step's transaction once. One outbox serves one home; accounts are serialized. */
+/** One outbox serves one home. It sends one transaction at a time for each account. */
 export class Outbox {
   readonly #documents: Documents;
   readonly #sender: TransactionSender;
@@ -39,8 +36,8 @@ export class Outbox {
   }
 
   /**
-   * Performs the transaction of step `name` from `account` and gives it when it is final. Repeating is harmless.
-   * Throws `CHAIN_TRANSACTION_REJECTED` when the contract refuses it.
+   * Sends the transaction of step `name` and returns it once it is final. Idempotent.
+   * @throws AppError `CHAIN_TRANSACTION_REJECTED` if the contract refuses it
    */
   perform(
     name: string,
@@ -52,16 +49,16 @@ export class Outbox {
   }
 
   /**
-   * As {@link perform}, for a step that somebody may want again: a transaction of the same name that was not final when the program ended is
-   * finished, and after one that is final a new one is sent. One that did something else, such as paying to another address, is finished first.
+   * Like {@link perform}, for a step that can be repeated on purpose. A pending transaction of this name is completed first. A new one
+   * is sent unless the pending one made the same call.
    */
   performAgain(name: string, account: { address: Hex; privateKey: Uint8Array }, call: ContractCall): Promise<FinalTransaction> {
     return this.#enqueue(account.address, () => this.#perform(name, account, call, 'again'));
   }
 
   /**
-   * Takes what was on its way when the program ended, or the chain went away, to its end: nobody may ask for such a step again, as for a payment.
-   * What the contract refuses of it is over.
+   * Completes transactions left pending by a crash or an outage. Some steps, such as a payment, have no caller that retries them.
+   * Reverted transactions are dropped.
    */
   async finish(signal?: AbortSignal): Promise<void> {
     const unfinished = async (document: string): Promise<Entry | undefined> => {
@@ -72,7 +69,7 @@ export class Outbox {
       const from = (await unfinished(document))?.from;
       if (from === undefined) continue;
       await this.#enqueue(from, async () => {
-        // Whoever was before it in the queue may have been the step itself.
+        // An earlier task in the queue may have completed this transaction.
         const entry = await unfinished(document);
         if (entry !== undefined) await this.#settle(document, entry, signal);
       });
@@ -82,7 +79,7 @@ export class Outbox {
   #enqueue<Result>(account: Hex, step: () => Promise<Result>): Promise<Result> {
     const previous = this.#queues.get(account) ?? Promise.resolve();
     const result = previous.then(step);
-    // The queue goes on whatever became of this step; its own caller receives the failure.
+    // A failure goes to the step's caller and does not stop the queue.
     this.#queues.set(
       account,
       result.then(
@@ -133,7 +130,7 @@ export class Outbox {
     });
   }
 
-  /** Sends what is stored, waits for its fate, and notes it. */
+  /** Sends the stored transaction, waits for its outcome and saves that. */
   async #settle(document: string, entry: Entry, signal: AbortSignal | undefined): Promise<TransactionFate> {
     const fate = await this.#sender.deliver(entry satisfies SignedTransaction, signal);
     let settled: Entry | null = null;

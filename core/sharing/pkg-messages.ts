@@ -1,16 +1,15 @@
-/** Bodies between the PKG and its clients (docs/formats.md, "PKG over HTTP"). Every one is checked on arrival, on both sides. */
+/** HTTP bodies between the PKG and its clients (docs/formats.md, "PKG over HTTP"). Both sides validate every body that they receive. */
 import { z } from 'zod';
 import { utf8 } from '../base/bytes.ts';
 import { identityLengthMax } from '../crypto/identity.ts';
 import { type BoxLabel, boxOverheadBytes } from '../crypto/message-box.ts';
 import { enrolmentBatchMax, hexOfLength, hexUpTo, pseudonymSchema, rolesSchema, signedEnrolmentSchema } from './enrolment.ts';
 
-/** Version of these bodies. */
 export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
 const identityKeyBytesMax = 256;
 
-/** Text of a person: one line, nothing invisible. */
+/** User input: one line without invisible characters. */
 const personText = (lengthMax: number) =>
   z
     .string()
@@ -42,14 +41,14 @@ export type ApplicationRequest = z.infer<typeof applicationRequestSchema>;
 export const applicationStates = ['pending', 'approved', 'refused', 'revoked'] as const;
 export type ApplicationState = (typeof applicationStates)[number];
 
-/** What an applicant learns of its application. */
+/** The status that an applicant can see. */
 export const applicationStatusSchema = z.strictObject({
   version,
   applicationId: hexOfLength(16),
   state: z.enum(applicationStates),
-  /** The roles asked for, or, once approved, those approved. */
+  /** The requested roles, or the granted roles after approval. */
   roles: z.int().min(0).max(31),
-  /** The operator's words, when there are any. */
+  /** The operator's explanation. May be empty. */
   reason: z.string().max(500),
 });
 export type ApplicationStatus = z.infer<typeof applicationStatusSchema>;
@@ -95,7 +94,7 @@ export type EnrolmentsRequest = z.infer<typeof enrolmentsRequestSchema>;
 
 export const enrolmentsAnswerSchema = z.strictObject({ version, enrolments: z.array(signedEnrolmentSchema).max(enrolmentBatchMax) });
 
-/** `GET /v1/revocations`, for the operator: signed revocations to bring to the chain. */
+/** `GET /v1/revocations`, for the operator: signed revocations to submit to the chain. */
 export const revocationListSchema = z.strictObject({
   version,
   revocations: z.array(z.strictObject({ pseudonym: hexOfLength(20), signature: hexOfLength(65) })),

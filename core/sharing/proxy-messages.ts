@@ -1,6 +1,6 @@
 /**
- * Bodies between a proxy and its clients (docs/formats.md, "Proxy over HTTP"), and the two statements that a
- * proxy signs: that a fragment is its own, and that it has deleted its share.
+ * HTTP bodies between a proxy and its clients (docs/formats.md, "Proxy over HTTP"). Also defines the statements that a proxy signs for
+ * fragments and for deleted shares.
  */
 import { z } from 'zod';
 import { fromHex, type Hex } from '../base/bytes.ts';
@@ -10,12 +10,11 @@ import type { BoxLabel } from '../crypto/message-box.ts';
 import { verifyRequestSignature } from '../crypto/request-key.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
 
-/** Version of these bodies. */
 export const proxyMessagesVersion = 1;
 const version = z.literal(proxyMessagesVersion);
 const decimal256 = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-/** Bounds of encodings, generous: the decoders are exact. */
+/** Upper limits only. The decoders check the exact lengths. */
 const grantBytesMax = 32 * 1024;
 const contextBytesMax = 2 * 1024;
 const headerBytesMax = 1024;
@@ -51,11 +50,11 @@ export const grantRequestSchema = z.strictObject({
 });
 export type GrantRequest = z.infer<typeof grantRequestSchema>;
 
-/** `GET /v1/grants/:offerId`: what the receiver needs beside the fragments. */
+/** `GET /v1/grants/:offerId`: the encoded grant and its context. */
 export const storedGrantSchema = z.strictObject({ version, grant: hexUpTo(grantBytesMax), context: hexUpTo(contextBytesMax) });
 export type StoredGrant = z.infer<typeof storedGrantSchema>;
 
-/** `POST /v1/fragments`, signed by the offer's consumer. */
+/** `POST /v1/fragments`, signed by the offer's buyer. */
 export const fragmentRequestSchema = z.strictObject({ version, offerId: decimal256 });
 
 /** The encoded fragment with its proof, signed by the proxy over {@link fragmentStatement}. */
@@ -69,7 +68,7 @@ export const signedFragmentSchema = z.strictObject({
 });
 export type SignedFragment = z.infer<typeof signedFragmentSchema>;
 
-/** `DELETE /v1/grants/:offerId`: the proxy's signed word that its share is gone. */
+/** `DELETE /v1/grants/:offerId`: the proxy's signed confirmation that it deleted its share. */
 export const deletionReceiptSchema = z.strictObject({
   version,
   grantHash: hexOfLength(32),
@@ -80,7 +79,7 @@ export const deletionReceiptSchema = z.strictObject({
 });
 export type DeletionReceipt = z.infer<typeof deletionReceiptSchema>;
 
-/** The id of the upload of the file `sha256` by `owner`: neither side has to remember it. */
+/** Derives the upload id from owner and file hash, so neither side has to store it. */
 export function uploadIdOf(owner: Hex, sha256: Hex): string {
   return `${sha256.slice(2)}-${owner.slice(2)}`;
 }

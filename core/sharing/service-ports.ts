@@ -1,11 +1,11 @@
-/** The services that workflows speak to, as ports; their HTTP clients are adapters (pkg-client.ts, proxy-client.ts). */
+/** Ports for the PKG and the proxies. pkg-client.ts and proxy-client.ts implement them over HTTP. */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { IdentityKey } from '../crypto/scheme-algebra.ts';
 import type { DeletionReceipt, SignedFragment } from './proxy-messages.ts';
 
-/** Errors of services that pass when the network is back, or the service is whole again. */
+/** Codes of temporary service errors. */
 const passingServiceErrors: readonly string[] = [
   'SERVICE_UNREACHABLE',
   'SERVICE_ANSWER_MALFORMED',
@@ -17,24 +17,21 @@ const passingServiceErrors: readonly string[] = [
   'PROXY_BUCKET_FAILED',
 ];
 
-/** Errors that pass when the network is back, or a service is whole again: what failed for one of them goes on by itself. */
+/** Codes of all temporary errors. A step that fails with one of them is retried automatically. */
 export const passingErrors: readonly string[] = [...passingServiceErrors, 'CHAIN_UNREACHABLE', 'CHAIN_LIMIT_REACHED'];
 
 /**
- * Which of the failures of several proxies ends a step that needed more of them: one that passes, if there is one. A proxy that refuses for
- * good must not keep the step from being repeated once the others are back.
+ * Chooses the error to report when too few proxies succeed. It prefers a temporary error, so one proxy's permanent refusal does not
+ * prevent a retry.
  */
 export function failureToTell(failures: readonly AppError[]): AppError | undefined {
   return failures.find(({ code }) => passingServiceErrors.includes(code)) ?? failures[0];
 }
 
-/** What one of several services answered, or why it did not. `position` is its place among them, from 0. */
+/** One service's result or failure. `position` is its index in the list, from 0. */
 export type Answer<Value> = { readonly position: number } & ({ readonly value: Value } | { readonly failure: AppError });
 
-/**
- * Asks services side by side and gives their answers as they come, so that one that is slow does not hold up the others. Whoever has enough
- * answers leaves the loop; the other questions are cancelled then.
- */
+/** Calls the services in parallel and yields results as they arrive. Leaving the loop cancels the remaining calls. */
 export async function* answersOf<Service, Value>(
   services: readonly Service[],
   ask: (service: Service, position: number, signal: AbortSignal) => Promise<Value>,
@@ -61,7 +58,7 @@ export async function* answersOf<Service, Value>(
   }
 }
 
-/** Cancelling and watching a transfer or other work over bytes. */
+/** Cancellation and progress for transfers and other work on files. */
 export interface TransferOptions {
   readonly signal?: AbortSignal;
   readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
@@ -73,9 +70,9 @@ export interface PkgPort {
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey>;
 }
 
-/** One semi-trusted proxy of the network, spoken to as one pseudonym. What it answers is signed by it; whether it is right, the caller checks. */
+/** A client of one semi-trusted proxy, acting as one pseudonym. Answers are signed, but the caller must check that they are correct. */
 export interface ProxyPort {
-  /** Goes on where an earlier attempt stopped; harmless when the proxy has the file. */
+  /** Resumes an interrupted upload. Harmless if the proxy already has the file. */
   uploadCiphertext(file: TransferOptions & { readonly path: string; readonly sha256: Hex; readonly bytes: number }): Promise<void>;
   /** The file appears at `destination` only when its SHA-256 is right. */
   downloadCiphertext(file: TransferOptions & { readonly sha256: Hex; readonly bytes: number; readonly destination: string }): Promise<void>;
@@ -84,9 +81,9 @@ export interface ProxyPort {
   putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void>;
   getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }>;
   fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment>;
-  /** Asks the proxy to delete its share of the grant of that hash; its signed word that it did. */
+  /** Asks the proxy to delete its share of the grant. Returns its signed confirmation. */
   deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt>;
 }
 
-/** The network's proxies 1..n in order, spoken to as the pseudonym of `keys`. */
+/** Clients of the network's proxies 1..n in order, acting as the pseudonym of `keys`. */
 export type Proxies = (keys: PseudonymKeys) => readonly ProxyPort[];

@@ -1,7 +1,6 @@
 /**
- * Monthly statements of a network with its own chain: what each member bought, sold and is owed.
- *
- * Invariant: what the members are owed in one month adds up to zero. Coins of the treasury are no part of it.
+ * Monthly statements for a network with its own chain: each member's purchases, sales and net amount.
+ * Invariant: the net amounts of one month add up to zero. Coins from the treasury are not counted.
  */
 import type { Hex } from '../base/bytes.ts';
 
@@ -25,7 +24,7 @@ export interface SettledMember {
   readonly addresses: readonly Hex[];
 }
 
-/** The operator's mark of what was paid outside the network for one member and month. */
+/** The operator's record of a payment outside the network, for one member and month. */
 export interface PaidMark {
   readonly month: string;
   readonly applicationId: Hex;

@@ -1,4 +1,4 @@
-/** What happened on the chain, as people read it. */
+/** Contract events in a form for display. */
 import type { Hex } from '../base/bytes.ts';
 
 /** One step on chain: an event of one of the contracts. */

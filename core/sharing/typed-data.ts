@@ -7,7 +7,7 @@ import { contractDomain } from './enrolment.ts';
 
 type Fields = Record<string, { name: string; type: string }[]>;
 
-/** What an owner signs for a dataset; verified by DataRecords. */
+/** An owner signs this to record a dataset. DataRecords verifies it. */
 export const dataRecordTypes: Fields = {
   DataRecord: [
     { name: 'datasetId', type: 'bytes32' },
@@ -20,7 +20,7 @@ export const dataRecordTypes: Fields = {
   ],
 };
 
-/** What an owner signs to grant; verified by SharingMarket. */
+/** An owner signs this to make a grant. SharingMarket verifies it. */
 export const grantTypes: Fields = {
   Grant: [
     { name: 'offerId', type: 'uint256' },

@@ -1,21 +1,21 @@
-/** Watching a workflow go from state to state. */
+/** Progress callbacks and cancellation for workflows. */
 import type { TransferOptions } from './service-ports.ts';
 
 export interface Watch {
   readonly signal?: AbortSignal;
   readonly onState?: (state: string) => void;
-  /** Told after every statement that is proved. */
+  /** Called after each proof. */
   readonly onProgress?: (progress: { readonly step: string; readonly done: number; readonly total: number }) => void;
-  /** Told how far the current step over bytes is. */
+  /** Called with the progress of the current step, in bytes. */
   readonly onTransfer?: TransferOptions['onProgress'];
 }
 
-/** How transfers of a watched workflow are watched. */
+/** Converts a watch to transfer options. */
 export function transferOf({ transfer }: { readonly transfer: TransferOptions }, { signal, onTransfer }: Watch): TransferOptions {
   return { ...transfer, ...(signal ? { signal } : {}), ...(onTransfer ? { onProgress: onTransfer } : {}) };
 }
 
-/** What `advance` is told of a watched workflow. */
+/** Converts a watch to the options of `advance`. */
 export function supervision({ signal, onState }: Watch): {
   signal?: AbortSignal;
   onState?: (work: { readonly state: string }) => void;

@@ -1,4 +1,4 @@
-/** What a buyer still does with its trades of version 1: buy, receive, check, pay. Every action may be repeated. */
+/** A buyer's actions on trades of version 1: buy, receive, check, pay. Every action is idempotent. */
 
 import { datasetPaths } from '../adapters/datasets/home-folders.ts';
 import { AppError } from '../base/app-error.ts';
@@ -23,7 +23,7 @@ export async function offersFor({ market }: FirstHome, requestId: Hex): Promise<
   return found.filter((offer) => offer !== null);
 }
 
-/** Begins to buy an offer for one of the home's requirements; repeating gives the purchase that there is. */
+/** Starts the purchase of an offer, or returns the existing purchase. */
 export async function beginPurchase(home: FirstHome, offerId: bigint): Promise<PurchaseWork> {
   const { documents, market, pseudonyms } = home;
   const known = await documents.load(purchaseDocument(offerId.toString()), purchaseWorkSchema);
@@ -55,10 +55,7 @@ export function purchases(home: FirstHome): Promise<PurchaseWork[]> {
   return home.records(purchaseDocument(''), purchaseWorkSchema);
 }
 
-/**
- * Takes a purchase as far as it goes: fetches, gets the key, accepts, collects, opens, checks, confirms.
- * Without the decision to accept it stops when it holds and has checked everything that can be checked before paying.
- */
+/** Advances a purchase as far as possible. Unless the user has decided to accept, it stops just before paying. */
 export async function advancePurchase(
   home: FirstHome,
   offerId: bigint,
@@ -78,8 +75,8 @@ export async function advancePurchase(
 }
 
 /**
- * Copies the received original file to `path`, where no file may be; its SHA-256 is compared on the way, and a copy that is not whole is
- * removed. @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
+ * Copies the received original file to a new file and verifies its SHA-256. An incomplete copy is removed.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
  */
 export async function saveReceivedFile(
   home: FirstHome,

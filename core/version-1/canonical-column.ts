@@ -1,15 +1,15 @@
 /**
- * The canonical integers of a column: stored values one after another, width/8 bytes each, little-endian, so that a pack of the commitment
- * is simply the next 224 bits (192 for 64-bit values) of the column (docs/version-1.md, "Data and commitment" and "The payload").
+ * A column's canonical form: consecutive little-endian values of width/8 bytes each (docs/version-1.md, "Data and commitment"). Each
+ * pack of the commitment is the next 224 bits of the column, or 192 bits for 64-bit values.
  */
 
 import { assert } from '../base/assert.ts';
 import { PACK_BITS, SEGMENT_ROWS } from './constants.ts';
 import type { ColumnWidth } from './schema.ts';
 
-/** Where the canonical integers of a dataset are kept. */
+/** Reads the canonical integers of a dataset. */
 export interface ColumnReader {
-  /** The bytes of `rows` rows from `firstRow` of the promised column at `position`; exactly that many, or an error. */
+  /** Reads exactly `rows` rows of the column at `position`, starting at `firstRow`, or throws. */
   read(position: number, firstRow: number, rows: number): Promise<Uint8Array>;
 }
 
@@ -68,7 +68,6 @@ export function segmentPacks(width: ColumnWidth, bytes: Uint8Array): bigint[] {
   return packs;
 }
 
-/** A view on exactly these bytes. */
 export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

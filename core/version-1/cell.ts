@@ -1,6 +1,7 @@
 /**
- * From the text of a cell to the stored value u of docs/formats.md and back: u = integer + 2^(B-1) for numbers and times, a truncated hash
- * for categories, 1 for an empty cell. Invariant: a stored value lies in [1, 2^B), and is 1 only for an empty cell.
+ * Converts between a cell's text and its stored value u (docs/version-1.md). Numbers and times are stored as integer + 2^(B-1),
+ * categories as a truncated hash.
+ * Invariant: u lies in [1, 2^B), and is 1 only for an empty cell.
  */
 
 import { fromBigEndian } from '../base/bytes.ts';
@@ -47,12 +48,12 @@ export function encodeCell(column: PromisedColumn, cell: string, reading: CellRe
   return value === null ? refused('not-a-number') : offsetInteger(column.width, toFixedPoint(value, column.scale));
 }
 
-/** The stored value of a category's name, by which a requirement may also name it. */
+/** The stored value of a category. Requirements use the same value. */
 export function categoryStored(value: string): bigint {
   return fromBigEndian(taggedDigest('vouchsafe:category:1', new Encoder().text(normalizeLabel(value)).finish()).subarray(0, 8));
 }
 
-/** A stored value as a reader writes it: a decimal, an ISO 8601 time in UTC, a category's hash, empty when missing. */
+/** Formats a stored value as a decimal, an ISO 8601 time in UTC or a category's hash. A missing value gives an empty string. */
 export function formatStored(column: Pick<PromisedColumn, 'type' | 'scale' | 'width'>, stored: bigint): string {
   if (stored < STORED_MIN) return '';
   if (column.type === 'category') return `0x${stored.toString(16).padStart(16, '0')}`;

@@ -1,7 +1,7 @@
 /**
- * The commitment to a dataset (docs/version-1.md, "Data and commitment"): one root over every promised cell, the keywords,
- * the original file, its owner and its identity. Segments are read one at a time, so memory does not grow with their content.
- * Invariant: the root is a function of the canonical integers and the facts of {@link DatasetFacts} alone, not of how they were read.
+ * Computes a dataset's root over its cells, keywords, original file, owner and id (docs/version-1.md, "Data and commitment"). It reads
+ * one segment at a time to bound memory.
+ * Invariant: the root does not depend on how the data is read.
  */
 
 import { assert } from '../base/assert.ts';
@@ -13,7 +13,7 @@ import { type ColumnReader, segmentPacks } from './canonical-column.ts';
 import { COLUMNS_MAX, ROWS_MAX, SEGMENT_ROWS, SEGMENT_TREE_DEPTH, TAG_DATASET, TAG_SEGMENT } from './constants.ts';
 import { type ColumnWidth, columnHash, keywordTags, promisedColumns, type Schema } from './schema.ts';
 
-/** What a dataset root covers besides its cells. */
+/** The inputs of a dataset root other than the cells. */
 export interface DatasetFacts {
   readonly schema: Schema;
   /** 1 to ROWS_MAX. */
@@ -32,7 +32,7 @@ export interface ColumnCommitment {
   readonly colHash: bigint;
   readonly width: ColumnWidth;
   readonly root: bigint;
-  /** For each segment the root over its packs. Without salt: as secret as the values. */
+  /** The root of each segment's packs. These are unsalted, so they must stay as secret as the values. */
   readonly trees: readonly bigint[];
   /** The tree over the segment leaves, leaves first, `[root]` last; absent nodes are left out. */
   readonly levels: readonly (readonly bigint[])[];
@@ -55,13 +55,12 @@ export interface Commitment {
   readonly totalRows: number;
 }
 
-/** Told after each segment. */
+/** Reported after each segment. */
 export interface CommitProgress {
   readonly segmentsDone: number;
   readonly segmentCount: number;
 }
 
-/** Segments of a dataset of so many rows. */
 export function segmentCountOf(totalRows: number): number {
   return Math.ceil(totalRows / SEGMENT_ROWS);
 }

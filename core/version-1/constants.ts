@@ -5,30 +5,30 @@ import { TREE_ARITY } from '../dataset/constants.ts';
 export const SEGMENT_ROWS = 1008;
 /** Depth of a column's tree over its segments. */
 export const SEGMENT_TREE_DEPTH = 4;
-/** Most segments of a dataset: the leaves of a column's tree. */
+/** Equals the number of leaves in a column's tree. */
 export const SEGMENTS_MAX = TREE_ARITY ** SEGMENT_TREE_DEPTH;
-/** Most rows of a dataset. */
+/** Maximum rows in a dataset. */
 export const ROWS_MAX = SEGMENTS_MAX * SEGMENT_ROWS;
-/** Most promised columns of a dataset. */
+/** Maximum promised columns in a dataset. */
 export const COLUMNS_MAX = 16;
-/** Most keywords of a dataset. */
+/** Maximum keywords of a dataset. */
 export const TAGS_MAX = 16;
-/** Most columns that one requirement names. */
+/** Maximum columns in a requirement. */
 export const SLOTS_MAX = 4;
-/** Most keywords of a requirement. */
+/** Maximum keywords of a requirement. */
 export const KEYWORDS_MAX = 4;
 /** The time between two rows is below 2^TIME_DELTA_BITS milliseconds. */
 export const TIME_DELTA_BITS = 40;
-/** Most bits of values packed into one field element. */
+/** Maximum bits packed into one field element. */
 export const PACK_BITS = 224;
-/** Most decimal places of a number column. */
+/** Maximum decimal places of a number column. */
 export const SCALE_MAX = 18;
 
-/** First input of the Poseidon of a segment leaf. */
+/** Domain tag: the first Poseidon input of a segment leaf. */
 export const TAG_SEGMENT = 1n;
-/** First input of the Poseidon of a dataset root. */
+/** Domain tag of a dataset root. */
 export const TAG_DATASET = 2n;
-/** First input of the Poseidon of a requirement. */
+/** Domain tag of a requirement. */
 export const TAG_REQUIREMENT = 3n;
 
 /** Stored value of an empty cell. */

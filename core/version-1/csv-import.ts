@@ -1,5 +1,5 @@
 /**
- * Reads the CSV file of a dataset of version 1 as its owner did, into a dataset folder. The file is read once, and the same bytes are copied, hashed and
+ * Imports a CSV file into a dataset folder by the rules of version 1. The file is read once, so the same bytes are copied, hashed and
  * parsed.
  */
 
@@ -23,23 +23,23 @@ const READ_CHUNK_BYTES = 256 * 1024;
 const BATCH_ROWS = 8192;
 const CELL_QUOTED_MAX = 40;
 
-/** Told now and then while a file is read. */
+/** Reported periodically during an import. */
 interface ImportProgress {
   readonly bytesRead: number;
   readonly bytesTotal: number;
 }
 
-/** How a long reading is watched and stopped. */
 export interface ImportOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: ImportProgress) => void) | undefined;
 }
 
 /**
- * Imports a file into a new dataset folder. If it fails or is stopped nothing remains.
- * @param options `rowsMax`: rows after which the file is refused, where fewer are expected than a dataset may have
+ * Imports a file into a new dataset folder. A failed or cancelled import leaves nothing behind.
+ * @param options `rowsMax` lowers the row limit
  * @returns the folder's `dataset.json`
- * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`, `DATASET_EMPTY`, `DATASET_TOO_LARGE`, `DATASET_SCHEMA_INVALID`, `DATASET_CELL_REFUSED` with line and column, and those of the folder
+ * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`, `DATASET_EMPTY`, `DATASET_TOO_LARGE`,
+ * `DATASET_SCHEMA_INVALID`, `DATASET_CELL_REFUSED` with line and column, and folder errors
  */
 export async function importCsv(
   file: string,
@@ -103,7 +103,7 @@ async function writeRows(writer: DatasetFolderWriter, encoder: RowEncoder, recor
   return rows;
 }
 
-/** The records that hold data; `onFirst` is told the names of the columns before. */
+/** Calls `onFirst` with the column names, then yields the data records. */
 async function* dataRecords(
   bytes: AsyncIterable<Uint8Array>,
   reading: FileReading,
@@ -156,7 +156,7 @@ function requireColumns(schema: Schema, headers: readonly string[]): void {
   throw new AppError('DATASET_SCHEMA_INVALID', {
     what: say`The column "${beyond.name}" is number ${beyond.source + 1}, but the file has ${headers.length}.`,
     consequence: 'Nothing was imported.',
-    remedy: 'Inspect the file again and choose among its columns; perhaps its delimiter is another.',
+    remedy: 'Inspect the file again and choose from its columns. It may use a different delimiter.',
   });
 }
 
@@ -201,7 +201,7 @@ function cellRefused(line: number, { problem, column, text }: RowRefusal): AppEr
 
 function unusableName(name: string): AppError {
   return new AppError('DATASET_FILE_NAME_REFUSED', {
-    what: say`The file is called "${name}", which not every system takes as a file's name.`,
+    what: say`The file name "${name}" is not valid on every system.`,
     consequence: 'Nothing was imported.',
     remedy: 'Rename the file.',
   });

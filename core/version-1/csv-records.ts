@@ -1,6 +1,6 @@
 /**
- * Records of a CSV file with the lines they begin at, on csv-parse, in bounded memory. Text that is not UTF-8 and rows that are malformed or of
- * another length than the first are refused with their line; nothing is skipped or repaired.
+ * Streams the records of a CSV file with their line numbers, in bounded memory. Invalid UTF-8, malformed rows and rows of the wrong
+ * length are errors. Nothing is skipped or repaired.
  */
 import { isUtf8 } from 'node:buffer';
 import { pipeline, Readable } from 'node:stream';
@@ -17,7 +17,7 @@ export interface CsvRecord {
 }
 
 const NEWLINE = 0x0a;
-/** Most characters of one row. */
+/** Maximum characters in one row. */
 const RECORD_LENGTH_MAX = 1_000_000;
 
 /**
@@ -57,7 +57,7 @@ function decode(decoder: TextDecoder, line: number, chunk?: Uint8Array): string 
   }
 }
 
-/** How many lines after the first of a chunk the malformed bytes are. The first may begin in the chunk before, so it is the last to be accused. */
+/** Returns the index of the malformed line in a chunk. Line 0 is only the fallback, because it may begin in the middle of a character. */
 function malformedLine(chunk: Uint8Array): number {
   const first = chunk.indexOf(NEWLINE) + 1;
   let line = 1;
@@ -93,8 +93,8 @@ function notText(line: number, reason: Sentence, cause?: unknown): AppError {
 }
 
 /**
- * Rows of the text, all of the length of the first.
- * @throws AppError `DATASET_CSV_MALFORMED` with the line, and what `text` throws
+ * Yields the rows. Each must have as many cells as the first. @throws AppError `DATASET_CSV_MALFORMED` with the line, and errors of
+ * `text`
  */
 export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>, delimiter: string): AsyncGenerator<CsvRecord> {
   let lastLine = 0;
@@ -110,7 +110,7 @@ export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>
       return { line: firstLine(cells, lines), cells };
     },
   };
-  // csv-parse's types allow records of another shape only together with named columns; its code does not care.
+  // The types of csv-parse allow custom records only with named columns. Its code has no such limit.
   const parser = parse(options as unknown as Options);
   const source = Readable.from(text);
   // The parser carries the error to the loop below.
@@ -122,7 +122,7 @@ export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>
   }
 }
 
-/** The line at which a row begins that ends in line `last`: cells in quotes may go over several. */
+/** Returns the first line of a row that ends on line `last`. Quoted cells can span several lines. */
 function firstLine(cells: readonly string[], last: number): number {
   let line = last;
   for (const cell of cells) for (let at = cell.indexOf('\n'); at >= 0; at = cell.indexOf('\n', at + 1)) line--;
@@ -154,7 +154,7 @@ function malformation(error: CsvError, nextLine: number, width: number): [line: 
     case 'CSV_INVALID_CLOSING_QUOTE':
       return [lines, say`text follows the closing quote of cell ${column + 1}`];
     case 'INVALID_OPENING_QUOTE':
-      return [lines, say`a quote stands inside cell ${column + 1}, which does not begin with one`];
+      return [lines, say`cell ${column + 1} contains a quote but does not begin with one`];
     default:
       return [lines, verbatim(error.message)];
   }

@@ -1,7 +1,6 @@
 /**
- * Finds rows of a CSV file by their number without reading all before: the places of every so many rows, found once by following line ends and
- * quotes alone. For files that were imported: there a quote stands only around a cell or doubled inside one, so that an even number of quotes
- * before a line end means that it ends a row.
+ * A sparse index of row offsets, for random access to a CSV file.
+ * The file must have passed an import, so its quotes are balanced. A line break then ends a row if an even number of quotes precede it.
  */
 import { createReadStream } from 'node:fs';
 import type { ImportOptions } from './csv-import.ts';
@@ -9,14 +8,13 @@ import { csvRecords, csvText } from './csv-records.ts';
 import type { FileReading } from './description.ts';
 
 const READ_CHUNK_BYTES = 1024 * 1024;
-/** Rows from one known place to the next. */
+/** Rows between two indexed offsets. */
 const ROWS_PER_PLACE = 256;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 
-/** Where the rows of one file are. */
 export class CsvRowIndex {
   readonly #file: string;
   readonly #reading: FileReading;
@@ -35,14 +33,14 @@ export class CsvRowIndex {
     let row = reading.header ? -1 : 0;
     let offset = 0;
     let inQuotes = false;
-    let begin = -1; // of the row that is being read; none between rows
+    let begin = -1; // offset of the current row, or -1 between rows
     for await (const chunk of createReadStream(file, { highWaterMark: READ_CHUNK_BYTES }) as AsyncIterable<Uint8Array>) {
       options.signal?.throwIfAborted();
       const isMarked = offset === 0 && BYTE_ORDER_MARK.every((byte, index) => chunk[index] === byte);
       for (let index = isMarked ? BYTE_ORDER_MARK.length : 0; index < chunk.length; index++) {
         const byte = chunk[index];
         if (!inQuotes && (byte === NEWLINE || byte === CARRIAGE_RETURN)) {
-          if (begin >= 0) row++; // a line without anything is no row
+          if (begin >= 0) row++; // skip empty lines
           begin = -1;
           continue;
         }

@@ -43,7 +43,7 @@ export class FirstDatasets implements FirstWorkshop {
     options: TransferOptions,
   ): Promise<void> {
     const folder = datasetPaths.received(this.#home, work.offerId);
-    // A folder under its own name is whole and was checked before it got there.
+    // The folder gets its final name only when it is complete and checked.
     if (existsSync(folder)) return;
     const payloadPath = `${folder}.payload`;
     const { onProgress, signal } = options;

@@ -1,6 +1,6 @@
 /**
- * A dataset on disk: the original file, the canonical integers of each promised column, and `dataset.json` that describes them. Written beside its
- * place under another name and moved there complete and flushed, so a folder that exists under its own name is whole.
+ * A dataset on disk: the original file, the canonical integers of each promised column, and `dataset.json`.
+ * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -21,7 +21,7 @@ const FOLDER_VERSION = 1;
 const DOCUMENT_NAME = 'dataset.json';
 const SOURCE_NAME = 'original';
 const PARTIAL_SUFFIX = '.partial';
-/** Read by their owner only, and not changed by mistake. */
+/** Private to the user, and read-only to prevent accidental changes. */
 const FILE_MODE = 0o400;
 const READ_CHUNK_BYTES = 256 * 1024;
 
@@ -39,7 +39,7 @@ const documentShape = z.strictObject({
   received: z.strictObject({ seed: hexOf(32), keywords: z.array(z.string()) }).nullable(),
 });
 
-/** `dataset.json`: the description, and what was counted while the dataset was written. */
+/** `dataset.json`: the description, with hashes and statistics. */
 export interface DatasetDocument extends DatasetDescription {
   /** SHA-256 of each promised column's canonical integers. */
   readonly columnHashes: readonly Hex[];
@@ -47,7 +47,7 @@ export interface DatasetDocument extends DatasetDescription {
   readonly statistics: readonly { readonly missing: number; readonly minimum: string | null; readonly maximum: string | null }[];
   /** For each promised column; null in a dataset that was received, not imported. */
   readonly rounding: readonly { readonly rounded: number; readonly largestError: string }[] | null;
-  /** What a receiver needs to recompute the root; null in a dataset that was imported. */
+  /** The inputs for recomputing the root of a received dataset. Null for an imported one. */
   readonly received: { readonly seed: Hex; readonly keywords: readonly string[] } | null;
 }
 
@@ -93,12 +93,12 @@ export class DatasetFolderWriter {
     await storage(this.#folder, () => append(this.#column(position), bytes));
   }
 
-  /** Canonical integers that were written, by their place in the column's bytes. */
+  /** Reads back a byte range of a column. */
   async readColumn(position: number, offset: number, length: number): Promise<Uint8Array> {
     return storage(this.#folder, () => readExactly(this.#column(position).file, offset, length));
   }
 
-  /** Where the original file is until the folder is finished, for reading only. */
+  /** The temporary path of the original file. Do not write to it. */
   get sourcePath(): string {
     return join(this.#partial, SOURCE_NAME);
   }
@@ -108,7 +108,7 @@ export class DatasetFolderWriter {
     return { size: this.#source.size, sha256: toHex(this.#source.hash.digest()) };
   }
 
-  /** Flushes everything and puts the folder in its place. Returns the whole document. */
+  /** Flushes all files and gives the folder its final name. Returns the complete document. */
   async finish(content: Omit<DatasetDocument, 'columnHashes'>): Promise<DatasetDocument> {
     const document = { ...content, columnHashes: this.#columns.map(({ hash }) => toHex(hash.digest())) };
     return storage(this.#folder, async () => {
@@ -125,7 +125,7 @@ export class DatasetFolderWriter {
     });
   }
 
-  /** Removes what was written. */
+  /** Deletes the unfinished folder. */
   async abandon(): Promise<void> {
     for (const { file } of [this.#source, ...this.#columns]) await file.close();
     await rm(this.#partial, { recursive: true, force: true });
@@ -155,7 +155,7 @@ async function append(target: HashedFile, bytes: Uint8Array): Promise<void> {
   target.size += bytes.length;
 }
 
-/** Bytes at a place of a file; fewer than asked for if it ends before. */
+/** Reads `length` bytes at `offset`, or fewer at the end of the file. */
 async function readExactly(file: FileHandle, offset: number, length: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(length);
   let filled = 0;
@@ -231,7 +231,7 @@ export class DatasetFolder implements ColumnReader {
     return this.#verified(SOURCE_NAME, this.document.file.sha256);
   }
 
-  /** The original file's place, for reading only. */
+  /** The path of the original file. Do not write to it. */
   get sourcePath(): string {
     return join(this.path, SOURCE_NAME);
   }
@@ -290,7 +290,7 @@ async function exists(path: string): Promise<boolean> {
   );
 }
 
-/** Runs a file operation; a refusal of the system becomes an AppError that names the place. */
+/** Runs a file operation and converts system errors to an AppError with the path. */
 async function storage<Result>(path: string, operation: () => Promise<Result>): Promise<Result> {
   try {
     return await operation();
@@ -326,7 +326,7 @@ function damaged(path: string, reason: Sentence, cause?: unknown): AppError {
     {
       what: say`The dataset in ${path} is damaged: ${reason}.`,
       consequence: 'It can no longer be proved or shared from this folder.',
-      remedy: 'Remove the folder and import the original file, or receive the dataset, again.',
+      remedy: 'Remove the folder. Then import the original file again, or receive the dataset again.',
     },
     { cause },
   );

@@ -1,6 +1,8 @@
 /**
- * Payloads from and to dataset folders. A received payload becomes a folder only when every cell is canonical, the original file has the hash that
- * the manifest names, the root recomputed from the cells is the one on the chain, and the original file, imported again, gives these very cells.
+ * Converts between payloads and dataset folders. A received payload is accepted only if:
+ * - its cells are canonical and give the root recorded on the chain,
+ * - its original file has the hash in the manifest, and
+ * - importing that file gives the same cells.
  */
 import { rm } from 'node:fs/promises';
 import { AppError } from '../base/app-error.ts';
@@ -16,7 +18,7 @@ import { promisedColumns } from './schema.ts';
 
 /** Rows of a column that are compared at once. */
 const COMPARED_ROWS = 8192;
-/** Why an import fails that lies in the file, not in this machine. */
+/** Import errors caused by the file's content, not by this machine. */
 const fileRefusals = [
   'DATASET_NOT_TEXT',
   'DATASET_CSV_MALFORMED',
@@ -26,7 +28,7 @@ const fileRefusals = [
   'DATASET_CELL_REFUSED',
 ];
 
-/** A payload that may be read several times, each time the same bytes. */
+/** A payload that yields the same bytes on every read. */
 interface FolderPayload {
   readonly manifest: PayloadManifest;
   readonly length: number;
@@ -40,7 +42,7 @@ export function folderPayload(folder: DatasetFolder, seed: Hex, keywords: readon
   return { manifest, length: payloadLength(manifest), bytes: () => payloadBytes(manifest, folder) };
 }
 
-/** What the chain says about the dataset that a payload must hold. */
+/** The values from the chain that a payload must match. */
 export interface ExpectedDataset {
   /** Bytes of the payload. */
   readonly length: number;
@@ -54,8 +56,8 @@ export type ReceivedPayload =
   { readonly ok: true; readonly datasetRoot: bigint; readonly fileHash: Hex; readonly document: DatasetDocument } | PayloadRefusal;
 
 /**
- * Writes a payload into a new dataset folder. A refused payload leaves nothing.
- * @throws AppError those of the folder; what `bytes` throws; the signal's reason
+ * Writes a payload into a new dataset folder. A refused payload leaves nothing behind.
+ * @throws folder errors, errors of `bytes`, or the signal's reason
  */
 export async function receivePayload(
   bytes: AsyncIterable<Uint8Array>,
@@ -112,8 +114,8 @@ export async function receivePayload(
 }
 
 /**
- * What the original file, imported again as its manifest says, gives otherwise than the cells that were committed to; null if nothing. The proofs
- * speak of the cells alone, and a receiver uses the file.
+ * Imports the original file again and compares it with the committed cells. Returns the difference, or null. This is needed because
+ * proofs cover only the cells, while the buyer uses the file.
  */
 async function contradictionOfFile(
   writer: DatasetFolderWriter,

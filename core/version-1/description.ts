@@ -1,6 +1,6 @@
 /**
- * What a dataset is besides its cells: the columns, how the file was read, how many rows, and the original file. The same document lies in a
- * dataset's folder on disk and travels in the encrypted payload; whoever reads it from elsewhere validates it with {@link descriptionMembers}.
+ * A dataset's metadata: columns, CSV settings, row count and original file. It is stored in the dataset's folder and in the encrypted
+ * payload. Readers validate it with {@link descriptionMembers}.
  */
 
 import { z } from 'zod';
@@ -35,11 +35,11 @@ export interface DatasetDescription {
 }
 
 const FILE_NAME_BYTES_MAX = 255;
-// A name that another system would take for a folder, a device, a drive or a hidden instruction is refused, not repaired.
+// Characters that some systems treat as path syntax or control codes. Names with them are refused, not repaired.
 const forbiddenInNames = /[/\\:*?"<>|\p{Cc}\p{Cf}]/u;
 const deviceName = /^(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$)/i;
 
-/** Whether a text can be a file's name on every system and nothing but a name: no folder, device or control character. */
+/** Whether `name` is a safe file name on every system: no path, device name or control character. */
 export function isPlainFileName(name: string): boolean {
   const length = new TextEncoder().encode(name).length;
   return (
@@ -64,7 +64,6 @@ export function isDelimiter(text: string): boolean {
   return /^[\t\x20-\x7e]$/.test(text) && !/["\w.+-]/.test(text);
 }
 
-/** Shape of {@link FileReading}. */
 export const readingShape = z.strictObject({
   delimiter: z.string().refine(isDelimiter, 'cannot separate cells'),
   header: z.boolean(),
@@ -78,7 +77,7 @@ export const readingShape = z.strictObject({
   }),
 });
 
-/** Members of {@link DatasetDescription}, for documents that hold more. */
+/** The fields of {@link DatasetDescription}, for use in larger schemas. */
 export const descriptionMembers = {
   schema: schemaShape,
   reading: readingShape,

@@ -1,4 +1,4 @@
-/** The market read over Ethereum JSON-RPC: {@link MarketReader} with ethers. */
+/** Implements {@link MarketReader} with ethers over JSON-RPC. */
 
 import { Contract, type Result, zeroPadValue } from 'ethers';
 import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
@@ -17,7 +17,7 @@ const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`
 
 type EventContract = 'entityRegistry' | 'dataRecords' | 'sharingMarket';
 
-/** A reader of the market over one provider; `confirmations` is the network's. */
+/** `confirmations` comes from the network file. */
 export function createEthersMarket(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): MarketReader {
   const open = (name: EventContract) => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
   const contracts: Record<EventContract, Contract> = {

@@ -1,4 +1,4 @@
-/** What an open home gives to its trades of version 1. `Participant` is one. */
+/** The parts of an open home that trades of version 1 need. `Participant` implements this interface. */
 import type { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -34,7 +34,7 @@ export interface FirstHome {
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
 }
 
-/** Trades of version 1 keep the first proxies, whichever the newest market has. */
+/** Trades of version 1 always use the network's original proxies. */
 export function withFirstProxies(home: FirstHome): { readonly network: Network; readonly proxies: Proxies } {
   const network = { ...home.network, ...firstProxies(home.network) };
   return { network, proxies: (keys) => home.proxies(keys, network.proxies) };

@@ -1,20 +1,20 @@
-/** Names of columns and units, as the commitment of version 1 spells them. */
+/** Normalizes column names and units for the commitment of version 1. */
 import type { PromisedColumn } from './schema.ts';
 
-/** Most characters of a column's name. */
+/** In characters. */
 export const NAME_LENGTH_MAX = 64;
-/** Most characters of a unit. */
+/** In characters. */
 export const UNIT_LENGTH_MAX = 32;
 /** Name of the time column, which no other promised column may have. */
 export const TIME_NAME = 'time';
 
-/** What the type of a column decides alone. */
+/** Column properties that the type determines. */
 export const fixedByType = {
   time: { name: TIME_NAME, unit: 'ms', type: 'time', scale: 0, width: 64 },
   category: { unit: '', type: 'category', scale: 0, width: 64 },
 } as const;
 
-/** A name or unit as the commitment spells it: Unicode NFC without surrounding white space. */
+/** Converts to Unicode NFC and trims white space. */
 export function normalizeLabel(text: string): string {
   return text.normalize('NFC').trim();
 }
@@ -24,7 +24,7 @@ export function isLabel(text: string): boolean {
   return text.isWellFormed() && text === normalizeLabel(text) && !/\p{Cc}/u.test(text);
 }
 
-/** What a column is told apart by: two promised columns of a dataset, or of a requirement, differ in it. */
+/** A key that must be unique among the promised columns of a dataset or requirement. */
 export function columnIdentity({ name, unit, type, scale, width }: Omit<PromisedColumn, 'source'>): string {
   return JSON.stringify([normalizeLabel(name), normalizeLabel(unit), type, scale, width]);
 }

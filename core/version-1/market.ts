@@ -1,6 +1,6 @@
 /**
- * The market of version 1 as workflows see it: requirements with their terms, offers with their money and clocks, and the
- * timeline of everything that happened (paper, section 8.5). `ethers-market.ts` reads it.
+ * Types for reading the market of version 1: requirements, offers and their history (paper section 8.5). `ethers-market.ts` implements
+ * the reader.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { ChainOffer } from '../sharing/chain-reader.ts';
@@ -21,7 +21,7 @@ export interface MarketTerms {
   readonly arbitersHash: Hex;
 }
 
-/** The steps of a trade outside its straight path, by the side that takes them. */
+/** The steps outside a trade's normal flow, grouped by the side that takes them. */
 export const tradeSteps = { owner: ['revoke', 'claim', 'expire', 'post'], consumer: ['refund', 'acknowledge', 'notDelivered'] } as const;
 export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
 
@@ -40,15 +40,15 @@ export interface MarketRequirement {
   /** h' */
   readonly requirementHash: bigint;
   readonly fields: RequirementFields;
-  /** What its author wrote; null unless exactly these fields follow from it. */
+  /** The author's readable form. Null unless it encodes to exactly these fields. */
   readonly document: RequirementDocument | null;
   readonly terms: MarketTerms;
 }
 
-/** An offer with its clocks and amounts. */
+/** An offer with its deadline and amounts. */
 export interface MarketOffer extends ChainOffer {
   readonly deadline: bigint;
-  /** Last second of whoever is waited for. */
+  /** The last second for the next party to act. */
   readonly dueAt: bigint;
   readonly provedRows: bigint;
   readonly datasetRoot: bigint;
@@ -57,7 +57,7 @@ export interface MarketOffer extends ChainOffer {
   readonly consumerBond: bigint;
 }
 
-/** What an owner or a proxy posted on chain for an offer. */
+/** A delivery that an owner or a proxy posted on the chain. */
 export interface PostedDelivery {
   /** ctx, C1, C2, C4 as hashed into the header hash. */
   readonly header: Hex;
@@ -76,13 +76,13 @@ export interface MarketReader {
   offerIds(filter: { requestId?: Hex; owner?: Hex }): Promise<bigint[]>;
   /** EIP-712 struct hash of a data record, which an acceptance names. */
   recordHash(datasetId: Hex): Promise<Hex>;
-  /** The deliveries posted on chain, oldest first: a later one may be better than an earlier one, or worse. */
+  /** The deliveries posted on the chain, oldest first. Any of them may be invalid. */
   postedDeliveries(offerId: bigint): Promise<PostedDelivery[]>;
   /** Wei that the account can withdraw from the market. */
   credit(account: Hex): Promise<bigint>;
   /** Wei of the account itself. */
   balance(account: Hex): Promise<bigint>;
-  /** Unix seconds by which a transaction sent now would be judged: the newest block's, or this machine's where the chain has been idle. */
+  /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
   timeSeconds(): Promise<bigint>;
   /** Every event that concerns the offer, its requirement or its dataset, in order. */
   timeline(offer: ChainOffer): Promise<TimelineEntry[]>;

@@ -1,9 +1,8 @@
 /**
- * The owner's side of a trade of version 1: once the buyer has accepted, the owner grants re-encryption to its receiving identity. An offer whose proofs
- * were not complete is taken back, which returns its bond.
- *
- * Invariants: the grant is made once and stored before its hash goes on chain, so that a repeated step records and delivers the same grant; shares go to
- * proxies only after the grant is final.
+ * The owner's side of a trade of version 1: grant re-encryption once the buyer has accepted. An unproved offer is revoked, which
+ * returns its deposit.
+ * Invariants: the grant is stored before its hash is sent, so a retry uses the same grant. Proxies get their shares only after the
+ * grant is final.
  */
 
 import { z } from 'zod';
@@ -35,14 +34,14 @@ import type { MarketOffer, MarketReader, MarketTerms, PostedDelivery } from './m
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-// What only proofs needed is left out.
+// Ignores stored fields that were needed only for proving.
 const facts = z.object({
   version: z.literal(1),
   offerId: decimal,
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
-  /** Wei that the owner puts in until the trade is over. */
+  /** The owner's deposit, in wei. */
   bond: decimal,
 });
 const granted = facts.extend({
@@ -52,11 +51,11 @@ const granted = facts.extend({
   liveUntil: z.int().positive(),
   /** Sealed for proxy 1..n in order. */
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
-  /** The shares themselves: the owner posts fragments of them on chain when the consumer says that nothing arrived. */
+  /** The unsealed shares. The owner needs them to post fragments on the chain if the buyer reports no delivery. */
   shares: z.array(hexUpTo(1024)).min(1).max(255),
 });
 
-/** An offer of the owner; `state` says how far it has come. */
+/** An owner's offer in each state of its workflow. */
 export const offerWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('drafted') }),
   facts.extend({ state: z.literal('made') }),
@@ -67,14 +66,13 @@ export const offerWorkSchema = z.discriminatedUnion('state', [
   granted.extend({ state: z.literal('grant-made') }),
   granted.extend({ state: z.literal('grant-recorded') }),
   granted.extend({ state: z.literal('granted') }),
-  /** Granted, and rebuilt from the chain: the proxies have their shares, this home has none and can post nothing. */
+  /** A granted offer restored from the chain. Only the proxies have the shares, so this home cannot post a delivery. */
   facts.extend({ state: z.literal('granted-without-shares') }),
   facts.extend({ state: z.literal('ended'), outcome: z.enum(offerOutcomes) }),
 ]);
 export type OfferWork = z.infer<typeof offerWorkSchema>;
 export type OfferWorkState = OfferWork['state'];
 
-/** What the machine of an offer needs. */
 export interface OfferPorts {
   readonly documents: Documents;
   readonly network: Network;
@@ -89,7 +87,7 @@ export interface OfferPorts {
   readonly signal?: AbortSignal;
 }
 
-/** How long a grant lives beyond the last second at which delivery can be due: within it the consumer fetches its fragments. */
+/** How long the buyer can still fetch fragments after the latest delivery deadline. */
 const GRANT_LIFE_SECONDS = 30n * 24n * 3600n;
 
 /** Name of an offer's document. */
@@ -97,7 +95,7 @@ export function offerDocument(offerId: string): string {
   return `offer-${offerId}`;
 }
 
-/** The receiving identity of an offer: made for it alone. */
+/** Each offer has its own receiving identity. */
 export function receivingIdentity(network: Network, consumer: Hex, offerId: bigint): string {
   return formatIdentity({
     kind: 'receive',
@@ -124,7 +122,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
     return { version, offerId, requestId, datasetId, pseudonymIndex, bond, state: 'ended', outcome };
   }
 
-  /** The end of an offer that is over on chain, in whatever state this side is. */
+  /** Returns the final record if the offer has ended on the chain, regardless of the local state. */
   async function endOf(work: OfferWork): Promise<OfferWork | undefined> {
     const outcome = outcomeOf((await offerOnChain(work)).state);
     return outcome && ended(work, outcome);
@@ -141,19 +139,19 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
     return requirement.terms;
   }
 
-  /** Whether the consumer said that nothing arrived, or half of the time to deliver is over. */
+  /** Whether the buyer reported no delivery, or half of the delivery window has passed. */
   async function mustPost(work: OfferWork, offer: MarketOffer): Promise<boolean> {
     if (offer.state !== 'granted') return false;
     if (offer.consumerBond > 0n) return true;
     return (await market.timeSeconds()) > offer.dueAt - (await termsOf(work)).deliverWindow / 2n;
   }
 
-  /** A consumer that was served by the proxies and says nothing would be refunded: what is posted in time starts its clock. */
+  /** Posting starts the buyer's confirmation window. Otherwise a buyer could take the data, stay silent and get a refund. */
   function post(work: Extract<OfferWork, { state: 'granted' | 'grant-recorded' }>) {
     return send(work, 'post', 'post', [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)]);
   }
 
-  /** A proxy that was away when the dataset was uploaded has no header to transform. Reading first, because an expired enrolment may not leave one. */
+  /** Uploads the header to a proxy that missed it. Checks first, because an owner with an expired enrolment cannot upload. */
   async function leaveHeader(proxy: ProxyPort, stop: AbortSignal): Promise<void> {
     try {
       await proxy.getHeader(dataset.headerHash, stop);
@@ -180,11 +178,11 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
     });
   }
 
-  /** Proofs of version 1 are not made any more, and the market gives back the bond of an offer that is not proved. */
+  /** This program cannot make proofs of version 1. Revoking an unproved offer returns its deposit. */
   const unproved = {
     waitsFor: 'me' as const,
     step: async (work: OfferWork): Promise<OfferWork> => {
-      // The offer itself may have been on its way.
+      // The offer's transaction may still be pending.
       await outbox.finish(signal);
       const offer = await market.marketOffer(BigInt(work.offerId));
       if (offer === null) return ended(work, 'revoked');
@@ -238,7 +236,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
             context: toHex(encodeGrantContext(context)),
             grant: toHex(encodeGrant(engine, grant)),
             grantHash: toHex(grantHash(engine, context, grant)),
-            // The grant is recorded by `dueAt`; delivery is due one window later, or two when the consumer asks for it.
+            // The grant is recorded by `dueAt`. Delivery is due one window later, or two if the buyer reports no delivery.
             liveUntil: Number(dueAt + 2n * deliverWindow + GRANT_LIFE_SECONDS),
             shareBoxes,
             shares: shares.map((share) => toHex(encodeProxyShare(engine, share))),
@@ -275,7 +273,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
             await leaveHeader(proxy, stop);
             await proxy.putGrant(BigInt(work.offerId), grant, context, fromHex(shareBox), stop);
           };
-          // Any t of them serve. One that is down or refuses must not keep the others from their shares.
+          // Any t proxies are enough. One failing proxy must not stop delivery to the others.
           const failures: AppError[] = [];
           for await (const answer of answersOf(ports, deliver)) if ('failure' in answer) failures.push(answer.failure);
           const failure = failureToTell(failures);
@@ -303,7 +301,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
   };
 }
 
-/** What the owner posts on chain: the preimages of the recorded hashes, and t fragments made from the shares that it kept. */
+/** Builds the delivery to post on the chain: the preimages of the recorded hashes, and t fragments from the owner's shares. */
 export function deliveryToPost(
   engine: PairingEngine,
   parameters: PublicParameters,

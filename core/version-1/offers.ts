@@ -1,4 +1,4 @@
-/** What an owner still does with its offers of version 1: grant, deliver, or take back what was not proved. Every action may be repeated. */
+/** An owner's actions on offers of version 1: grant, deliver, or revoke an unproved offer. Every action is idempotent. */
 
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
@@ -43,7 +43,7 @@ export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pi
   );
 }
 
-/** Takes an offer as far as it goes: once it is accepted, grants and delivers. */
+/** Advances an offer as far as possible. Grants and delivers once the buyer has accepted. */
 export async function advanceOffer(home: FirstHome, offerId: string, watch: Watch = {}): Promise<OfferWork> {
   const { documents, engine, parameters, market, outbox, keysOf, random } = home;
   const { network, proxies } = withFirstProxies(home);

@@ -1,7 +1,6 @@
 /**
- * The container that is encrypted (docs/version-1.md, "The payload"): a manifest, the canonical integers that were committed
- * to, and the original file. Its length is known before it is written. A reader takes nothing on trust: counts are bounded by the length that the
- * chain names, cells must be canonical, and the root is recomputed from them.
+ * The plaintext of an encrypted file: a manifest, the committed integers and the original file (docs/version-1.md, "The payload").
+ * A payload is untrusted. Its sizes must match the length recorded on the chain, and its cells must be canonical.
  */
 
 import { z } from 'zod';
@@ -17,9 +16,7 @@ import { type DatasetDescription, descriptionMembers, hexOf } from './descriptio
 import { type ColumnStatistics, StatisticsCounter, timeOrderProblem } from './row-encoder.ts';
 import { keywordHash, keywordTags, type PromisedColumn, promisedColumns } from './schema.ts';
 
-/** Version of the container. */
 export const PAYLOAD_VERSION = 1;
-/** Most bytes of a manifest. */
 export const MANIFEST_BYTES_MAX = 1024 * 1024;
 
 const MAGIC = utf8('VOUCHSAFEPAYLOAD');
@@ -28,7 +25,7 @@ const LENGTH_BYTES = 4;
 const COLUMN_CHUNK_ROWS = 8192;
 const FILE_CHUNK_BYTES = 256 * 1024;
 
-/** What a receiver needs to know to read the rest and to recompute the root. */
+/** The metadata needed to read the payload and recompute the root. */
 export interface PayloadManifest extends DatasetDescription {
   /** 32 bytes, from which the salts of the leaves derive. */
   readonly seed: Hex;
@@ -65,7 +62,7 @@ export function payloadLength(manifest: PayloadManifest): number {
   return payloadHead(manifest).length + contentLength(manifest);
 }
 
-/** The payload, exactly {@link payloadLength} bytes. Content of another length is a broken invariant. */
+/** Yields exactly {@link payloadLength} bytes. Content of another length fails an assertion. */
 export async function* payloadBytes(manifest: PayloadManifest, content: PayloadContent): AsyncGenerator<Uint8Array> {
   yield payloadHead(manifest);
   for (const [position, column] of promisedColumns(manifest.schema).entries()) {
@@ -96,7 +93,7 @@ function contentLength(manifest: PayloadManifest): number {
   );
 }
 
-/** Where the parts of a payload go as they are read; columns in order, then the file. */
+/** Receives the parts of a payload: the columns in order, then the file. */
 export interface PayloadSink {
   begin(manifest: PayloadManifest): Promise<void>;
   column(position: number, bytes: Uint8Array): Promise<void>;
@@ -121,14 +118,14 @@ export interface PayloadRefusal {
   readonly detail: Sentence;
 }
 
-/** What {@link readPayload} found. */
+/** The result of {@link readPayload}. */
 export type PayloadReading =
   { readonly ok: true; readonly manifest: PayloadManifest; readonly statistics: readonly ColumnStatistics[] } | PayloadRefusal;
 
 /**
- * Reads a payload from any sender. What the sink received counts only after an `ok` verdict; the file's hash and the root are still to be compared.
- * @param length bytes of the payload as the chain names them; a manifest that asks for more or fewer is refused before anything is written
- * @throws what `bytes` and `sink` throw
+ * Reads an untrusted payload. Use the sink's data only after an `ok` verdict. The caller must still check the file's hash and the root.
+ * @param length the payload length from the chain. A manifest that disagrees is refused before anything is written.
+ * @throws errors of `bytes` and `sink`
  */
 export async function readPayload(bytes: AsyncIterable<Uint8Array>, length: number, sink: PayloadSink): Promise<PayloadReading> {
   const source = new ByteSource(bytes, () => new Refused('length-differs', say`it ends early`));

@@ -1,9 +1,7 @@
 /**
- * The consumer's side of a trade (paper, sections 6.8 and 6.9): fetch and check the ciphertext of a verified offer, get
- * the key of the receiving identity, accept, collect fragments, open, decrypt, check against the chain, confirm.
- *
- * Invariants: before the price is locked the consumer holds the ciphertext, header and context that the chain names and
- * a checked key; it confirms only what it has decrypted and recomputed.
+ * The buyer's side of a trade of version 1 (paper sections 6.8 and 6.9): fetch, accept, collect fragments, decrypt, check, confirm.
+ * Invariants: the buyer has the recorded ciphertext, the header and a checked key before the price is locked. It confirms only
+ * decrypted data that matches the chain.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../base/app-error.ts';
@@ -40,16 +38,16 @@ const facts = z.strictObject({
 const fetched = facts.extend({
   header: hexUpTo(2048),
   context: hexUpTo(2048),
-  /** Proxies that gave a header, ciphertext, grant or fragment which is not the recorded one or fails its proof, although others sufficed. */
+  /** Proxies that sent a wrong header, ciphertext, grant or fragment. They are listed even if the purchase succeeded. */
   faultyProxies: z.array(z.int()).max(255),
 });
 const keyed = fetched.extend({ identityKey: hexUpTo(1024) });
 const opened = keyed.extend({
-  /** The data-encryption key: sealed with everything else. */
+  /** The data-encryption key. The whole document is sealed on disk. */
   key: hexOfLength(32),
 });
 
-/** A purchase of the consumer; `state` says how far it has come. */
+/** A buyer's purchase in each state of its workflow. */
 export const purchaseWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('found') }),
   fetched.extend({ state: z.literal('fetched') }),
@@ -66,10 +64,7 @@ export type PurchaseState = PurchaseWork['state'];
 /** The received dataset's files. */
 export interface ReceivedFiles {
   ciphertextPath(datasetId: Hex): string;
-  /**
-   * Decrypts the payload and unpacks it, recomputing root and file hash; what is refused leaves nothing behind.
-   * Harmless when it was done before.
-   */
+  /** Decrypts and unpacks the payload, and checks its root and file hash. A refused payload leaves nothing behind. Idempotent. */
   unpack(
     work: Pick<PurchaseWork, 'offerId' | 'datasetId'>,
     key: Uint8Array,
@@ -79,7 +74,6 @@ export interface ReceivedFiles {
   ): Promise<void>;
 }
 
-/** What the machine of a purchase needs. */
 export interface PurchasePorts {
   readonly documents: Documents;
   readonly files: ReceivedFiles;
@@ -93,7 +87,7 @@ export interface PurchasePorts {
   readonly proxies: Proxies;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly transfer: TransferOptions;
-  /** What the user has decided: to lock the price, and to release it once the data is received and checked. */
+  /** Whether the user has chosen to lock the price, and to release it once the data is checked. */
   readonly decided: { readonly accept: boolean; readonly confirm: boolean };
 }
 
@@ -114,7 +108,10 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
     return { offer, record };
   }
 
-  /** The end of a purchase that brings no data. One that is paid goes on: the owner may have claimed the price before this side collected. */
+  /**
+   * Returns the final record if the offer ended unpaid. A paid purchase continues, because the owner may claim the price before the
+   * buyer collects the data.
+   */
   function closed(work: PurchaseWork, offer: MarketOffer): PurchaseWork | undefined {
     const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
     const outcome = offer.state;
@@ -146,7 +143,7 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
           const faultyProxies: number[] = [];
           let failure: AppError | undefined;
           const asked = proxies(keysOf(work.pseudonymIndex));
-          // The file comes from the one that answers first.
+          // Download from the proxy that responds first.
           for await (const answer of answersOf(asked, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
             const { position } = answer;
             try {
@@ -159,7 +156,7 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
               if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
               const lied = error.code === 'HEADER_NOT_RECORDED' || error.code === 'DOWNLOAD_HASH_MISMATCH';
               if (lied) faultyProxies.push(position + 1);
-              // A lie is told rather than a silence, which may pass.
+              // Prefer reporting a wrong answer over an outage, which may be temporary.
               if (lied || faultyProxies.length === 0) failure = error;
             }
           }
@@ -251,21 +248,24 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
   };
 }
 
-/** The contract's refusal to lock a price that the escrow does not cover, said to a person; any other error as it is. */
+/** Converts the contract's error for insufficient escrow to a readable one. Returns other errors unchanged. */
 function escrowUsedUp(error: unknown): unknown {
   if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED') || !String(error.data.reason).startsWith('EscrowTooSmall')) return error;
   return new AppError(
     'PURCHASE_ESCROW_USED_UP',
     {
-      what: 'The escrow of your requirement does not cover the price of another offer.',
+      what: 'The money locked for your request does not cover the price of another offer.',
       consequence: 'The offer was not accepted and nothing was paid.',
-      remedy: 'Publish the requirement again with an escrow of its own, and let the owner offer for that one.',
+      remedy: 'Publish a new request, and ask the owner to make an offer for it.',
     },
     { cause: error },
   );
 }
 
-/** Refuses a header or context that is not the one whose hash is recorded (the proxy's fault), or that says something else than the record (the owner's). */
+/**
+ * Checks header and context against the record. A wrong hash is the proxy's fault. Wrong content with the right hash is the owner's
+ * fault.
+ */
 function checkHeader(
   { engine, network }: PurchasePorts,
   record: ChainDataRecord,
@@ -278,9 +278,9 @@ function checkHeader(
     new AppError(
       'HEADER_NOT_RECORDED',
       {
-        what: say`What proxy ${proxy} gave as the header is not the recorded one: ${reason}.`,
+        what: say`Storage node ${proxy} sent a header that is not the recorded one: ${reason}.`,
         consequence: 'It was not used; no money is at risk.',
-        remedy: "Use the other proxies, and tell the network's operator. If all say the same, leave this offer alone.",
+        remedy: "Use the other storage nodes, and tell the network's operator. If all send the same header, do not buy this offer.",
       },
       { data: { ...data, proxy } },
     );
@@ -315,12 +315,12 @@ function checkHeader(
     !isChunkSize(chunkSize) ||
     BigInt(ciphertextLength(Number(plaintextLength), chunkSize)) !== record.ciphertextSize
   )
-    throw misleading(say`the recorded ciphertext has not the length that it says`);
+    throw misleading(say`it does not match the recorded length of the encrypted file`);
 }
 
 /**
- * Asks every proxy for its fragment, reads what was posted on chain, and opens; undefined when too few have answered yet. What one proxy
- * says counts only where the chain or a proof bears it out, so that one that lies cannot spoil what the others give.
+ * Collects fragments from the proxies and the chain, and opens the header. Returns undefined if there are too few so far. Each answer
+ * is verified separately, so one dishonest proxy cannot spoil the rest.
  */
 async function collect(
   ports: PurchasePorts,
@@ -338,12 +338,12 @@ async function collect(
   let last: OpenVerdict | undefined;
   const tryToOpen = (): OpenVerdict | undefined => {
     if (granted === undefined) return undefined;
-    // A grant that contradicts its record opens with no number of fragments: the verdict need not wait for them.
+    // A grant that contradicts its record can never open, so do not wait for more fragments.
     if (isOfRecordedSize(granted.grant, recorded) && fragments.length < granted.grant.threshold) return undefined;
     const verdict = open(engine, parameters, receiverKey, { ...granted, sourceContext, header, fragments, recorded });
     for (const culprit of verdict.faultyProxies) faulty.add(culprit);
     last = { ...verdict, faultyProxies: [...faulty].sort((left, right) => left - right) };
-    // More fragments put right what a proxy got wrong; what the owner or the receiver got wrong they cannot.
+    // More fragments can make up for a faulty proxy, but not for a faulty owner or receiver.
     return last.opened || last.party !== 'proxies' ? last : undefined;
   };
 
@@ -352,7 +352,7 @@ async function collect(
   for await (const given of answersOf(proxies(keysOf(work.pseudonymIndex)), ask)) {
     const index = given.position + 1;
     if ('failure' in given) {
-      // A proxy that is down, or has not its share yet, is not at fault; one that signs with a wrong key is.
+      // A wrong signature is a fault. Being offline or not having the share yet is not.
       if (given.failure.code === 'PROXY_SIGNATURE_INVALID') faulty.add(index);
       continue;
     }
@@ -364,7 +364,7 @@ async function collect(
     }));
     const isRecorded = parts !== undefined && toHex(grantHash(engine, parts.grantContext, parts.grant)) === recorded.grantHash;
     if (isRecorded) granted ??= parts;
-    // Signed for something else, a bad fragment could not be held against the proxy, nor a good one of another offer be used.
+    // The signature must cover this grant and header. Otherwise the fragment is neither usable nor evidence against the proxy.
     const isForThis = answer.grantHash === recorded.grantHash && answer.headerHash === recorded.headerHash;
     const own = isForThis && fragment?.index === index ? fragment : undefined;
     if (own !== undefined) fragments.push(own);
@@ -379,7 +379,7 @@ async function collect(
     const { grant, grantContext } = granted;
     for (const encoded of posted.fragments) {
       const fragment = decodedOrNothing(() => decodeFragment(engine, fromHex(encoded)));
-      // Nobody signed it: what does not prove is nobody's fault but the poster's, and says nothing about the others.
+      // Posted fragments are unsigned, so an invalid one is skipped without blaming a proxy.
       if (fragment !== undefined && verifyFragment(engine, parameters, grantContext, grant, fragment, header)) fragments.push(fragment);
     }
     const verdict = tryToOpen();
@@ -409,15 +409,15 @@ function deliveryRefused(verdict: Extract<OpenVerdict, { opened: false }>): AppE
   const culprit = {
     receiver: say`your own key of the receiving identity`,
     supplier: named,
-    proxies: verdict.faultyProxies.length > 0 ? named : say`nobody: too few proxies answered`,
+    proxies: verdict.faultyProxies.length > 0 ? named : say`nobody: too few storage nodes answered`,
     owner: say`the owner of the data`,
   }[verdict.party];
   return new AppError(
     `DELIVERY_${verdict.fault}`,
     {
-      what: say`What was delivered does not open; at fault: ${culprit}.`,
+      what: say`The delivered data cannot be decrypted. At fault: ${culprit}.`,
       consequence: 'Nothing was decrypted and nothing was confirmed; the price stays locked.',
-      remedy: 'Try again when the other proxies answer; if it cannot be mended, declare it not delivered or wait for the refund.',
+      remedy: 'Try again when the other storage nodes are online. If it still fails, report it as not delivered or wait for the refund.',
     },
     { data: { fault: verdict.fault, party: verdict.party, proxies: verdict.faultyProxies.join(',') } },
   );

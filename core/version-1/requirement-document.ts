@@ -1,6 +1,6 @@
 /**
- * A requirement in the words of its author ("every Pressure (bar) between 0 and 3.5"), and the way to and from the stored form.
- * Invariant: the fields made from a document ask exactly what the document says of values rounded to the column's scale.
+ * Converts between a readable requirement ("every Pressure (bar) between 0 and 3.5") and its stored fields.
+ * Invariant: both forms accept exactly the same values, after rounding to the column's scale.
  */
 
 import { z } from 'zod';
@@ -24,10 +24,7 @@ export type { RequirementColumn, RequirementDocument } from './requirement-shape
 
 const shape = requirementShape((lengthMax) => z.string().max(lengthMax));
 
-/**
- * Reads a requirement that somebody wrote.
- * @throws AppError `REQUIREMENT_INVALID`
- */
+/** Validates a readable requirement. @throws AppError `REQUIREMENT_INVALID` */
 export function parseRequirementDocument(value: unknown): RequirementDocument {
   const result = shape.safeParse(value);
   if (result.success) return result.data;
@@ -36,9 +33,8 @@ export function parseRequirementDocument(value: unknown): RequirementDocument {
 }
 
 /**
- * The stored form of a requirement. A bound beyond what the width holds is moved to its end; one with more decimals than the scale is moved
- * inwards to the next value that a cell can have.
- * @throws AppError `REQUIREMENT_INVALID` when a number or time cannot be read, or no data can meet it
+ * Returns the stored form of a requirement. Bounds are clamped to the column's width and rounded inwards to its scale.
+ * @throws AppError `REQUIREMENT_INVALID` if a number or time is malformed, or no data can meet the requirement
  */
 export function requirementFields(document: RequirementDocument): RequirementFields {
   const slots: RequirementSlot[] = [];
@@ -71,7 +67,7 @@ export function requirementFields(document: RequirementDocument): RequirementFie
   return fields;
 }
 
-/** The document behind published words, or null unless exactly the published fields follow from it: words that say something else say nothing. */
+/** Parses a published requirement. Returns null unless it encodes to exactly the published fields. */
 export function readRequirementWords(words: string, fields: RequirementFields): RequirementDocument | null {
   try {
     const document = parseRequirementDocument(JSON.parse(words));
@@ -96,7 +92,7 @@ function columnBounds(
   const hi = stored(column.between[1], 'high');
   if (lo > hi) throw invalidRequirement(say`no value of "${column.name}" lies between ${column.between[0]} and ${column.between[1]}`);
   if (column.mean === undefined) return { lo, hi, meanLow: lo, meanHigh: hi };
-  // A mean lies between the values that a cell can have, so moving its bound to one of them would ask something else.
+  // A mean can fall between two cell values, so rounding its bound would change the condition.
   const finer = column.mean.find((text) => decimalPlaces(parseDecimal(text, '.') ?? DECIMAL_ZERO) > column.scale);
   if (finer !== undefined)
     throw invalidRequirement(say`the mean's bound ${finer} has more than the ${column.scale} decimals of "${column.name}"`);
@@ -118,7 +114,7 @@ function storedBound(text: string, scale: number, width: RequirementDocument['wi
   const difference = compareDecimals({ digits: fixed.integer, exponent: -scale }, value);
   const inwards = side === 'low' ? (difference < 0 ? 1n : 0n) : difference > 0 ? -1n : 0n;
   const stored = fixed.integer + inwards + storedOffset(width);
-  // A bound on the far side of the width leaves no value: one step beyond the end keeps lo > hi visible.
+  // If no value of this width can meet the bound, return one step outside the range. The caller then sees lo > hi.
   if (side === 'low') return stored < least ? least : stored > most ? most + 1n : stored;
   return stored > most ? most : stored < least ? least - 1n : stored;
 }

@@ -1,4 +1,4 @@
-/** The form of a requirement in the words of its author. What it means, and whether data can meet it, requirement-document.ts says. */
+/** The schema of a readable requirement. requirement-document.ts interprets it. */
 
 import { z } from 'zod';
 import { KEYWORD_LENGTH_MAX } from '../dataset/keywords.ts';
@@ -6,15 +6,15 @@ import { KEYWORDS_MAX, SCALE_MAX, SLOTS_MAX } from './constants.ts';
 import { fixedByType, NAME_LENGTH_MAX } from './labels.ts';
 import type { PromisedColumn } from './schema.ts';
 
-/** Most characters of the value that a category column must have. */
+/** Maximum characters of a requested category. */
 export const CATEGORY_LENGTH_MAX = 1024;
 /** The largest number of rows that a requirement can ask for. */
 export const MIN_ROWS_MAX = 2 ** 32 - 1;
 
-/** The shape of a requirement; `text` is that of words of at most so many characters. */
+/** `text` creates the schema of a string with a maximum length. */
 export function requirementShape(text: (lengthMax: number) => z.ZodString) {
   const label = text(NAME_LENGTH_MAX);
-  /** One spelling, which readers and windows take as it is. */
+  /** Only one number format is allowed, so readers need no normalization. */
   const decimal = z
     .string()
     .max(64)
@@ -25,7 +25,7 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
     name: label.min(1),
     unit: label,
     scale: z.int().min(0).max(SCALE_MAX),
-    /** Decimals with a point; both bounds are allowed values. */
+    /** Inclusive bounds, written with a decimal point. */
     between: bounds,
     /** Bounds of the mean over all rows, with no more decimals than the scale. */
     mean: bounds.optional(),
@@ -45,9 +45,8 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
   });
 }
 
-/** A requirement in words. */
+/** A requirement in readable form. */
 export type RequirementDocument = z.infer<ReturnType<typeof requirementShape>>;
-/** One column of it. */
 export type RequirementColumn = RequirementDocument['columns'][number];
 
 /** The column that a dataset must have for a column of a requirement. */

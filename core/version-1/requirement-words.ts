@@ -1,11 +1,11 @@
-/** Requirements in the words of version 1, as version 2 has them, and back where they say the same. */
+/** Converts requirements of version 1 to the form of version 2. */
 
 import { type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
 import type { RequirementDocument } from './requirement-shape.ts';
 
 const MILLION = '1000000';
 
-/** What a requirement of version 1 asks. Null if it has more columns than version 2 takes. */
+/** Returns null if the requirement has more columns than version 2 allows. */
 export function requirementOfDocument({ columns, minRows, time, keywords }: RequirementDocument): Requirement | null {
   const slots = columns.map((column): RequirementSlot => {
     if (column.type === 'number') return numberSlot(column, minRows);

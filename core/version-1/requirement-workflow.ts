@@ -1,4 +1,7 @@
-/** A buyer's requirement of version 1, as its home keeps it. Published ones go on until their deadline; drafts can be published as requests of today. */
+/**
+ * A buyer's stored requirement of version 1. A published one stays open until its deadline. A draft can be published as a request of
+ * version 2.
+ */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import { provedStatementSchema } from '../proofs/proof.ts';
@@ -14,7 +17,7 @@ const facts = z.strictObject({
   salt: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
   publisher: hexOfLength(20),
-  /** The requirement in its author's words. */
+  /** The requirement in readable form. */
   document: z.unknown().transform(parseRequirementDocument),
   /** Amounts in wei, decimal. */
   terms: z.strictObject({
@@ -29,10 +32,10 @@ const facts = z.strictObject({
   escrow: decimal,
 });
 const proved = facts.extend({ statement: provedStatementSchema });
-/** Salt and statement have done their work; a requirement that was rebuilt from the chain has them no more. */
+/** Salt and statement are not needed after publication. A requirement restored from the chain has neither. */
 const published = facts.extend({ salt: hexOfLength(32).nullable(), statement: provedStatementSchema.nullable() });
 
-/** A requirement of the buyer; `state` says how far it has come. */
+/** A buyer's requirement in each state of its workflow. */
 export const requirementWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('drafted') }),
   proved.extend({ state: z.literal('proved') }),

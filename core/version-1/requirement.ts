@@ -1,6 +1,6 @@
 /**
- * A requirement as contracts and circuits hold it: columns by their hash, values in the stored form u (docs/version-1.md, "Requirements").
- * Invariant: fields that passed {@link parseRequirementFields} obey every rule that pi' shows, so pi' can be proved for them.
+ * A requirement as the contract stores it: column hashes, and bounds as stored values (docs/version-1.md, "Requirements").
+ * Invariant: fields that pass {@link parseRequirementFields} obey every rule of the buyer's proof pi'.
  */
 
 import { z } from 'zod';
@@ -27,7 +27,7 @@ export interface RequirementFields {
   readonly timeUsed: boolean;
   readonly timeFrom: bigint;
   readonly timeTo: bigint;
-  /** Milliseconds from the first to the last row, at least. */
+  /** Minimum milliseconds between the first and the last row. */
   readonly minSpan: bigint;
   /** Bits of a value: 16, 32 or 64. */
   readonly width: number;
@@ -40,7 +40,7 @@ const TIME_END = 1n << 64n;
 const ROWS_END = 1n << 32n;
 const KEYWORD_END = 1n << 248n;
 
-/** Every rule that the fields break, in words; none when pi' can be proved. */
+/** Describes every rule that the fields break. Empty if they are valid. */
 export function requirementProblems(fields: RequirementFields): Sentence[] {
   const problems: Sentence[] = [];
   const rule = (holds: boolean, problem: Sentence): void => {
@@ -151,8 +151,8 @@ export function encodeRequirementFields(fields: RequirementFields): z.input<type
 }
 
 /**
- * Reads what {@link encodeRequirementFields} wrote, or somebody else sent.
- * @throws AppError `REQUIREMENT_INVALID` naming the first rule that is broken
+ * Validates and decodes the format of {@link encodeRequirementFields}. @throws AppError `REQUIREMENT_INVALID` with the first broken
+ * rule
  */
 export function parseRequirementFields(value: unknown): RequirementFields {
   const result = shape.safeParse(value);

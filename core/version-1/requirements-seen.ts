@@ -1,7 +1,4 @@
-/**
- * Requirements that this home has seen on the chain, kept so that an owner tries and proves them while the chain is away. What does not change is
- * right for ever; state and escrow are those of the last look.
- */
+/** Caches requirements from the chain for offline use. State and escrow may be out of date. The other fields never change. */
 import { z } from 'zod';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -42,10 +39,7 @@ const seenSchema = z.strictObject({
 const prefix = 'seen-requirement-';
 const nameOf = (requestId: Hex) => `${prefix}${requestId.slice(2)}`;
 
-/**
- * Keeps what was seen, unless it is what is kept already, or what a node made up: fields that cannot be those behind h'. A full disk is no
- * error: a requirement can be looked at without keeping it.
- */
+/** Caches a requirement, unless it is unchanged or its fields are invalid. A full disk is ignored, because the cache is optional. */
 export async function rememberRequirement(documents: Documents, requirement: MarketRequirement, hash: FieldHash): Promise<void> {
   const { fields } = requirement;
   if (requirementProblems(fields).length > 0 || requirementHash(fields, hash) !== requirement.requirementHash) return;
@@ -65,7 +59,7 @@ export async function rememberRequirement(documents: Documents, requirement: Mar
   );
 }
 
-/** A requirement as it was seen last. */
+/** Returns the cached requirement. */
 export async function requirementSeen(documents: Documents, requestId: Hex): Promise<MarketRequirement | undefined> {
   const seen = await documents.load(nameOf(requestId), seenSchema);
   if (seen === undefined) return undefined;

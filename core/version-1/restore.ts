@@ -1,4 +1,4 @@
-/** What a home that was made again from its phrase gets back of its trades of version 1. */
+/** Restores the trades of version 1 in a home that was recreated from its recovery phrase. */
 
 import type { Publication } from '../adapters/chain/chain-history.ts';
 import { say } from '../base/sentence.ts';
@@ -17,8 +17,7 @@ export async function restoreFirstRequirement({ documents, market }: FirstHome, 
   const known = await documents.load(name, requirementWorkSchema);
   if (known !== undefined) return { state: known.state, known: true };
   const requirement = await market.requirement(requestId);
-  if (requirement === null || requirement.document === null)
-    throw notRestorable(say`Its words on the chain are not those of a requirement that this program writes.`);
+  if (requirement === null || requirement.document === null) throw notRestorable(say`Its recorded text is not a valid request.`);
   const { price, bond, deadline, grantWindow, deliverWindow, confirmWindow } = requirement.terms;
   const work: RequirementWork = {
     version: 1,
@@ -95,7 +94,7 @@ export async function restoreFirstPurchase(
     const facts = { version: 1 as const, offerId: offerId.toString(), requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(name, purchaseWorkSchema, { ...facts, state: 'found' });
   }
-  // Nothing is decided here: it fetches and opens what was paid for already, and pays nothing.
+  // Fetches and decrypts only data that is already paid for. It never pays.
   const work = await advancePurchase(home, offerId, { accept: false, confirm: false }, signal ? { signal } : {});
   const offer = await market.marketOffer(offerId);
   if (work.state === 'accepted' && offer?.state !== 'accepted')
@@ -111,7 +110,7 @@ type OwnersState =
   | { readonly state: 'made' | 'verified' | 'accepted' | 'granted-without-shares' }
   | { readonly state: 'ended'; readonly outcome: 'paid' | 'refunded' | 'expired' | 'revoked' };
 
-/** How far the owner's side of an offer has come, from what the chain says. */
+/** Derives the owner's workflow state from the offer's state on the chain. */
 function ownersState({ state }: MarketOffer): OwnersState {
   switch (state) {
     case 'none':

@@ -1,6 +1,6 @@
 /**
- * From the rows of a file to stored values: checks what the circuits rely on (values inside their width, time strictly increasing by less than
- * 2^TIME_DELTA_BITS ms) and counts what a user has to know before committing (missing and rounded cells, largest error, smallest and largest value).
+ * Converts rows to stored values, and collects statistics on missing cells, rounding and range.
+ * Values must fit their width. Times must strictly increase, by less than 2^TIME_DELTA_BITS ms per row.
  */
 
 import { compareDecimals, DECIMAL_ZERO, type Decimal } from '../dataset/decimal.ts';
@@ -9,9 +9,9 @@ import { STORED_MIN, TIME_DELTA_BITS } from './constants.ts';
 import { normalizeLabel } from './labels.ts';
 import { type PromisedColumn, promisedColumns, type Schema } from './schema.ts';
 
-/** Most different values of a category column; more of them are text. */
+/** Maximum distinct values in a category column. */
 export const CATEGORIES_MAX = 65_536;
-/** Most characters of all different values of a category column together, so that a hostile file cannot fill the memory. */
+/** Maximum total length of a column's distinct categories, so a hostile file cannot exhaust memory. */
 export const CATEGORY_CHARACTERS_MAX = 4 * 1024 * 1024;
 
 const TIME_DELTA_END = 1n << BigInt(TIME_DELTA_BITS);
@@ -26,7 +26,6 @@ export interface RowRefusal {
   readonly text: string;
 }
 
-/** What is known of a column's stored values. */
 export interface ColumnStatistics {
   readonly missing: number;
   /** Smallest and largest stored value; null when every cell is missing. */
@@ -34,7 +33,7 @@ export interface ColumnStatistics {
   readonly maximum: bigint | null;
 }
 
-/** What the fixed-point form cost a column. */
+/** The rounding caused by converting a column to fixed point. */
 export interface ColumnRounding {
   readonly rounded: number;
   /** Largest |value - stored value|, in the column's unit. */
@@ -47,7 +46,6 @@ export function timeOrderProblem(before: bigint, stored: bigint): 'time-not-incr
   return stored - before >= TIME_DELTA_END ? 'time-gap' : null;
 }
 
-/** Counts a column's stored values as they pass. */
 export class StatisticsCounter implements ColumnStatistics {
   missing = 0;
   minimum: bigint | null = null;
@@ -102,12 +100,12 @@ export class RowEncoder {
     this.#categories = this.columns.map(() => new CategoryRegister());
   }
 
-  /** What rounding has cost each promised column so far. */
+  /** The rounding in each promised column so far. */
   get rounding(): readonly ColumnRounding[] {
     return this.#rounding;
   }
 
-  /** The stored value of each promised column, or the first refusal; after a refusal the encoder is not used again. */
+  /** Returns the stored value of each promised column, or the first refusal. Do not use the encoder after a refusal. */
   encode(cells: readonly string[]): bigint[] | RowRefusal {
     const row: bigint[] = [];
     for (const [position, column] of this.columns.entries()) {

@@ -1,7 +1,7 @@
 /**
- * What a dataset's columns are called and how their cells become integers (docs/version-1.md, "Data and commitment").
- * A column's hash covers name, unit, type, width and scale, so a commitment cannot be opened under another meaning.
- * Invariant: a schema that passed {@link parseSchema} has 1 to COLUMNS_MAX promised columns with pairwise distinct hashes.
+ * A dataset's columns (docs/version-1.md, "Data and commitment"). A column's hash covers name, unit, type, width and scale, so
+ * committed values cannot be reinterpreted.
+ * Invariant: a parsed schema has 1 to COLUMNS_MAX promised columns with distinct hashes.
  */
 
 import { z } from 'zod';
@@ -13,12 +13,12 @@ import { isKeyword, KEYWORD_LENGTH_MAX, normalizeKeyword } from '../dataset/keyw
 import { COLUMNS_MAX, SCALE_MAX, TAGS_MAX } from './constants.ts';
 import { columnIdentity, isLabel, NAME_LENGTH_MAX, TIME_NAME, UNIT_LENGTH_MAX } from './labels.ts';
 
-/** Most columns of an imported file, promised or not. */
+/** Maximum columns in an imported file, promised or not. */
 export const FILE_COLUMNS_MAX = 1024;
 /** Bits of a stored value. */
 export type ColumnWidth = 16 | 32 | 64;
 
-/** A column that the commitment promises, cell by cell. */
+/** A column is "promised" if the commitment covers each of its cells. */
 export interface PromisedColumn {
   /** Zero-based position in the original file. */
   readonly source: number;
@@ -32,7 +32,7 @@ export interface PromisedColumn {
   readonly width: ColumnWidth;
 }
 
-/** A column that travels inside the original file only and is not promised. */
+/** A column that exists only in the original file. */
 export interface TextColumn {
   readonly source: number;
   readonly name: string;
@@ -86,7 +86,7 @@ const columnSchema = z.discriminatedUnion('type', [
   z.strictObject({ source, name, type: z.literal('text') }),
 ]);
 
-/** Shape and rules of a schema, for documents that hold one. */
+/** Validates a schema inside a larger document. */
 export const schemaShape = z.strictObject({ columns: z.array(columnSchema).min(1).max(FILE_COLUMNS_MAX) }).check((context) => {
   if (context.issues.length > 0) return;
   for (const problem of schemaProblems(context.value))
@@ -130,7 +130,7 @@ export function promisedColumns(schema: Schema): readonly PromisedColumn[] {
   return schema.columns.filter((column) => column.type !== 'text');
 }
 
-/** `colHash`: what a requirement and a proof call a column by. */
+/** `colHash`: identifies a column in requirements and proofs. */
 export function columnHash(column: Omit<PromisedColumn, 'source'>): bigint {
   const encoding = new Encoder().text(column.name).text(column.unit).text(column.type).uint(column.width, 1).uint(column.scale, 1).finish();
   return fieldHash('vouchsafe:column:1', encoding);

@@ -2,12 +2,12 @@
 import { STORED_MIN } from './constants.ts';
 import type { ColumnWidth } from './schema.ts';
 
-/** The end of the stored values of a width, itself excluded. */
+/** The exclusive upper bound of stored values. */
 export function storedEnd(width: ColumnWidth): bigint {
   return 1n << BigInt(width);
 }
 
-/** What an integer is moved by to become a stored value. */
+/** The offset that is added to an integer to get its stored value. */
 export function storedOffset(width: ColumnWidth): bigint {
   return 1n << BigInt(width - 1);
 }

@@ -1,6 +1,6 @@
 /**
- * The steps of a trade outside its straight path: taking back, collecting after silence, saying that nothing arrived,
- * posting on chain. For every state of an offer one of them is a way out (docs/version-1.md, "The market").
+ * The steps outside a trade's normal flow: revoke, collect money after a timeout, report no delivery, post on the chain. They ensure
+ * that no offer can get stuck (docs/version-1.md, "The market").
  */
 
 import { AppError, isAppError } from '../base/app-error.ts';
@@ -15,7 +15,7 @@ import { type MarketOffer, type PostedDelivery, sideOfStep, type TradeStep } fro
 import { deliveryToPost } from './offer-workflow.ts';
 import { offeredDataset, offerNamed } from './offers.ts';
 
-/** Takes the step and gives its final transaction. The contract refuses what does not belong to the offer's state or side. */
+/** Performs the step and returns its final transaction. The contract refuses a step in the wrong state or from the wrong side. */
 export async function trade(home: FirstHome, step: TradeStep, offerId: string): Promise<FinalTransaction> {
   const { market, outbox } = home;
   const offer = await market.marketOffer(BigInt(offerId));
@@ -31,7 +31,7 @@ export async function trade(home: FirstHome, step: TradeStep, offerId: string): 
   try {
     const name = `${step.toLowerCase()}-${offerId}`;
     const call = { contract: 'sharingMarket', method: step, arguments: values, value } as const;
-    // The contract takes further postings, which may be better than the first; of every other step it takes one.
+    // Only `post` can be repeated, to correct an earlier delivery.
     return await (step === 'post' ? outbox.performAgain(name, account, call) : outbox.perform(name, account, call));
   } catch (error) {
     throw inWords(error, step, offer);
@@ -52,7 +52,7 @@ const stateWords: Readonly<Record<MarketOffer['state'], Sentence>> = {
   revoked: say`revoked`,
 };
 
-/** What the contract refused because of the offer's state or clock, said to a person. */
+/** Converts the contract's state and deadline errors to readable ones. */
 function inWords(error: unknown, step: TradeStep, offer: MarketOffer): unknown {
   if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) return error;
   const reason = String(error.data.reason);
@@ -64,7 +64,7 @@ function inWords(error: unknown, step: TradeStep, offer: MarketOffer): unknown {
     {
       what: early
         ? say`The other side still has time until ${due}.`
-        : say`The offer is ${stateWords[offer.state]}; "${step}" does not belong to that state.`,
+        : say`The offer is ${stateWords[offer.state]}, so "${step}" is not possible.`,
       consequence: 'Nothing was sent; offer and money are as they were.',
       remedy: early ? 'Repeat the step after that time.' : 'Look at the activity of the offer to see what it waits for.',
     },
@@ -90,7 +90,7 @@ export async function reclaimEscrow(home: FirstHome, requestId: Hex): Promise<Fi
   });
 }
 
-/** Which of these steps the contract takes from a side at `now`, in Unix seconds (docs/version-1.md, "The market"). */
+/** The steps that the contract accepts from a side at `now`, in Unix seconds (docs/version-1.md, "The market"). */
 export function possibleSteps(
   side: 'owner' | 'consumer',
   offer: Pick<MarketOffer, 'state' | 'dueAt' | 'consumerBond'>,
@@ -116,7 +116,7 @@ export function possibleSteps(
   return steps;
 }
 
-/** Index of the home's pseudonym whose step this is. */
+/** The index of the home's pseudonym that may take this step. */
 function sideOf({ pseudonyms }: FirstHome, offer: MarketOffer, step: TradeStep): number {
   const own = pseudonyms.find(({ address }) => address === offer[sideOfStep(step)]);
   if (own === undefined) throw notYours(say`offer`);
@@ -131,7 +131,7 @@ function notYours(kind: Sentence): AppError {
   });
 }
 
-/** What the owner of this home posts for an offer that it has granted. */
+/** Builds the delivery for an offer that this home has granted. */
 async function ownDelivery(home: FirstHome, offerId: string): Promise<PostedDelivery> {
   const { engine, parameters, random } = home;
   const work = await offerNamed(home, offerId);
@@ -140,6 +140,6 @@ async function ownDelivery(home: FirstHome, offerId: string): Promise<PostedDeli
   throw new AppError('OFFER_NOT_GRANTED', {
     what: 'The offer is not granted yet, or is over, so there is nothing to post.',
     consequence: 'Nothing was sent.',
-    remedy: 'Go on with the offer first.',
+    remedy: 'Continue the offer first.',
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Attacks on each kind of constraint in the sources of `readings`: what a dishonest prover would choose if that one constraint were missing. An
- * attack that another constraint catches is harmless to try; `AttackedCircuit` tells.
+ * For each kind of constraint in `readings`, lists the values that a dishonest prover would try if it were missing. `AttackedCircuit`
+ * discards attacks that another constraint catches.
  */
 import { inverse, modulo } from './constraint-values.ts';
 import type { Attack, AttackedCircuit } from './false-witness.ts';
@@ -14,7 +14,7 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   const result = circuit.resultOf(target);
   const [own = ''] = signals;
   if (result !== undefined) {
-    // Of a square the negative root leaves its square, and so all the rest, as it is.
+    // Negating a square root changes neither the square nor any later signal.
     if (signals.length === 2) yield { [result]: modulo(-circuit.honest(result)) };
     yield { [result]: modulo(circuit.honest(result) + 1n) };
     yield { [result]: modulo(circuit.honest(result) - 1n) };
@@ -26,21 +26,21 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   if (own.endsWith('.unit')) yield* otherSteps(own);
   if (own === 'first') yield { first: 2n, before: modulo(-circuit.honest('from')) };
   if (own === 'last') yield { last: 2n, after: modulo(-circuit.honest('to')) };
-  // The result stays and what it is made of changes.
+  // Keep the result and change its operands.
   for (const name of signals) {
     if (name === result) continue;
     yield { [name]: modulo(circuit.honest(name) + 1n), ...(result === undefined ? {} : { [result]: circuit.honest(result) }) };
   }
 }
 
-/** A cell that counts as other rows and values than it is. */
+/** Makes a cell count as a wrong number of rows or values. */
 function* miscountedCell(circuit: AttackedCircuit, index: number, signals: readonly string[]): Generator<Attack> {
   const part = signals.length === 2 ? signals.find((name) => name.includes('.parts[')) : undefined;
   const [cell, u] = [`each[${index}]`, circuit.honest(`u[${index}]`)];
   if (part !== undefined) yield { [part]: STRANGE };
   const nothing: Record<string, bigint> = {};
   for (let step = 0; circuit.has(`${cell}.parts[${step}]`); step++) nothing[`${cell}.parts[${step}]`] = 0n;
-  // As many rows as the reading is high.
+  // Count the cell as u rows.
   yield { [`${cell}.row`]: u, [`${cell}.value`]: 0n };
   const half = modulo(u * inverse(2n));
   yield { ...nothing, [`${cell}.row`]: half, [`${cell}.value`]: half };
@@ -49,13 +49,13 @@ function* miscountedCell(circuit: AttackedCircuit, index: number, signals: reado
   yield { [`u[${index}]`]: STRANGE };
 }
 
-/** Steps that are twice as long, or 0; the readings follow. */
+/** Doubles or zeroes the steps. The readings are recomputed. */
 function* otherSteps(unit: string): Generator<Attack> {
   yield { [unit]: 2n, [unit.replace('.unit', '.inverse')]: inverse(2n) };
   yield { [unit]: 0n };
 }
 
-/** A bit that is not one, with another bit that makes up for it: the number is the same. */
+/** Gives a bit a non-binary value, and adjusts another bit to keep the sum. */
 function* shiftedBits(circuit: AttackedCircuit, array: string, index: number): Generator<Attack> {
   let length = 0;
   while (circuit.has(`${array}[${length}]`)) length++;
@@ -68,7 +68,7 @@ function* shiftedBits(circuit: AttackedCircuit, array: string, index: number): G
     return value;
   };
   const order = Array.from({ length }, (_, at) => at).filter((at) => at !== index);
-  // Taking a set bit above down first: then everything stays a small non-negative number.
+  // First try clearing a higher bit that is set. This keeps all values small and non-negative.
   order.sort(
     (left, right) =>
       Number(right > index) - Number(left > index) || Number(bits[right] as bigint) - Number(bits[left] as bigint) || left - right,

@@ -1,7 +1,4 @@
-/**
- * Shows that every constraint of `readings` is needed: for each one a false witness is built that breaks this constraint and no other. Delete the
- * constraint, and the circuit accepts that witness.
- */
+/** Shows that every constraint of `readings` is needed. For each one, the test builds a false witness that breaks only that constraint. */
 import { expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -10,13 +7,13 @@ import { attacksOn } from './attacks.ts';
 import { AttackedCircuit } from './false-witness.ts';
 import { readingsExample } from './readings-example.ts';
 
-/** Inputs that an attack changes along: the readings, and what the summary says of them. */
+/** Inputs that are recomputed during an attack: the readings and their summary. */
 const follows = /^(?:summary|cells|values|empty|sum|u\[\d+\])$/;
 
-test('each constraint of `readings` alone stands against some false witness', async () => {
+test('each constraint of `readings` is the only one that refuses some false witness', async () => {
   const [circuit, plain] = ['small-readings', 'small-plain-readings'] as const;
   await buildCircuits([circuit, plain]);
-  // With the greatest spread but a few no step of the readings is 0, and one more still fits.
+  // A spread just below the maximum makes every step non-zero, and leaves room to add one.
   const { inputs } = readingsExample(circuit, await loadPoseidon(), 0, SPREAD_MAX - 7);
   const attacked = await AttackedCircuit.load(circuit, plain, inputs, follows);
   const needed = new Set<number>();

@@ -1,6 +1,6 @@
 /**
- * Constraints over a witness that changes in a few wires and is set back again: which constraints break, and the value that a constraint gives one
- * of its wires. Equal linear combinations are kept once and evaluated once for each state of the witness.
+ * Evaluates constraints incrementally while a few wires of a witness change. It finds broken constraints and solves for single wires.
+ * Identical linear combinations share one cached value.
  */
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import type { ConstraintSystem, LinearCombination } from './r1cs.ts';
@@ -32,7 +32,7 @@ export class ConstraintValues {
   readonly #values: bigint[];
   readonly #changed: number[] = [];
   readonly #combinations: Combination[] = [];
-  /** Three combinations a constraint: a, b and c. */
+  /** Three linear combinations per constraint: a, b and c. */
   readonly #sides: Int32Array;
   readonly #known: (bigint | undefined)[] = [];
   readonly #knownIn: number[] = [];
@@ -64,7 +64,6 @@ export class ConstraintValues {
     this.users = users;
   }
 
-  /** The value of a wire now. */
   value(wire: number): bigint {
     return this.#values[wire] as bigint;
   }
@@ -88,7 +87,7 @@ export class ConstraintValues {
     return [...new Set(this.#changed)].filter((wire) => this.#values[wire] !== this.#honest[wire]);
   }
 
-  /** Back to the honest witness. */
+  /** Restores the honest witness. */
   reset(): void {
     for (const wire of this.#changed) this.#values[wire] = this.honest(wire);
     this.#changed.length = 0;
@@ -100,7 +99,7 @@ export class ConstraintValues {
     return this.#side(constraint, 0).wires.length > 0 && this.#side(constraint, 1).wires.length > 0;
   }
 
-  /** Whether a wire stands on the side of a product's result. */
+  /** Whether the wire occurs in c of a * b = c. */
   isResult(constraint: number, wire: number): boolean {
     return this.#side(constraint, 2).wires.includes(wire);
   }
@@ -118,7 +117,7 @@ export class ConstraintValues {
     return (a * b - c) % FIELD_ORDER === 0n;
   }
 
-  /** The one value of `wire` at which a constraint holds, other wires as they are; undefined if there is none. */
+  /** Solves a constraint for `wire`, with all other wires fixed. Returns undefined if there is no unique solution. */
   solve(constraint: number, wire: number): bigint | undefined {
     const [a0, a1] = this.#split(this.#side(constraint, 0), wire);
     const [b0, b1] = this.#split(this.#side(constraint, 1), wire);

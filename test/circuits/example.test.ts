@@ -1,4 +1,4 @@
-/** The columns that a buyer invents: the circuit accepts them for requirements that data can meet. */
+/** Checks that the circuit accepts a buyer's invented columns for satisfiable requirements. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';

@@ -1,10 +1,8 @@
 /**
- * False witnesses: for a product in a circuit's source, a witness that satisfies everything else. Were its constraint deleted, the circuit would
- * accept that witness, so the constraint is needed.
- *
- * An attack changes a few signals; the rest follows in the order in which the source computes it, on the circuit compiled without simplification,
- * where every signal still has its name. Bits are written out anew, the parts of a reading are taken or left as before, and public results are
- * what comes out. Then the simplified circuit, the one that is proved, is checked with the changed signals: exactly one constraint must be broken.
+ * Builds false witnesses that break exactly one constraint, which shows that the constraint is needed.
+ * 1. An attack changes a few signals of the unsimplified circuit, where every signal has a name.
+ * 2. All other signals are recomputed in source order.
+ * 3. The result is checked against the simplified circuit, which real proofs use.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,18 +21,18 @@ type Step =
   | { readonly kind: 'bits'; readonly input: number; readonly wires: readonly number[] }
   | { readonly kind: 'part'; readonly step: number; readonly wire: number; readonly taken: boolean };
 
-/** Signals that the source computes by hints, apart from bits and parts: they stay as they are unless attacked. */
+/** Signals computed by hints, other than bits and parts. They keep their values unless the attack sets them. */
 const hinted = /(?:^|\.)(?:first|last|unit|inverse|row|value)$/;
 /** The names of a range check of circomlib: `Num2Bits`. */
 const bitName = /^(.*)\.out\[(\d+)\]$/;
 
-/** One honest witness of a circuit in both forms. */
+/** An honest witness for both the simplified and the unsimplified (plain) circuit. */
 export class AttackedCircuit {
   readonly #plain: ConstraintValues;
   readonly #simplified: ConstraintValues;
   readonly #names: readonly string[];
   readonly #wires: ReadonlyMap<string, number>;
-  /** For a wire of the plain circuit the wire of the simplified one, or undefined. */
+  /** Maps wires of the plain circuit to wires of the simplified one. */
   readonly #simplifiedWire: readonly (number | undefined)[];
   readonly #steps: Step[] = [];
   readonly #stepsOf: readonly number[][];
@@ -42,7 +40,7 @@ export class AttackedCircuit {
   /** The constraint that gives a wire its value, or -1. */
   readonly #constraintOf: Int32Array;
   readonly #checks: Uint8Array;
-  /** For a choice the wire that does not matter to it. */
+  /** Maps each selection constraint to the wire that it does not select. */
   readonly #idle = new Map<number, number>();
 
   private constructor(
@@ -66,10 +64,7 @@ export class AttackedCircuit {
       this.#checks[constraint] = this.#stepOfConstraint[constraint] === -1 || this.#idle.has(constraint) ? 1 : 0;
   }
 
-  /**
-   * Loads a circuit and its twin compiled without simplification.
-   * @param follows inputs that follow from the rest in an attack, by name
-   */
+  /** Loads a circuit and its unsimplified version. @param follows matches the inputs that an attack recomputes */
   static async load(simplified: string, plain: string, inputs: WitnessInputs, follows: RegExp): Promise<AttackedCircuit> {
     const read = async (circuit: string) => {
       const values = witnessValues(await calculateWitness(circuit, inputs));
@@ -123,7 +118,7 @@ export class AttackedCircuit {
     return this.#wires.has(name);
   }
 
-  /** Carries an attack through, the target constraint of the source left out; the constraint of the simplified circuit that alone is broken, if so. */
+  /** Runs an attack, ignoring the target constraint. If exactly one constraint of the simplified circuit breaks, returns its index. */
   breaks(target: number, attack: Attack): number | undefined {
     try {
       if (!this.#carryThrough(target, attack)) return undefined;
@@ -219,7 +214,7 @@ export class AttackedCircuit {
       if (missing[next] !== 1) continue;
       const constraint = next;
       const wire = wiresOf(constraint).find((candidate) => unknown[candidate] === 1) as number;
-      // A product gives its value to what it is assigned to, not to a factor; only totals of the summary are found from what they must be.
+      // Solve a product only for its result, not for a factor. The summary's totals are the exception.
       if (
         plain.isProduct(constraint) &&
         !plain.isResult(constraint, wire) &&
@@ -256,10 +251,7 @@ export class AttackedCircuit {
     }
   }
 
-  /**
-   * A value that is not chosen does not matter to the choice. Without this the roots of two columns, each following from its own segment,
-   * would wait for each other.
-   */
+  /** Finds the unselected input of each selection. Ignoring these inputs avoids circular dependencies between signals. */
   #findIdleWires(): void {
     for (const [wire, name] of this.#names.entries()) {
       const term = /^(.*)\.terms\[(\d+)\]$/.exec(name);
@@ -269,7 +261,7 @@ export class AttackedCircuit {
     }
   }
 
-  /** The part of a reading that is 0 or this step; it stays which of them it is when the step changes. */
+  /** Finds the part of a reading that equals either 0 or this step. It keeps that choice when the step changes. */
   #partOf(step: number): number | undefined {
     const cell = /^(.*)\.steps\[(\d+)\]$/.exec(this.#names[step] as string);
     return cell === null ? undefined : this.#wires.get(`${cell[1]}.parts[${cell[2]}]`);

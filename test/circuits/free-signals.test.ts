@@ -1,6 +1,6 @@
 /**
- * No signal of a circuit is left to the prover: the inputs determine all others. At a witness, each constraint is a linear equation between small
- * changes of its signals. If a set of changes satisfied all of them with the inputs as they are, the prover could choose another witness.
+ * Checks that a circuit's inputs determine all other signals. The test linearizes the constraints at one witness and fixes the inputs.
+ * A non-zero solution would mean that the prover can choose another witness.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -27,7 +27,7 @@ test('the inputs of `requirement` determine all signals', async () => {
   expect(await freeSignals('requirement', statement)).toEqual([]);
 });
 
-test('a claim is about one fact, the one that was asked for', async () => {
+test('a claim selects exactly the requested fact', async () => {
   await buildCircuits(['requirement']);
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
@@ -44,7 +44,7 @@ test('a claim is about one fact, the one that was asked for', async () => {
   }
 });
 
-/** Names of signals that may change while the inputs stay: one for each dimension of what is free. */
+/** Names the signals that can change while the inputs are fixed, one per degree of freedom. */
 async function freeSignals(circuit: string, { inputs }: Statement): Promise<readonly string[]> {
   await buildCircuits([circuit]);
   const values = witnessValues(await calculateWitness(circuit, inputs));
@@ -54,7 +54,7 @@ async function freeSignals(circuit: string, { inputs }: Statement): Promise<read
   solveSingles(equations, known);
   for (const equation of equations) for (const wire of equation.keys()) if (known[wire]) equation.delete(wire);
   const solved = new Map<number, Equation>();
-  // Short equations first: they make the others no longer.
+  // Eliminate with short equations first, to keep the others short.
   for (const equation of equations.toSorted((left, right) => left.size - right.size)) {
     for (let wire = firstOf(equation, solved); wire !== undefined; wire = firstOf(equation, solved))
       addTo(equation, solved.get(wire) as Equation, -(equation.get(wire) as bigint));
@@ -66,7 +66,7 @@ async function freeSignals(circuit: string, { inputs }: Statement): Promise<read
   return names.filter((_, wire) => !known[wire] && !solved.has(wire));
 }
 
-/** A signal of an equation that another one gives. */
+/** Finds a signal of this equation that is already solved. */
 function firstOf(equation: Equation, solved: ReadonlyMap<number, Equation>): number | undefined {
   for (const wire of equation.keys()) if (solved.has(wire)) return wire;
   return undefined;
@@ -95,7 +95,7 @@ function addTo(equation: Equation, terms: Equation, factor: bigint): void {
   }
 }
 
-/** Marks the signals that follow one after another, each by an equation in which it alone is unknown. */
+/** Repeatedly marks a signal as known if it is the only unknown in an equation. */
 function solveSingles(equations: readonly Equation[], known: boolean[]): void {
   const users = known.map((): number[] => []);
   const unknown = equations.map((equation, index) => {

@@ -1,8 +1,7 @@
 /**
- * Makes many proofs as an offer does, two at a time, and cancels a quarter of them at random moments. Every other proof must come, verify, and be
- * the fast prover's; and the memory of its process must not grow. By itself:
- *
- *     ELECTRON_RUN_AS_NODE=1 npx electron test/circuits/many-proofs.ts --proofs 2000 --circuit readings --seed 1
+ * Makes many proofs, two at a time, and cancels a quarter of them at random. The rest must come from the fast prover and verify. The
+ * prover's memory must not grow. To run it directly:
+ * ELECTRON_RUN_AS_NODE=1 npx electron test/circuits/many-proofs.ts --proofs 2000 --circuit readings --seed 1
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -17,12 +16,11 @@ import { provingFiles, readingsExample } from './readings-example.ts';
 
 const AT_A_TIME = 2;
 const CANCELLED_SHARE = 0.25;
-/** A proof that takes longer hangs. */
+/** A proof that takes longer counts as hung. */
 const PATIENCE_MS = 300_000;
-/** Most that the second half of the proofs may need, in times of what the first half needed: garbage is collected now and then. */
+/** Maximum ratio of memory use between the second and the first half of the run. It allows for late garbage collection. */
 const GROWTH_MAX = 1.3;
 
-/** What {@link makeManyProofs} is to do. */
 interface ManyProofs {
   readonly proofs: number;
   readonly circuit: string;
@@ -33,7 +31,7 @@ interface ManyProofs {
 /** @throws Error when a proof is wrong, fails or hangs, or when memory grows */
 export async function makeManyProofs({ proofs, circuit, seed, onNote }: ManyProofs): Promise<{ made: number; cancelled: number }> {
   const hash = await loadPoseidon();
-  // Several, so that a proof of another job would not verify.
+  // Use several statements to detect a proof that is returned to the wrong job.
   const statements = Array.from({ length: 3 }, (_, index) => readingsExample(circuit, hash, index));
   const files = await provingFiles(circuit);
   const { verifyingKey } = await developmentKeys(circuit);

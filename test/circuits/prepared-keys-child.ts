@@ -1,4 +1,4 @@
-/** Started by prepared-keys.test.ts: prepares the keys of the circuit that it is given, and says what it hears and which keys it gets. */
+/** Child process of prepared-keys.test.ts. Prepares a circuit's keys, and prints the progress and the key's hash. */
 import { preparedKeys } from '../../circuits/prepared-keys.ts';
 
 const { sha256 } = await preparedKeys(process.argv[2] as string, (text) => process.stdout.write(`${text}\n`));

@@ -1,4 +1,4 @@
-/** Several processes need the keys of one circuit: one makes them, the others wait for it, and its end is nobody else's. */
+/** Tests several processes that need the same keys. One generates them, and the others wait or take over if it dies. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ function start(): ChildProcess {
 }
 
 beforeEach(async () => {
-  // Compiled before, so that only the keys are missing, which are in the cache.
+  // Compile first, so only the keys are missing.
   await buildCircuits([circuit]);
   cache = mkdtempSync(path.join(tmpdir(), 'vouchsafe-keys-'));
 });
@@ -36,15 +36,15 @@ afterEach(() => {
   rmSync(cache, { recursive: true });
 });
 
-test('processes that start together get the same keys, and hear of the same work', async () => {
+test('processes that start together get the same keys and the same progress', async () => {
   const outputs = await Promise.all([start(), start(), start()].map((child) => text(child.stdout as NodeJS.ReadableStream)));
-  // The keys are random: made twice, they would differ.
+  // Keys are random, so equal hashes show that they were generated once.
   expect(outputs[0]).toMatch(/^sha256 [0-9a-f]{64}$/m);
   for (const output of outputs) expect(output.match(/^sha256 .*$/m)?.[0]).toBe(outputs[0]?.match(/^sha256 .*$/m)?.[0]);
   expect(outputs.join('\n')).toContain(`making the DEVELOPMENT keys of ${circuit}`);
 });
 
-test('a process that was killed is replaced by the one that waits, and leaves nothing', async () => {
+test('a waiting process takes over from a killed one and removes its leftovers', async () => {
   const first = start();
   await once(first.stdout as NodeJS.ReadableStream, 'data');
   const second = start();
@@ -54,7 +54,7 @@ test('a process that was killed is replaced by the one that waits, and leaves no
   expect(files.map((name) => path.extname(name)).sort()).toEqual(['.json', '.zkey']);
 });
 
-test('whoever makes a network hears how far they are, and nothing when they are there', async () => {
+test('reports progress only if the keys are missing', async () => {
   vi.stubEnv('XDG_CACHE_HOME', cache);
   const fractions: number[] = [];
   const make = () => makeMissingCircuits([circuit], (_, fraction) => fractions.push(fraction));
@@ -67,7 +67,7 @@ test('whoever makes a network hears how far they are, and nothing when they are 
   expect(fractions).toEqual(heard);
 });
 
-test('whoever cancels waits no longer, and the keys are there the next time', async () => {
+test('cancelling stops the wait, and the next call gets the keys', async () => {
   vi.stubEnv('XDG_CACHE_HOME', cache);
   const cancelling = new AbortController();
   const made = makeMissingCircuits([circuit], () => cancelling.abort(new Error('cancelled by the user')), cancelling.signal);
@@ -75,7 +75,7 @@ test('whoever cancels waits no longer, and the keys are there the next time', as
   expect(await preparedKeys(circuit)).toMatchObject({ circuit });
 });
 
-test('keys that cannot be written are an error that says what to do', async () => {
+test('reports what to do if the keys cannot be written', async () => {
   const file = path.join(cache, 'a-file');
   writeFileSync(file, '');
   vi.stubEnv('XDG_CACHE_HOME', file);

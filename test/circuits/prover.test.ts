@@ -1,6 +1,6 @@
 /**
- * Proofs end to end on a small circuit with development keys: made in the prover's process by either prover, checked, and refused when anything is
- * changed; and what the prover says when a statement is false, a file is damaged, a job is cancelled or its process dies.
+ * End-to-end tests of both provers on a small circuit. They cover valid and tampered proofs, false statements, damaged files,
+ * cancellation and crashes.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -45,7 +45,7 @@ it('uses the fast prover on this runtime', async () => {
   expect(await prover.engine()).toBe('webassembly');
 });
 
-/** Starts the prover's process with a switch of V8, lets it do the jobs, and gives its answers. */
+/** Runs the jobs in a prover process with a V8 flag, and returns its answers. */
 async function answersWith(flag: string, jobs: readonly ProofJob[]): Promise<ProofAnswer[]> {
   const program = fileURLToPath(new URL('../../core/adapters/proving/prover-process.ts', import.meta.url));
   const child = fork(program, { execArgv: [flag] });
@@ -85,7 +85,7 @@ it('blinds all three points again for each proof', async () => {
   expect(await prover.engine()).toBe('webassembly');
 });
 
-it('verifies, and not for any other public signal', async () => {
+it('verifies only with its own public signals', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proof)).toBe(true);
   for (const index of statement.publicSignals.keys()) {
     const changed = statement.publicSignals.map((signal, at) => (at === index ? signal + 1n : signal));
@@ -117,18 +117,18 @@ it('says that a false statement has no proof, and proves a true one after it', a
   await expect(prover.prove(circuit, statement)).resolves.toBeDefined();
 });
 
-it('does not call a statement false whose inputs are not those of the circuit', async () => {
+it('does not report malformed inputs as a false statement', async () => {
   const { values: _, ...incomplete } = statement.inputs;
   await expect(prover.prove(circuit, { ...statement, inputs: incomplete })).rejects.toMatchObject({ code: 'PROOF_PROVER_CRASHED' });
 });
 
-it('gives no proof for public signals that are not those of the witness', async () => {
+it('refuses public signals that differ from the witness', async () => {
   const [first, ...others] = statement.publicSignals as [bigint, ...bigint[]];
   const other = { ...statement, publicSignals: [first + 1n, ...others] };
   await expect(prover.prove(circuit, other)).rejects.toMatchObject({ code: 'PROOF_PROVER_CRASHED' });
 });
 
-it('stops when cancelled, and does the other jobs', async () => {
+it('stops a cancelled job and completes the others', async () => {
   const stop = new AbortController();
   const cancelled = prover.prove(circuit, statement, { signal: stop.signal });
   const others = [prover.prove(circuit, statement), prover.prove(circuit, statement)];
@@ -163,7 +163,7 @@ describe('a damaged file', () => {
     });
   }
 
-  it('is named when it cannot be had again', async () => {
+  it('is named in the error if it cannot be fetched again', async () => {
     const missing = { ...files.provingKey, path: path.join(folder, 'missing') };
     const broken = createProver(async () => ({ ...files, provingKey: missing }));
     await expect(broken.prove(circuit, statement)).rejects.toMatchObject({ code: 'PROOF_FILES_DAMAGED' });

@@ -1,4 +1,4 @@
-/** The proving keys of the development set-up: a known answer, and the multiples of the generators against noble's. */
+/** Checks development proving keys against a known answer and against @noble/curves. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -38,7 +38,7 @@ function constraintsFile(constraintCount: number, wireCount: number): Buffer {
   return Buffer.concat([Buffer.from('r1cs'), numbers(1, 2), section(2, Buffer.concat(constraints)), section(1, Buffer.concat(header))]);
 }
 
-/** What the set-up takes for these values of tau, alpha, beta and delta. */
+/** Encodes tau, alpha, beta and delta for the set-up. */
 function secrets(...values: [bigint, bigint, bigint, bigint]): Buffer {
   return Buffer.concat(values.map((value) => littleEndian(value, SECRET_BYTES / 4)));
 }

@@ -6,7 +6,7 @@
 /** A linear combination of wires. */
 export interface LinearCombination {
   readonly wires: Uint32Array;
-  /** One coefficient a wire, below the field's order. */
+  /** One coefficient per wire, below the field's order. */
   readonly coefficients: readonly bigint[];
 }
 

@@ -1,4 +1,4 @@
-/** A statement of the circuit `readings` of any size, with nothing before it and nothing after. */
+/** Builds a single-segment statement for a `readings` circuit of any size. */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { circuitFolder } from '../../circuits/build.ts';
@@ -13,7 +13,7 @@ import { summaryHash } from '../../core/dataset/table/commitment.ts';
 import { PACK_CELLS } from '../../core/dataset/table/constants.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
 
-/** That all cells of a column agree with its summary: `first`, an empty one, and others above it. `spread` is that of the summary if it is greater. */
+/** The cells are `first`, an empty cell, and larger values. `spread` can widen the summary's spread. */
 export function readingsExample(circuit: string, hash: FieldHash, first = 0, spread = 0): Statement {
   const [size] = circuitNamed(circuit).parameters as [number];
   const above = Array.from({ length: size }, (_, row) => BigInt((first + row * 7919) % 5000));

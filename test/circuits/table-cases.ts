@@ -1,6 +1,6 @@
 /**
- * Statements for the circuits `requirement` and `readings`, true ones and false ones. Most of the false ones break a single condition of the
- * circuit, so that a missing condition shows. What cannot be false in a table is committed to as a forger would: with leaves made to fit.
+ * True and false statements for the circuits `requirement` and `readings`. Most false ones break a single rule, so a missing constraint
+ * fails a test. Some use forged commitments that no real table could produce.
  */
 
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
@@ -43,7 +43,6 @@ const USED = [0, 1, 2, 3];
 const ROWS = 2 * SEGMENT_CELLS + 5;
 const FAR = 1n << 200n;
 
-/** All cases. */
 export async function tableCases(hash: FieldHash): Promise<readonly Case[]> {
   const columns = exampleColumns(ROWS, 'cases');
   const table = tableOf(columns);
@@ -60,7 +59,7 @@ export async function tableCases(hash: FieldHash): Promise<readonly Case[]> {
   ];
 }
 
-/** A table of four columns in every kind, with empty cells. */
+/** Four columns that cover every kind, with some empty cells. */
 export function exampleColumns(rows: number, seed: string): readonly FilledColumn[] {
   const random = seededRandom(seed);
   const below = (end: number): number => Number(random.bytes(6).reduce((sum, byte) => sum * 256 + byte, 0) % end);
@@ -85,13 +84,13 @@ export function commit(columns: readonly FilledColumn[], hash: FieldHash): Promi
   return commitTable(tableOf(columns), { seed: new Uint8Array(32).fill(7), original: null, datasetId: 9n }, hash);
 }
 
-/** The places of a column's facts. */
+/** The indices of a column's facts. */
 function placesOf({ description }: ColumnCommitment): readonly number[] {
   const kind = KINDS[Number(description.kind) - 1] as (typeof KINDS)[number];
   return factNames(kind).map((name) => placeOfFact(kind, name) as number);
 }
 
-/** A slot for a column, with bounds that the column just meets, each moved by the third number. */
+/** Builds a slot with the tightest bounds that the column meets. The third element of each claim shifts its bound. */
 export function slotFor(column: ColumnCommitment, claims: readonly (readonly [place: number, most: boolean, by?: bigint])[]): EncodedSlot {
   const { kind, quantity, numerator, denominator, shift } = column.description;
   const exact = (place: number, most: boolean): bigint => {
@@ -113,7 +112,7 @@ export function eightSlots(slots: readonly EncodedSlot[]): readonly EncodedSlot[
   return Array.from({ length: 8 }, (_, index) => slots[index] ?? unusedSlot);
 }
 
-/** The input at a path, replaced. */
+/** Replaces the input at a path. */
 function withInput(inputs: WitnessInputs, path: readonly (string | number)[], change: (old: bigint) => bigint): WitnessInputs {
   const [name, ...rest] = path as [string, ...number[]];
   return { ...inputs, [name]: withPart(inputs[name] as WitnessInput, rest, change) };
@@ -147,7 +146,7 @@ class Scene {
     return { what, circuit: 'requirement', inputs, holds };
   }
 
-  /** Every fact with a bound that it just meets, and with the next one. */
+  /** Tests each fact with the tightest bound that it meets, and the first that it fails. */
   *bounds(): Generator<Case> {
     for (const position of USED) {
       const column = this.#column(position);
@@ -196,7 +195,7 @@ class Scene {
 
   *forgedFacts(): Generator<Case> {
     const refuse = (what: string, inputs: WitnessInputs) => this.#case(what, false, inputs);
-    // What the summary fixes.
+    // The facts that the summary determines.
     const proved: Readonly<Record<number, readonly number[]>> = {
       0: [0, 1, 2, 6, 7, 8, 9],
       1: [0, 1, 2, 6, 7, 14, 15],
@@ -233,7 +232,7 @@ class Scene {
     yield* this.#forgedDescriptions();
   }
 
-  /** Readings that nobody has, with facts and a summary that agree but for one rule. */
+  /** Invented facts and summaries that break exactly one rule. */
   *#inventedReadings(number: ColumnCommitment, time: ColumnCommitment): Generator<Case> {
     const count = number.facts[0] as bigint;
     const rows = BigInt(this.#dataset.rows);
@@ -355,7 +354,7 @@ class Scene {
   }
 }
 
-/** "At least 5 and at most 3", for facts in their order: no column that anybody invents meets it. */
+/** Contradictory bounds on ordered facts, such as "at least 5 and at most 3". No invented column may meet them. */
 async function contradictions(hash: FieldHash): Promise<readonly Case[]> {
   const cases: Case[] = [];
   for (const [low, high] of [
@@ -379,7 +378,7 @@ async function contradictions(hash: FieldHash): Promise<readonly Case[]> {
   return cases;
 }
 
-/** The segments of one column, and what a forger would send instead. */
+/** The honest segments of one column, and forged variants. */
 function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash): Generator<Case> {
   const column = dataset.columns[2] as ColumnCommitment & { readonly summary: Summary };
   const proofs = readingsProofs(column, cells, hash);
@@ -388,7 +387,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   const reading = (what: string, holds: boolean, inputs: WitnessInputs): Case => ({ what, circuit: 'readings', inputs, holds });
   for (const [segment, inputs] of parts.entries()) yield reading(`segment ${segment}`, true, inputs);
 
-  /** A segment under a summary with other fields, with states that fit it. */
+  /** A segment with a changed summary and matching states. */
   const under = (segment: 0 | 1 | 2, change: Partial<Summary>): WitnessInputs => {
     const summary = { ...column.summary, ...change };
     const hashed = summaryHash(summary, hash);

@@ -1,6 +1,6 @@
 /**
- * The statement `requirement`: tables have a witness whose public signals are those that core computes, and false statements have none. A part
- * of the false ones; `npm run test:long` tries all, and those of `readings`.
+ * Checks that the circuit `requirement` agrees with core on true statements and refuses a sample of false ones. `npm run test:long`
+ * runs all cases, including those of `readings`.
  */
 import { beforeAll, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
@@ -32,7 +32,7 @@ test.each([1, 2, 3, 40])('a table of %i rows meets the bounds of its own facts',
   expect(values.slice(1, 1 + statement.publicSignals.length)).toEqual([...statement.publicSignals]);
 });
 
-test('what is true is accepted, and what is false refused', async () => {
+test('accepts true statements and refuses false ones', async () => {
   const cases = (await tableCases(hash)).filter(({ circuit }) => circuit === 'requirement');
   await expectVerdicts(cases.filter((_, index) => index % 8 === 0));
 });

@@ -1,9 +1,9 @@
-/** Has the circuits' own calculators judge statements. */
+/** Checks statements with the circuits' witness calculators. */
 import { expect } from 'vitest';
 import type { Case } from './table-cases.ts';
 import { calculateWitness } from './witness.ts';
 
-/** Fails with the names of all statements whose verdict is another one. */
+/** On failure, lists every statement with an unexpected verdict. */
 export async function expectVerdicts(cases: readonly Case[]): Promise<void> {
   const wrong: string[] = [];
   for (const { what, circuit, inputs, holds } of cases) {

@@ -26,7 +26,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
   try {
     return await calculator.calculateWTNSBin(inputs, false);
   } catch (error) {
-    // The calculator throws an error of its own in place of the program's.
+    // The calculator replaces the circuit's error with its own.
     throw refusal === '' ? error : new Error(`Assert Failed: ${refusal}`, { cause: error });
   }
 }
@@ -34,7 +34,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
 /** The number by which a circuit's program reports that a constraint fails. */
 const CONSTRAINT_FAILS = 4;
 
-/** Compiled once: that takes longer than a witness. */
+/** Cached, because compiling takes longer than computing a witness. */
 const calculators = new Map<string, WebAssembly.Module>();
 
 function calculatorOf(circuit: string): WebAssembly.Module {

@@ -1,6 +1,6 @@
 /**
- * The contracts' own tests (contracts/test), run by forge once; each of them counts here as a test of its own. The gas figures in
- * contracts/snapshots are compared too; `FORGE_SNAPSHOT_EMIT=true` in the environment rewrites them (then format them).
+ * Runs the Forge tests in contracts/test once and reports each as a separate test. Also compares gas use with contracts/snapshots. To
+ * update these, set `FORGE_SNAPSHOT_EMIT=true` and format the result.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ const projectRoot = path.resolve(import.meta.dirname, '../..');
 const testFolder = path.join(projectRoot, 'contracts', 'test');
 const snapshotFolder = path.join(projectRoot, 'contracts', 'snapshots');
 
-/** The report, not the exit code: the package's launcher drops forge's own. */
+/** Uses the JSON report, because the npm launcher drops forge's exit code. */
 function runForge(): Promise<ForgeReport> {
   return new Promise((resolve, reject) => {
     execFile(
@@ -63,7 +63,7 @@ test('every file of tests was run', () => {
   );
 });
 
-test('gas is what contracts/snapshots says', () => {
+test('gas use matches contracts/snapshots', () => {
   const measured: Record<string, Record<string, string>> = {};
   for (const { test_results: results } of Object.values(report)) {
     for (const { gas_snapshots: groups } of Object.values(results)) {

@@ -1,4 +1,4 @@
-/** What TypeScript and Solidity must agree on (docs/formats.md, "Contracts"): constants, identifiers, and EIP-712 structs as ethers signs them. */
+/** Checks that TypeScript and Solidity agree on constants, ids and EIP-712 structs (docs/formats.md, "Contracts"). */
 import { readFileSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { TypedDataEncoder, Wallet } from 'ethers';
@@ -99,7 +99,7 @@ describe('an owner and its dataset', () => {
     );
   }
 
-  test("every value computed by core or ethers is the contracts' own", async () => {
+  test('core and ethers compute the same values as the contracts', async () => {
     await enrol();
     await recordDataset();
   });

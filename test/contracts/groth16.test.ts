@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 
 describe('a proof by snarkjs', () => {
-  test('reads as snarkjs writes it for Solidity', () => {
+  test('converts to the same Solidity arguments as in snarkjs', () => {
     const [a, b, c] = vector.solidityCallData;
     expect(proof).toEqual({ a: a.map(BigInt), b: b.map((pair: string[]) => pair.map(BigInt)), c: c.map(BigInt) });
   });
@@ -71,7 +71,7 @@ describe('a proof by snarkjs', () => {
 
 describe('a key by snarkjs', () => {
   test('is refused without a contribution: delta equals gamma', async () => {
-    // Not parsed: core refuses it before it reaches the chain, and the contract must not rely on that.
+    // Bypass core's validation. The contract must refuse this key by itself.
     const forgeable = contractVerifyingKey(vector.keyWithoutContribution as VerifyingKey);
     expect(forgeable.delta).toEqual(forgeable.gamma);
     expect(() => parseVerifyingKey(vector.keyWithoutContribution)).toThrow('delta = gamma');

@@ -12,7 +12,6 @@ export interface LocalContract {
   readonly abi: Interface;
 }
 
-/** What a call left behind. */
 interface CallOutcome {
   readonly values: Result;
   readonly events: readonly LogDescription[];
@@ -30,7 +29,7 @@ class Refused extends Error {
 
 const gasLimit = 30_000_000n;
 
-/** A chain of one block that never ends, with a clock that the test sets. */
+/** An EVM without block production. The test sets the clock. */
 export class LocalEvm {
   readonly chainId = 31337n;
   timeSeconds = 1_800_000_000n;

@@ -1,6 +1,6 @@
 /**
- * Groth16 keys whose trapdoor the test knows, so that it can prove anything to the real verifier without a circuit: alpha = a G1,
- * beta = b G2, gamma = g G2, delta = d G2 and ic[i] = k_i G1 with known a, b, g, d, k_i. This is why a real set-up must forget them.
+ * Groth16 keys with a known trapdoor, so tests can prove anything to the real verifier without a circuit.
+ * alpha = a G1, beta = b G2, gamma = g G2, delta = d G2 and ic[i] = k_i G1, with known a, b, g, d and k_i.
  */
 import { bn254 } from '@noble/curves/bn254.js';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
@@ -22,7 +22,6 @@ function pointG2(scalar: bigint): ContractProof['b'] {
   ];
 }
 
-/** A key for so many public signals. */
 export function trapdoorKey(publicSignals: number): ContractVerifyingKey {
   return {
     alpha: pointG1(alpha),
@@ -33,7 +32,7 @@ export function trapdoorKey(publicSignals: number): ContractVerifyingKey {
   };
 }
 
-/** A proof of any public signals under {@link trapdoorKey}: C makes up for everything. */
+/** Forges a proof under {@link trapdoorKey} by solving the verification equation for C. */
 export function trapdoorProof(publicSignals: readonly bigint[]): ContractProof {
   const [a, b] = [11n, 13n];
   const sum = publicSignals.reduce((total, signal, index) => (total + signal * BigInt(index + 2)) % FIELD_ORDER, 1n);

@@ -1,7 +1,4 @@
-/**
- * The attacks of docs/paper-scheme.md. Each succeeds against the paper's scheme, and the same
- * combination of what the attacker holds fails against the scheme of core/crypto.
- */
+/** The attacks of docs/paper-scheme.md. Each succeeds against the paper's scheme and fails against core/crypto. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
@@ -127,7 +124,7 @@ const isUseless = (key: IdentityKey) => {
   expect(keyOf(engine, decapsulationOf(engine, key, target.header), encodeSourceContext(target.sourceContext))).not.toEqual(target.key);
 };
 
-test('the mended scheme runs: direct and re-encrypted', () => {
+test('the paper’s scheme with its misprints fixed decrypts directly and after re-encryption', () => {
   const [owner, receiver] = [paperKeyGen(engine, secret, victim, random), keyOfPaper('receiver')];
   expect(opens(owner)).toBe(true);
   expect(opens(receiver)).toBe(false);
@@ -170,7 +167,7 @@ describe('1. one full key opens every identity', () => {
     expect(opens(forgeKey(recovered, victim, randomScalar(random)))).toBe(true);
   });
 
-  test('against ours: the exponent of A1 is not known, so a key is no equation, and its multiples are no keys', () => {
+  test('against ours: the exponent of A1 is secret, and multiples of a key are not keys', () => {
     const mallory = net.keyOf(other.sourceContext.ownerIdentity);
     isUseless(mallory);
     isUseless({ ...mallory, a1: engine.multiplyG2(mallory.a1, divideScalars(scalarOf(2), scalarOf(1))) });
@@ -202,7 +199,7 @@ describe('2. three decryption keys open every identity', () => {
   });
 });
 
-/** Whether these pieces serve the target's header to a receiver who knows X and the context of the mask. */
+/** Whether these key parts re-encrypt the target's header for a receiver who knows X and the mask's context. */
 const serves = (key: Pick<ReEncryptionKey, 'k1' | 'k2'>, mask: G2Element) => {
   const point = identityPoint(engine, parameters, scalarOf(1));
   const fits = reEncryptionKeyFits(engine, parameters, point, key.k1, mask, commitmentOf(engine, key.k2));
@@ -355,7 +352,7 @@ describe('5. a grant u to d and one d to e give one u to e', () => {
     expect(opens(last, paperReEncrypt(engine, composed, ciphertext))).toBe(true);
   });
 
-  test('against ours: what is received is not granted on, and the keys do not compose', () => {
+  test('against ours: a receiver cannot pass on a grant, and the keys do not compose', () => {
     const received = contextOf(target, 1n);
     expect(() => encodeGrantContext({ ...contextOf(target, 2n), ownerIdentity: received.receiverIdentity })).toThrow(
       'name its dataset and its offer',

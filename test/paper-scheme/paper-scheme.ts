@@ -1,16 +1,14 @@
 /**
- * The construction of Feng et al., sections 6.2 to 6.9, with its misprints mended so that it runs. It has
- * no security (docs/paper-scheme.md): it is here to be attacked, and nothing of the product reaches it.
- *
- * The paper's one symmetric pairing is split into e : G1 x G2 -> GT, hence twins: A3 = g^t beside
- * A2 = h^t, E_i beside D_i, rk3 beside rk2. Identities are scalars already.
+ * The scheme of Feng et al., sections 6.2 to 6.9, with its misprints fixed. It is insecure and exists only for the attack tests
+ * (docs/paper-scheme.md). Identities are given as scalars.
+ * The paper's symmetric pairing becomes e : G1 x G2 -> GT, so some values exist in both groups: A3 and A2, E_i and D_i, rk3 and rk2.
  */
 import type { Random } from '../../core/base/ports.ts';
 import type { G1Element, G2Element, GtElement, PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar } from '../../core/crypto/scalar.ts';
 import type { MasterSecret } from '../../core/crypto/scheme-algebra.ts';
 
-/** The part of a key that decrypts. A1 is a scalar that its holder knows: that is the fault. */
+/** The part of a key that decrypts. The scheme's flaw is that the holder knows A1 as a scalar. */
 export interface DecryptionKey {
   readonly a1: Scalar;
   readonly a2: G2Element;
@@ -52,7 +50,7 @@ export function combineG2(engine: PairingEngine, points: readonly G2Element[], c
 /** a + b * I. */
 const exponentOf = (secret: MasterSecret, identity: Scalar) => addScalars(secret.a, multiplyScalars(secret.b, identity));
 
-/** Equation 1, with y where B2 prints x. */
+/** Equation 1. The paper misprints y as x in B2. */
 export function paperKeyGen(engine: PairingEngine, secret: MasterSecret, identity: Scalar, random: Random): FullKey {
   const [t, x, y, z] = [randomScalar(random), randomScalar(random), randomScalar(random), randomScalar(random)];
   const over = (numerator: Scalar) => divideScalars(numerator, exponentOf(secret, identity));
@@ -89,7 +87,7 @@ export function paperDecrypt(engine: PairingEngine, key: DecryptionKey, cipherte
   return engine.divideGt(engine.multiplyGt(ciphertext.c1, opened), engine.powerGt(ciphertext.c4, key.a1));
 }
 
-/** Equation 8, with the receiver's identity, and rk3 for the term of C3 that rk2 leaves. */
+/** Equation 8, with the receiver's identity. rk3 cancels the remaining term of C3. */
 export function paperReKeyGen(engine: PairingEngine, key: FullKey, receiver: Scalar, random: Random): PaperReEncryptionKey {
   const [k1, k2] = [randomScalar(random), randomScalar(random)];
   const coefficients = [1n as Scalar, receiver, addScalars(k1, multiplyScalars(k2, receiver))];

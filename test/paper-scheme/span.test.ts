@@ -1,9 +1,8 @@
 /**
- * Generic attackers against the repaired scheme: they see group elements as black boxes, so all they can
- * compute in GT are products of pairings and of elements of GT, to known powers. Such a product equals
- * the target for every choice of the secrets only if the target's exponent is in the span of the known
- * exponents. Exponents are drawn at random many times over; a target outside of the span of these rows
- * is out of reach, up to a chance of about 2^-240. (Hashes are random and independent here.)
+ * Tests our scheme against generic-group attackers, who can only combine pairings and known elements of GT. They reach a target only if
+ * its exponent is in the span of the known exponents.
+ * The test checks this on many random samples, with an error probability of about 2^-240. Hashes are modelled as independent random
+ * values.
  */
 import { expect, test } from 'vitest';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar, toScalar } from '../../core/crypto/scalar.ts';
@@ -64,7 +63,10 @@ function network() {
     world.gt.push(add(m, times(c, r)));
     return { m, r };
   };
-  /** 2 of 3: publishes K1, W and R, and gives the attacker `shares` shares, `fragments` fragments of `source`, and the mask if it can open R. */
+  /**
+   * A 2-of-3 grant that publishes K1, W and R. The attacker gets `shares` shares and `fragments` fragments of `source`. It also gets
+   * the mask if it can open R.
+   */
   const grant = (
     owner: { a1: Scalar; a2: Scalar },
     source: { r: Scalar },
@@ -88,7 +90,7 @@ const reach = (play: (net: Network) => Scalar) =>
     return net.world;
   });
 
-test('the method sees what is in reach: a key, a full delivery, and old shares on a new header', () => {
+test('the method detects reachable targets: a key, a full delivery, and old shares on a new header', () => {
   expect(
     reach(({ key, leak, header }) => {
       const { m } = header('victim');

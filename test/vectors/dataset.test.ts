@@ -1,4 +1,4 @@
-/** The known answers of dataset.json, by the product and, for the sample's root, by the plain twin. */
+/** Checks core against the known answers in dataset.json. plain-commitment.ts also computes the sample's root. */
 import { fileURLToPath } from 'node:url';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

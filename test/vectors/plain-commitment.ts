@@ -1,7 +1,4 @@
-/**
- * The commitment of docs/formats.md once more, as slowly and plainly as it reads there: poseidon-lite, whole arrays, perfect trees written out,
- * node:crypto for the hashes. The product's commitment is compared with it.
- */
+/** A slow, literal implementation of the commitment in docs/version-1.md, on poseidon-lite and node:crypto. Tests compare core with it. */
 import { createHash, createHmac } from 'node:crypto';
 import * as poseidon from 'poseidon-lite';
 

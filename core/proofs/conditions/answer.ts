@@ -1,4 +1,4 @@
-/** Which columns of a dataset answer a requirement: in words for the buyer, and as the hash that the proof shows. */
+/** An answer lists the columns that meet a requirement. The buyer reads it as JSON, and the proof contains its hash. */
 import { z } from 'zod';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type Description, describe, descriptionHash } from '../../dataset/table/commitment.ts';
@@ -28,7 +28,7 @@ const shape = z.object({
 /** One column for each used slot, in order. */
 export type Answer = z.infer<typeof shape>;
 
-/** What an unused slot answers. */
+/** The description that fills unused slots. */
 export const unusedDescription: Description = { kind: 0n, quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n, heading: 0n };
 
 /** The answer that names these columns of a table. */
@@ -54,7 +54,7 @@ export function answerHash({ slots }: Requirement, { columns }: Answer, hash: Fi
   );
 }
 
-/** The answer behind published words, or null if they do not say what was proved. */
+/** Parses a published answer. Returns null if it is malformed or does not match the proved hash. */
 export function readPublishedAnswer(words: string, requirement: Requirement, proved: bigint, hash: FieldHash): Answer | null {
   try {
     const read = shape.safeParse(JSON.parse(words));

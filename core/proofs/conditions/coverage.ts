@@ -1,4 +1,4 @@
-/** Which conditions the proofs show before payment, and which the buyer's program checks after delivery (docs/data-and-proofs.md, "Why it is sound"). */
+/** Splits conditions into those proved before payment and those checked after delivery (docs/data-and-proofs.md, "Why it is sound"). */
 import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
 const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];

@@ -1,4 +1,4 @@
-/** A requirement as contracts and circuits know it: slots of integers, and their hash h (docs/data-and-proofs.md, "The requirement"). */
+/** Encodes a requirement for contracts and circuits: slots of integers, and their hash h (docs/data-and-proofs.md, "The requirement"). */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
 import { KINDS, TAG_REQUIREMENT } from '../../dataset/table/constants.ts';
@@ -16,7 +16,7 @@ export interface EncodedClaim {
   readonly bound: bigint;
 }
 
-/** What is asked of one column. Kind 0 where the slot is unused. */
+/** The conditions for one column. An unused slot has kind 0. */
 export interface EncodedSlot {
   readonly kind: number;
   readonly quantity: bigint;
@@ -24,14 +24,14 @@ export interface EncodedSlot {
 }
 
 const BOUND_END = 1n << 127n;
-/** Rounding moves a bound by a thousandth of it at most. */
+/** Rounding may change a bound by at most 0.1%. */
 const PARTS = 1000n;
 const unusedClaim: EncodedClaim = { fact: 0, most: false, bound: 0n };
 const decimalPattern = /^(-?)(\d+)(?:\.(\d+))?$/;
 /** A time without a zone is in UTC, on every machine. */
 const timePattern = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d:\d\d)?)?$/;
 
-/** Why a requirement in words has no encoding. */
+/** Thrown if the bound of a claim cannot be encoded. */
 export class UnusableClaim extends Error {
   override name = 'UnusableClaim';
   readonly claim: Claim;
@@ -69,7 +69,7 @@ function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
   return { fact, most, bound };
 }
 
-/** Null if the text is no bound, or if it is too small for steps of 10^-18 SI units. */
+/** Returns null if the text is not a valid bound, or is too small for steps of 10^-18 SI units. */
 function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, text: string, most: boolean): bigint | null {
   if (name === 'mostFrequent') return textNumber(text.normalize('NFC').trim());
   if (name === 'earliest' || name === 'latest') {
@@ -91,7 +91,7 @@ function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, tex
   return moved * moved > numerator * numerator ? null : bound;
 }
 
-/** h: what contract and proofs know a requirement by. */
+/** h: identifies a requirement in contracts and proofs. */
 export function requirementHash(slots: readonly EncodedSlot[], hash: FieldHash): bigint {
   return hash.hash([TAG_REQUIREMENT, ...slots.map((slot) => slotHash(slot, hash))]);
 }
@@ -101,7 +101,7 @@ function slotHash({ kind, quantity, claims }: EncodedSlot, hash: FieldHash): big
   return hash.hash([BigInt(kind), quantity, codes, ...claims.map(({ bound }) => toField(bound))]);
 }
 
-/** The requirement behind published words, or null if they are none or do not say what the contract holds. */
+/** Parses a published requirement. Returns null if it is malformed or does not match the contract's hash. */
 export function readPublishedRequirement(words: string, stored: bigint, hash: FieldHash): Requirement | null {
   try {
     const read = parseRequirement(JSON.parse(words));

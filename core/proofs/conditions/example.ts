@@ -1,6 +1,6 @@
 /**
- * Columns that a buyer invents to show that data can meet a requirement. They need no cells: the circuit sees facts, summary and description only.
- * They are in the units that were asked for, in steps on which the bounds lie.
+ * Invents columns that meet a requirement, so a buyer can prove that it is satisfiable. They need no cells, because the circuit sees
+ * only facts, summary and description. They use the requested units, with enough decimals for the bounds.
  */
 import type { Random } from '../../base/ports.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
@@ -24,9 +24,9 @@ import { type EncodedSlot, encodeSlots, unitAsked } from './encoding.ts';
 import type { Requirement, RequirementSlot } from './words.ts';
 
 const MILLION = 1_000_000n;
-/** Rows that are tried besides those that the bounds name: percentages and long spans need more of them. */
+/** Row counts to try in addition to those in the bounds. Percentages and long spans need many rows. */
 const rowsTried = [1n, 2n, 3n, 10n, 100n, 1000n, MILLION, BigInt(ROWS_MAX)];
-/** The places of a number column's facts in ascending order of what they hold. */
+/** Indices of a number column's facts, ordered from the smallest value to the largest. */
 const ascending = [6, 8, 9, 10, 11, 12, 13, 7];
 
 /** Bounds of one fact; null where there is none. */
@@ -35,7 +35,7 @@ interface Range {
   readonly most: bigint | null;
 }
 type Ranges = (place: number) => Range;
-/** Facts, and what the summary says beside them. */
+/** The facts, and the additional fields of the summary. */
 type Invented = Pick<ColumnCommitment, 'facts'> & Pick<Summary, 'sum' | 'spread'>;
 interface Asked {
   readonly slot: RequirementSlot;
@@ -58,7 +58,7 @@ export function exampleFor(requirement: Requirement, random: Random, hash: Field
   return null;
 }
 
-/** Numbers of rows to try, from the fewest. */
+/** Row counts to try, in ascending order. */
 function rowsOf(asked: readonly Asked[]): readonly bigint[] {
   const named = asked.flatMap(({ ranges }) => {
     const [values, empty] = [ranges(0), ranges(1)];
@@ -79,7 +79,7 @@ function inventColumn({ slot, encoded, ranges }: Asked, rows: bigint, random: Ra
   return null;
 }
 
-/** Units and decimals that a column can have: first those that were asked for. */
+/** Candidate units and decimals for a column, the requested ones first. */
 function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
   const { kind } = slot;
   const [least, greatest] = decimalsOf[kind];
@@ -90,7 +90,7 @@ function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
     .filter(({ denominator }) => denominator < DENOMINATOR_END);
 }
 
-/** Bounds as integers of a column. Those of counts and texts are as they were. */
+/** Converts bounds to the column's integer steps. Bounds on counts and texts are unchanged. */
 function inSteps(ranges: Ranges, { numerator, denominator, shift }: Conversion): Ranges {
   return (place) => {
     const { least, most } = ranges(place);
@@ -133,10 +133,10 @@ const greatest = (first: bigint, ...others: readonly (bigint | null)[]): bigint 
   others.reduce<bigint>((found, value) => (value === null ? found : greater(found, value)), first);
 const lowest = (first: bigint, ...others: readonly (bigint | null)[]): bigint =>
   others.reduce<bigint>((found, value) => (value === null ? found : lesser(found, value)), first);
-/** The integer between two others that is closest to a value. */
+/** Clamps `value` to the range. */
 const closest = (value: bigint, least: bigint, most: bigint): bigint => greater(least, lesser(value, most));
 
-/** Values and empty cells, as few empty ones as the bounds allow. */
+/** Chooses the numbers of values and empty cells, with as few empty cells as possible. */
 function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   const { least: share } = ranges(2);
   const { most: valuesMost } = ranges(0);
@@ -157,7 +157,7 @@ function counts(ranges: Ranges, rows: bigint): bigint[] | null {
 function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const count = facts[0] as bigint;
   const ends = ascending.map(ranges);
-  // Each number is at least what those before it must be, and at most what those after it may be.
+  // The facts ascend, so each inherits the lower bounds of earlier ones and the upper bounds of later ones.
   const low = ends.map((_, index) => greatest(1n - INTEGER_END, ...ends.slice(0, index + 1).map(({ least }) => least)));
   const high = ends.map((_, index) => lowest(INTEGER_END - 1n, ...ends.slice(index).map(({ most }) => most)));
   if (low.some((least, index) => least > (high[index] as bigint))) return null;
@@ -165,7 +165,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
     [bigint, bigint],
     [bigint, bigint],
   ];
-  // One reading is the least and one the greatest; all others may lie at one end.
+  // One reading is the minimum and one the maximum. The mean is extreme when all others equal one of these.
   const meanLeast = greatest(ceilDivide(lowLast + (count - 1n) * lowFirst, count), ranges(14).least, ranges(15).least);
   const meanMost = lowest(floorDivide(highFirst + (count - 1n) * highLast, count), ranges(14).most, ranges(15).most);
   if (meanLeast > meanMost) return null;
@@ -182,7 +182,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   return { facts, sum: count * (mean - first), spread: last - first };
 }
 
-/** The shortest time that the bounds allow, in equal gaps if they allow it. */
+/** Chooses the shortest span that the bounds allow, with equal gaps if possible. */
 function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   const gaps = (facts[0] as bigint) - 1n;
   const [earliest, latest, gap] = [ranges(6), ranges(7), ranges(8)];

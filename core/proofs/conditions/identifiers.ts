@@ -1,4 +1,4 @@
-/** Ids of requests and offers of version 2: the same words that the market hashes with abi.encode. */
+/** Computes request and offer ids exactly as TradeMarket does. */
 import { type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
 import { hashWords, word } from '../identifiers.ts';

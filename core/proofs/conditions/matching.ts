@@ -7,7 +7,7 @@ import type { Requirement } from './words.ts';
 /** A column with its facts. */
 export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 
-/** The best first. `other-names` and `no-unit` meet every condition, if the owner confirms what the columns measure. */
+/** Ordered from best to worst. `other-names` and `no-unit` meet every condition if the owner confirms what the columns measure. */
 const verdicts = ['meets', 'other-names', 'no-unit', 'fails', 'no-column'] as const;
 
 export interface Match {
@@ -29,7 +29,7 @@ export function tryColumns(
   );
 }
 
-/** A column with the title that was asked for always answers its slot. The other slots share the remaining columns. */
+/** A column with the requested title always fills its slot. The other slots share the remaining columns. */
 export function matchOf(requirement: Requirement, columns: readonly KnownColumn[]): Match {
   const named = columnsAsked(requirement, columns);
   const table = requirement.slots.map((slot, index) =>

@@ -22,7 +22,7 @@ export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
   return columns;
 }
 
-/** Columns answer by their titles. Where both sides have only one column of a kind, its title does not matter. */
+/** Matches columns by title. The title is ignored if requirement and sample each have only one column of that kind. */
 export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
   const named = columnsAsked(requirement, columns);
   const positions = requirement.slots.map((slot, index) => {

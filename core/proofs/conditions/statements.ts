@@ -1,4 +1,4 @@
-/** What the two circuits are given (docs/data-and-proofs.md, "The statements"). Names are those of the circuits' signals. */
+/** Builds the inputs of the two circuits (docs/data-and-proofs.md, "The statements"). Field names match the circuits' signals. */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
 import {

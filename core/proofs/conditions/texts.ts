@@ -1,9 +1,9 @@
-/** Texts that were asked for. Proofs know them by a number of 63 bits, which another text may share. */
+/** Detects hash collisions with a requested text. Proofs identify a text by a 63-bit hash, called its number. */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { Requirement } from './words.ts';
 
-/** A text as its number sees it. UTF-8 writes half a surrogate pair as U+FFFD, so these two are the same text. */
+/** Normalizes a text in the same way as its hash does. UTF-8 encodes a lone surrogate as U+FFFD, so the two are equal. */
 const folded = (text: string): string =>
   text
     .toWellFormed()
@@ -11,7 +11,7 @@ const folded = (text: string): string =>
     .trim()
     .replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
 
-/** The texts that columns had to hold mostly, folded, with the columns that answer. */
+/** Returns the normalized text of each `mostFrequent` condition, with the position of its column. */
 export function textsAsked({ slots }: Requirement, positions: readonly number[]): { readonly asked: string; readonly position: number }[] {
   return slots.flatMap(({ kind, claims }, slot) => {
     const claim = kind === 'text' ? claims.find(({ fact }) => fact === 'mostFrequent') : undefined;
@@ -22,7 +22,7 @@ export function textsAsked({ slots }: Requirement, positions: readonly number[])
   });
 }
 
-/** Whether a column that had to hold a text mostly holds another one with the same number. */
+/** Whether a column contains a text that differs from the requested one but has the same number. */
 export async function hasTextOfSameNumber(table: Table, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
   for (const { asked, position } of textsAsked(requirement, positions)) {
     const number = textNumber(asked);

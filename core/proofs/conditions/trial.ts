@@ -1,4 +1,4 @@
-/** Tries a requirement on a dataset before anything is proved: which claims hold, and what the data has instead. */
+/** Checks a dataset against a requirement without making a proof. Reports which claims hold, and the actual values. */
 import type { ColumnCommitment } from '../../dataset/table/commitment.ts';
 import { SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { decimalText, FIRST_MEASURE } from '../../dataset/table/facts.ts';
@@ -8,15 +8,15 @@ import { unitInSi } from '../../dataset/table/units.ts';
 import { encodeSlots, unitAsked } from './encoding.ts';
 import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
-/** A claim about one column, and what the column has. */
+/** A claim about one column, and the column's actual value. */
 export interface TriedClaim {
   readonly claim: Claim;
   readonly holds: boolean;
-  /** In the unit of the claim; null for a text, of which only a number is known. */
+  /** In the unit of the claim. Null for a text, because only its hash is known. */
   readonly found: string | null;
 }
 
-/** What a slot asks, and how its column does. */
+/** The result of checking one column against its slot. */
 export interface TriedSlot {
   readonly slot: RequirementSlot;
   /** Null if no column answers it. */
@@ -26,13 +26,13 @@ export interface TriedSlot {
   readonly claims: readonly TriedClaim[];
 }
 
-/** The column that answers each slot: the one with the title that was asked for. Null where there is none. */
+/** Finds the column with the requested title for each slot, or null if there is none. */
 export function columnsAsked({ slots }: Requirement, columns: readonly Column[]): readonly (number | null)[] {
   const taken = new Set<number>();
   return slots.map(({ asks, kind }) => {
     const found = columns.findIndex((column, position) => column.kind === kind && !taken.has(position) && isSameTitle(column.title, asks));
     if (found === -1 && kind !== 'time') return null;
-    // A table has one time column, whatever it is called.
+    // A table has one time column, so its title does not matter.
     const position = found === -1 ? columns.findIndex((column) => column.kind === 'time') : found;
     if (position === -1 || taken.has(position)) return null;
     taken.add(position);
@@ -45,10 +45,8 @@ function isSameTitle(title: string, asked: string): boolean {
   return plain(title) === plain(asked);
 }
 
-/** What a trial needs to know of a column. */
 export type TriedColumn = Pick<ColumnCommitment, 'description' | 'facts'>;
 
-/** Tries every claim. */
 export function tryRequirement(
   requirement: Requirement,
   dataset: { readonly columns: readonly TriedColumn[] },
@@ -98,7 +96,7 @@ function foundText(
     const time = new Date(Number(scaled / denominator / powerOfTen(SI_DECIMALS - 3)));
     return Number.isNaN(time.getTime()) ? String(held) : time.toISOString();
   }
-  // (x * numerator + shift) / denominator are steps of 10^-18 SI units; the slot's own unit is a times that, and b.
+  // `scaled / denominator` is in steps of 10^-18 SI units. Convert it to the slot's unit: (SI value - offset) / factor.
   const { factor, offset } = unitInSi(unitAsked(slot));
   const steps = powerOfTen(SI_DECIMALS);
   const numerator = (scaled * offset[1] - offset[0] * steps * denominator) * factor[1] * powerOfTen(SHOWN_DECIMALS);

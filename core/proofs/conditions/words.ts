@@ -1,6 +1,6 @@
 /**
- * What a buyer asks of the data, in words (docs/data-and-proofs.md, "The requirement"). The words are published beside the hash that contracts and
- * proofs know; whoever reads them computes that hash again.
+ * The readable JSON form of a requirement, called its words (docs/data-and-proofs.md, "The requirement"). The words are published with
+ * the requirement's hash. Every reader must recompute that hash.
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
@@ -14,9 +14,9 @@ export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
 
-/** The shape of a requirement; `text` is that of texts of at most so many characters. */
+/** The schema of a requirement. `text` creates the schema of a string with a maximum length. */
 export function requirementWords(text: (lengthMax: number) => z.ZodString) {
-  /** A number, a time or a text, by the fact that it bounds. */
+  /** A number, a time or a text, depending on the fact. */
   const bound = text(1024).min(1);
   const claimOf = (kind: ColumnKind) => {
     const fact = z.literal(factNames(kind) as [string, ...string[]]);
@@ -60,12 +60,12 @@ const shape = requirementWords((lengthMax) => z.string().max(lengthMax));
 
 /** A requirement in words. */
 export type Requirement = z.infer<typeof shape>;
-/** What it asks of one column. */
+/** The conditions for one column. */
 export type RequirementSlot = Requirement['slots'][number];
 /** "Fact f is at least b", or "at most b". */
 export type Claim = RequirementSlot['claims'][number];
 
-/** A requirement that somebody wrote, or the first thing that is wrong with it. */
+/** Validates a requirement. Returns it, or its first problem. */
 export function parseRequirement(value: unknown): { readonly requirement: Requirement } | { readonly problem: string } {
   const read = shape.safeParse(value);
   if (read.success) return { requirement: read.data };

@@ -1,7 +1,6 @@
 /**
  * Signed entries of the catalogue (docs/catalogue-and-terms.md).
- *
- * Invariant: of the entries for one dataset, the one with the highest serial counts. Taking back is an entry too, so no older one can return.
+ * Invariant: a dataset's entry with the highest serial wins. A removal is also an entry, so an older listing cannot be replayed.
  */
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
@@ -13,7 +12,7 @@ import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
-/** Entries that a proxy keeps and a reader takes from it, with those that were taken back. */
+/** Maximum number of entries that a proxy stores or a reader accepts from it, including removals. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 
@@ -26,7 +25,7 @@ export const entrySchema = z.strictObject({
   datasetId: hexOfLength(32),
   owner: hexOfLength(20),
   serial: z.int().min(1),
-  /** A listing as JSON. The empty text takes the entry back. */
+  /** A listing as JSON. An empty string removes the listing. */
   words: z.string().refine((words) => words === '' || listingIn(words) !== null),
   signature: hexOfLength(65),
 });
@@ -46,7 +45,7 @@ export interface CataloguePlace {
   readonly dataRecords: Hex;
 }
 
-/** Null if the words are no listing. */
+/** Returns null if `words` is not a valid listing. */
 export function listingIn(words: string): Listing | null {
   if (!words.isWellFormed() || utf8(words).length > LISTING_BYTES_MAX) return null;
   try {
@@ -93,7 +92,7 @@ export function entryName({ owner, datasetId }: Pick<Entry, 'owner' | 'datasetId
   return `${owner} ${datasetId}`;
 }
 
-/** The entry that counts under each name. */
+/** The newest entry for each name. */
 export function newestEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
   const oldestFirst = entries.toSorted((left, right) => left.serial - right.serial || right.words.length - left.words.length);
   return new Map(oldestFirst.map((entry) => [entryName(entry), entry]));

@@ -1,4 +1,4 @@
-/** Whether a header belongs to the record of a dataset on the chain. Proxies, buyers and the judge ask the same. */
+/** Checks a header against a dataset's record on the chain. Proxies, buyers and the judge share this check. */
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -17,7 +17,10 @@ export interface RecordPlace {
   readonly dataRecords: Hex;
 }
 
-/** A header that was read, or what is wrong: with whoever gave it (`other`), or with what the owner recorded (`misleading`). */
+/**
+ * A decoded header, or a fault. `other` means that the sender supplied a wrong header. `misleading` means that the owner recorded a
+ * wrong one.
+ */
 export type HeaderReading =
   | { readonly kind: 'recorded'; readonly header: Header; readonly context: SourceContext }
   | { readonly kind: 'other' | 'misleading'; readonly reason: Sentence };
@@ -61,5 +64,5 @@ export function readHeader(
     BigInt(ciphertextLength(Number(plaintextLength), chunkSize)) === record.ciphertextSize;
   return fits
     ? { kind: 'recorded', header, context }
-    : { kind: 'misleading', reason: say`the recorded ciphertext has not the length that it says` };
+    : { kind: 'misleading', reason: say`it does not match the recorded length of the encrypted file` };
 }

@@ -1,10 +1,10 @@
-/** What the catalogue says of a dataset. It holds no reading, and no figure that is computed from the values. */
+/** A dataset's description in the catalogue. It contains no readings and no figures computed from their values. */
 import { z } from 'zod';
 import { COLUMNS_MAX, KINDS } from '../../dataset/table/constants.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../proofs/conditions/words.ts';
 
-/** `text` is the shape of texts of at most so many characters. */
+/** `text` creates the schema of a string with a maximum length. */
 export function listingWords(text: (lengthMax: number) => z.ZodString) {
   return z.strictObject({
     title: text(TITLE_LENGTH_MAX).trim().min(1),
@@ -12,7 +12,7 @@ export function listingWords(text: (lengthMax: number) => z.ZodString) {
       .array(z.strictObject({ kind: z.enum(KINDS), title: text(300), unit: text(100) }))
       .min(1)
       .max(COLUMNS_MAX),
-    /** Columns for which the entry has no room. */
+    /** Number of columns that did not fit in the entry. */
     moreColumns: z.int().min(0).max(COLUMNS_MAX),
     ...extentShape.shape,
     keywords: z.array(text(KEYWORD_LENGTH_MAX).min(1)).max(KEYWORDS_MAX),

@@ -11,7 +11,6 @@ export type SaleState = (typeof saleStates)[number];
 export const marketOutcomes = ['paid', 'at-fault', 'no-verdict', 'unsold'] as const satisfies readonly SaleState[];
 export type MarketOutcome = (typeof marketOutcomes)[number];
 
-/** What a buyer asks besides the requirement. */
 export interface RequestTerms {
   readonly price: bigint;
   /** The last second for offers, and for buying one. */
@@ -37,22 +36,22 @@ export interface TradeOffer {
   readonly state: SaleState;
   readonly owner: Hex;
   readonly buyer: Hex;
-  /** Last second of the state; once it ended, the second of its end. */
+  /** The last second of the current state. For an ended offer, the time when it ended. */
   readonly dueAt: bigint;
   readonly requestId: Hex;
   readonly datasetId: Hex;
 }
 
-/** What an owner published with an offer. */
+/** The data that an owner published with an offer. */
 export interface OfferWords {
   readonly grantHash: Hex;
-  /** Hash of the words. */
+  /** The proved hash of the offered columns. */
   readonly answer: bigint;
-  /** The answer in words; the reader compares them with the hash. */
+  /** The columns, terms of use and extent as JSON. The reader must check the columns against `answer`. */
   readonly words: string;
 }
 
-/** What a dataset's offers mean for its next ones. */
+/** The state of a dataset's offers, for enforcing exclusive sales. */
 export interface DatasetUse {
   readonly running: number;
   readonly sold: boolean;
@@ -62,38 +61,37 @@ export interface DatasetUse {
 /** Reads of the final chain. Null means "not there". @throws AppError `CHAIN_UNREACHABLE` */
 export interface TradeReader {
   request(requestId: Hex): Promise<TradeRequest | null>;
-  /** The requirement in its buyer's words, which may be none: whoever reads them compares them with the hash. */
+  /** The requirement as the buyer published it. It may be invalid, so the caller must check it against the hash. */
   requestWords(requestId: Hex): Promise<string>;
   /** Oldest first. */
   requestIds(filter?: { readonly buyer?: Hex }): Promise<Hex[]>;
   offer(offerId: bigint): Promise<TradeOffer | null>;
-  /** Of the latest time that it was offered. */
+  /** Returns the latest version if the offer was made more than once. */
   offerWords(offerId: bigint): Promise<OfferWords>;
   /** Oldest first. */
   offerIds(filter: { readonly requestId?: Hex; readonly owner?: Hex }): Promise<bigint[]>;
   /** Offers that were bought and have not ended, oldest first. */
   soldOffers(): Promise<TradeOffer[]>;
   usageOf(datasetId: Hex): Promise<DatasetUse>;
-  /** Whether every reading of the column with this summary was shown. */
+  /** Whether every reading of the column with this summary is proved. */
   isProved(summary: bigint): Promise<boolean>;
   /** The running state of this prover's readings proofs. */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
-  /** What the market holds for an account. */
   balanceOf(account: Hex): Promise<bigint>;
-  /** The time of the newest final block. It stands still while nobody sends anything. */
+  /** The time of the newest final block. It does not advance while the chain is idle. */
   blockSeconds(): Promise<bigint>;
-  /** Unix seconds by which a transaction sent now would be judged: the newest block's, or this machine's where the chain has been idle. */
+  /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
   timeSeconds(): Promise<bigint>;
   /** Every event that concerns the offer, its request or its dataset, in order. */
   timeline(offer: Pick<TradeOffer, 'offerId' | 'requestId' | 'datasetId'>): Promise<TimelineEntry[]>;
 }
 
-/** What the owner puts in until the offer has ended. */
+/** The amount that the owner locks until the offer ends. */
 export function depositOf({ price }: Pick<RequestTerms, 'price'>): bigint {
   return price / 10n;
 }
 
-/** Proxies keep what a buyer needs for so long after the owner was paid. */
+/** How long proxies keep the buyer's data after the owner was paid. */
 export const KEPT_SECONDS = 30n * 24n * 3600n;
 
 /** Whether the buyer of an offer gets key, fragments and openings. */

@@ -1,7 +1,7 @@
 /**
- * All markets of a network, read as one (docs/storage-nodes.md). Other proxies mean another market, and a request stays where it was published.
- *
- * Invariant: ids of requests and offers derive from their market's address, so at most one market knows an id.
+ * Reads all markets of a network as one (docs/storage-nodes.md). A change of proxies creates a new market, and existing requests stay
+ * on theirs.
+ * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -9,11 +9,11 @@ import { noContract } from '../chain.ts';
 import type { TradeMarket } from '../network-file.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 
-/** Lists, balances and uses span all markets. Proofs of readings are those of the newest. */
+/** Lists, balances and dataset usage cover all markets. Proofs of readings come from the newest market only. */
 export interface Markets extends TradeReader {
   /** Oldest first. */
   markets(): readonly TradeMarket[];
-  /** One market alone. */
+  /** Returns a reader of a single market. */
   at(address: Hex): TradeReader;
 }
 

@@ -1,4 +1,4 @@
-/** Bodies of version 2 between services and their clients, and the receipts that proxies sign for contracts (docs/trade.md). */
+/** HTTP bodies of version 2, and the receipts that proxies sign for the market (docs/trade.md). */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Signature, SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
@@ -46,7 +46,7 @@ export const saleGrantSchema = z.strictObject({
   shareBox: hexUpTo(512),
 });
 
-/** The proxy's word, for the contract, that it keeps header, file and share. */
+/** The proxy's signed promise to store header, file and share. The contract verifies it. */
 export const receiptSchema = z.object({ version, receipt: hexOfLength(65) });
 
 /** Proxy `POST /v2/fragments`, signed by the buyer. */
@@ -66,12 +66,12 @@ export const openingAnswerSchema = z.object({ version, box: hexUpTo(1024) });
 export const judgementRequestSchema = z.strictObject({
   version,
   offerId,
-  /** Whether the market is told, instead of a day after the sale. */
+  /** Whether to send the verdict to the market now. Otherwise the judge waits until a day after the sale. */
   decide: z.boolean(),
 });
 export const judgementAnswerSchema = z.object({
   version,
-  /** Null while it is being made. */
+  /** Null while the judge is still checking. */
   judgement: z
     .union([
       z.object({ ok: z.literal(true) }),
@@ -85,7 +85,7 @@ export type JudgementAnswer = z.infer<typeof judgementAnswerSchema>;
 export const comparisonRequestSchema = z.strictObject({ version, datasets: z.tuple([hexOfLength(32), hexOfLength(32)]) });
 export const comparisonAnswerSchema = z.object({
   version,
-  /** What core/dataset/table/compare.ts says; null while it is being made. */
+  /** The result of core/dataset/table/compare.ts. Null while the comparison is running. */
   comparison: z
     .object({
       isSameFile: z.boolean(),
@@ -97,7 +97,7 @@ export const comparisonAnswerSchema = z.object({
 });
 export type ComparisonAnswer = z.infer<typeof comparisonAnswerSchema>;
 
-/** Label of the box in which the PKG hands out what it opened of an offer's header. */
+/** Label of the box in which the PKG sends the decrypted element of a header. */
 export function openingLabel(offer: bigint): BoxLabel {
   return { purpose: 'opening', context: toBigEndian(offer, 32) };
 }
@@ -120,7 +120,7 @@ export function signReceipt({ privateKey }: ChainAccount, place: MarketPlace, of
   return new SigningKey(toHex(privateKey)).sign(receiptDigest(place, offer, grantHash)).serialized as Hex;
 }
 
-/** Whether `account` signed this receipt, in the one spelling that the market takes. */
+/** Whether `account` signed this receipt, in the canonical encoding that the market requires. */
 export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
   return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
 }
@@ -130,7 +130,7 @@ export function isDigestSignedBy(account: Hex, signature: Hex, digest: string): 
     const publicKey = SigningKey.recoverPublicKey(digest, signature);
     return computeAddress(publicKey).toLowerCase() === account && Signature.from(signature).serialized === signature;
   } catch {
-    return false; // ethers throws for a signature that no key can have made
+    return false; // ethers throws for a malformed signature
   }
 }
 
@@ -138,7 +138,7 @@ function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHas
   return TypedDataEncoder.hash(contractDomain(chainId, market, '2'), receiptTypes, { offerId: offer, grantHash });
 }
 
-/** What `buy` names, so that the buyer pays only for the offer that it read. */
+/** The hash passed to `buy`. The market refuses the payment if the offer no longer matches it. */
 export function describedHash(answer: bigint, words: string): Hex {
   return toHex(keccak_256(concatBytes(toBigEndian(answer, 32), utf8(words))));
 }

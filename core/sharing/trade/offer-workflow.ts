@@ -1,9 +1,7 @@
 /**
- * The owner's side of a trade of version 2: prove, grant, collect receipts, offer. Then the owner may be away: the buyer pays, or time gives the
- * deposit back.
- *
- * Invariants: the grant is made once and stored before a proxy sees it, so that a repeated step delivers the same grant; the offer goes to the
- * chain only with receipts of 2t-1 proxies for exactly that grant.
+ * The owner's side of a trade: prove, grant, collect receipts, offer. After that the owner may go offline.
+ * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant. The offer is sent only with receipts from
+ * 2t-1 proxies for that grant.
  */
 
 import { z } from 'zod';
@@ -48,7 +46,7 @@ const granted = proved.extend({
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
 });
 
-/** An offer of the owner; `state` says how far it has come. */
+/** An owner's offer in each state of its workflow. */
 export const saleWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('drafted') }),
   proved.extend({ state: z.literal('proved') }),
@@ -64,16 +62,14 @@ export function saleDocument(offerId: string): string {
   return `sale-${offerId}`;
 }
 
-/** What an offer needs besides the tools. */
 export interface SalePorts {
   readonly dataset: ReadyDataset;
   readonly request: TradeRequest;
-  /** Where the encrypted payload is. */
   readonly ciphertextPath: string;
   prove(work: SaleWork): Promise<{ readonly statement: ProvedStatement; readonly words: string }>;
-  /** Has every reading of the offer's columns proved on the chain, where the request asks for that. */
+  /** Proves every reading of the offered columns on the chain, if the request requires it. */
   proveReadings(work: SaleWork): Promise<void>;
-  /** Stores at the proxies the terms of use that these words name. */
+  /** Uploads the terms of use named in `words` to the proxies. */
   leaveTerms(words: string): Promise<void>;
 }
 
@@ -104,9 +100,9 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
         waitsFor: 'proxies',
         step: async (work) => {
           if (work.state !== 'granted') return undefined;
-          // A crash after the transaction, before this state was saved.
+          // The offer may already exist, if the program crashed right after the transaction.
           const running = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
-            // Proofs need no chain.
+            // Proofs can be computed offline.
             if (isAppError(error, 'CHAIN_UNREACHABLE')) await ports.proveReadings(work);
             throw error;
           });
@@ -171,7 +167,7 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   const sign = async (proxy: SaleProxy, position: number, signal: AbortSignal): Promise<Hex> => {
     const keep = () => proxy.keepGrant(offerId, { requestId, grant, context, shareBox: work.shareBoxes[position] as Hex }, signal);
     return keep().catch(async (error: unknown) => {
-      // A proxy that was away when the dataset was uploaded, or lost its disk.
+      // The proxy may have missed the upload or lost its disk.
       if (!isAppError(error) || (error.code !== 'PROXY_HEADER_UNKNOWN' && error.code !== 'PROXY_FILE_MISSING')) throw error;
       await leaveFiles(tools, ports, proxy, signal);
       return keep();
@@ -229,7 +225,7 @@ async function sendOffer(
   const deposit = depositOf(request);
   const offer = { requestId, datasetId, grantHash: hash, statement: contractStatement(statement), receipts, words };
   const call = { contract: 'tradeMarket', method: 'offer', arguments: [offer], value: held < deposit ? deposit - held : 0n } as const;
-  // After it was unsold, the same offer can be made again.
+  // An offer that ended unsold can be made again under the same id.
   await bring(
     async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open',
     () => outbox.performAgain(`offer-${work.offerId}`, account, call),

@@ -1,4 +1,4 @@
-/** What the workflows of version 2 ask of services, beside what version 1 asks. */
+/** The service ports that version 2 adds to service-ports.ts. */
 import type { Hex } from '../../base/bytes.ts';
 import type { SourceContext } from '../../crypto/context.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
@@ -9,7 +9,7 @@ import type { CataloguePage, Entry } from './catalogue.ts';
 
 /** One proxy of a market. */
 export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloadCiphertext' | 'putHeader' | 'getHeader'> {
-  /** Leaves a grant with this proxy's share; its receipt for the contract. The caller checks who signed it. */
+  /** Stores a grant and this proxy's share. Returns the receipt, whose signature the caller must check. */
   keepGrant(
     offerId: bigint,
     grant: { readonly requestId: Hex; readonly grant: Hex; readonly context: Hex; readonly shareBox: Hex },
@@ -19,15 +19,15 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
   saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment>;
 }
 
-/** The market's proxies 1..n in order, spoken to as the pseudonym of `keys`. */
+/** Clients of the market's proxies 1..n in order, acting as the pseudonym of `keys`. */
 export type SaleProxies = (keys: PseudonymKeys) => readonly SaleProxy[];
 
 export interface TradePkg extends PkgPort {
-  /** The data-encryption key behind the header of an offer that is sold; what the PKG gives is checked against the header. */
+  /** Returns the data-encryption key of a sold offer, after checking the PKG's answer against the header. */
   opening(keys: PseudonymKeys, offerId: bigint, header: Header, context: SourceContext): Promise<Uint8Array>;
 }
 
-/** One proxy as it keeps the catalogue and terms of use. The caller checks signatures and hashes. */
+/** A proxy's routes for the catalogue and terms of use. The caller checks signatures and hashes. */
 export interface CatalogueProxy {
   putEntry(entry: Entry): Promise<void>;
   cataloguePage(from: Hex): Promise<CataloguePage>;

@@ -1,8 +1,7 @@
 /**
- * The buyer's side of a trade of version 2: fetch the encrypted data, buy, open it, compare it with the chain, confirm.
- *
- * Invariants: before it pays, the buyer holds the ciphertext and the header that the chain names; it confirms only what it has on disk, decrypted
- * and recomputed. Data that differs is not confirmed: the judge decides then.
+ * The buyer's side of a trade: fetch the encrypted data, buy, decrypt, compare with the chain, confirm.
+ * Invariants: the buyer has the recorded ciphertext and header before paying. It confirms only data that is on disk and matches the
+ * chain. Otherwise the judge decides.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -33,17 +32,17 @@ const facts = z.strictObject({
   pseudonymIndex: z.int().min(0),
 });
 const fetched = facts.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
-/** `key` decrypts the data: sealed with everything else. */
+/** `key` decrypts the data. The whole document is sealed on disk. */
 const opened = fetched.extend({ key: hexOfLength(32) });
 
-/** A purchase of the buyer; `state` says how far it has come. */
+/** A buyer's purchase in each state of its workflow. */
 export const boughtWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('found') }),
   fetched.extend({ state: z.literal('fetched') }),
   fetched.extend({ state: z.literal('bought') }),
   opened.extend({ state: z.literal('opened') }),
   opened.extend({ state: z.literal('received') }),
-  /** What arrived is not what was recorded, or nothing can be opened: the judge decides. */
+  /** The data differs from the record or cannot be decrypted. The judge decides. */
   facts.extend({ state: z.literal('refused'), reason: z.string() }),
   facts.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
 ]);
@@ -54,16 +53,15 @@ export function boughtDocument(offerId: string): string {
   return `bought-${offerId}`;
 }
 
-/** What a purchase needs besides the tools. */
 export interface BoughtPorts {
   readonly ciphertextPath: string;
-  /** A damaged one is deleted. */
+  /** Can become false again, because a damaged file is deleted. */
   hasCiphertext(): boolean;
-  /** Decrypts and compares with the chain; null if all is as recorded, or else what is wrong. */
+  /** Decrypts the data and compares it with the chain. Returns the problem, or null if it matches. */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
-  /** Throws unless the buyer has agreed to the terms of use of the offer. Gives the `describedHash` of what it agreed to. */
+  /** Returns the offer's `describedHash`. Throws if the offer has changed or the buyer has not agreed to its terms of use. */
   requireAgreed(): Promise<Hex>;
-  /** What the user has decided: to buy, and to pay for what was received and checked. */
+  /** Whether the user has chosen to buy, and to confirm once the data is checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
 }
 
@@ -88,7 +86,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
     return outcome && { ...factsOf(work), state: 'ended', outcome, received };
   }
 
-  /** The end of a purchase that was not paid. Asked first in steps that may fail for ever, so that the price comes back in time all the same. */
+  /** Returns the final record if the offer ended unpaid. Steps that can keep failing call this first, so they never block a refund. */
   async function refunded(work: BoughtWork): Promise<BoughtWork | undefined> {
     const end = await ended(work, false);
     return end?.state === 'ended' && end.outcome === 'paid' ? undefined : end;
@@ -181,7 +179,7 @@ async function fetchFile(
       const given = { header: toHex(answer.value.header), context: toHex(answer.value.context) };
       const reading = readHeader(engine, place, record, given);
       if (reading.kind === 'misleading') throw misleading(reading.reason);
-      // A proxy that lies: the others may not.
+      // This proxy sent a wrong header. Try the next one.
       if (reading.kind === 'other') continue;
       await asked[answer.position]?.downloadCiphertext(file);
       return given;
@@ -233,7 +231,7 @@ export function offerChanged(cause?: unknown): AppError {
   );
 }
 
-/** The data-encryption key: with fragments of t proxies, or from the PKG if too few serve. */
+/** Recovers the data-encryption key from the fragments of t proxies. Falls back to the PKG. */
 async function openHeader(
   tools: TradeTools,
   work: Extract<BoughtWork, { state: 'bought' }>,
@@ -271,14 +269,14 @@ async function openWithFragments(
       grant: decodeGrant(engine, stored.grant),
       grantContext: decodeGrantContext(stored.context),
     }));
-    // What is not the grant that was offered, a proxy made up.
+    // Ignore a proxy whose grant differs from the offered one.
     if (parts === undefined || toHex(grantHash(engine, parts.grantContext, parts.grant)) !== offered) continue;
     if (parts.fragment.index === given.position + 1) fragments.push(parts.fragment);
     if (fragments.length < threshold) continue;
     const { grant, grantContext } = parts;
     const verdict = open(engine, parameters, key, { grant, grantContext, sourceContext, header, fragments, recorded });
     if (verdict.opened) return verdict.key;
-    // More fragments put right what a proxy got wrong; what the owner got wrong they cannot.
+    // More fragments can make up for a faulty proxy, but not for a faulty owner.
     if (verdict.party !== 'proxies') return null;
   }
   return null;

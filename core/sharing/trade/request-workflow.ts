@@ -1,4 +1,4 @@
-/** The life of a buyer's request: drafted, shown to be possible on invented columns, published. No money is locked. */
+/** The workflow of a buyer's request: draft it, prove with invented columns that data can meet it, publish it. No money is locked. */
 
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -19,12 +19,12 @@ const facts = z.strictObject({
   salt: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
   buyer: hexOfLength(20),
-  /** The requirement in its buyer's words. */
+  /** The requirement as JSON. */
   words: z.string(),
   terms: z.strictObject({ price: decimal, deadline: z.int().positive(), exclusiveUntil: z.int().min(0), everyReading: z.boolean() }),
 });
 
-/** A request of the buyer; `state` says how far it has come. */
+/** A buyer's request in each state of its workflow. */
 export const requestWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('drafted') }),
   facts.extend({ state: z.literal('proved'), statement: provedStatementSchema }),
@@ -38,7 +38,6 @@ export function requestDocument(requestId: string): string {
   return `request-${requestId.slice(2)}`;
 }
 
-/** The requirement of a request of this home. */
 export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requirement {
   const read = parseRequirement(JSON.parse(words));
   if ('problem' in read) throw new TypeError(read.problem);
@@ -55,13 +54,13 @@ export function draftRequest(
   const words = publishedWords(requirement);
   if (words === null)
     throw new AppError('REQUIREMENT_INVALID', {
-      what: 'The request has more words than the market takes.',
+      what: 'The text of the request is too long for the market.',
       consequence: 'Nothing was published.',
       remedy: 'Use shorter names, or fewer keywords.',
     });
   if (BigInt(terms.price) < 10n)
     throw new AppError('TERMS_INVALID', {
-      what: 'The price is too low: the owner puts in a tenth of it.',
+      what: 'The price is too low for a deposit, which is a tenth of the price.',
       consequence: 'Nothing was proved and nothing was published.',
       remedy: 'Offer more.',
     });

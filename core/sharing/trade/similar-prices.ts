@@ -1,4 +1,4 @@
-/** What buyers have paid for requests that ask for something similar. */
+/** Finds the prices that buyers paid for similar requests. */
 import { unitInSi } from '../../dataset/table/units.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 

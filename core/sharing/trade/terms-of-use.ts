@@ -1,4 +1,4 @@
-/** The hash that names terms of use, and what an offer states beside its proof (docs/catalogue-and-terms.md). */
+/** Hashes terms of use, and parses the unproved fields of an offer (docs/catalogue-and-terms.md). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -27,10 +27,10 @@ export function licenceOf(hash: Hex): Licence | null {
 }
 
 export const statedShape = z.object({ terms: hexOfLength(32).nullable().catch(null), extent: extentShape.nullable().catch(null) });
-/** What an owner states in the words of an offer. */
+/** The fields of an offer that the owner states without proof. */
 export type Stated = z.infer<typeof statedShape>;
 
-/** A member that is missing or malformed states nothing. */
+/** A missing or malformed field becomes null. */
 export function statedIn(words: string): Stated {
   const nothing = { terms: null, extent: null };
   try {

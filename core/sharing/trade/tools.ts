@@ -1,4 +1,4 @@
-/** What owners and buyers of version 2 both work with. */
+/** Dependencies and helpers shared by the owner's and the buyer's workflows. */
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
@@ -15,7 +15,6 @@ import { type MarketOutcome, marketOutcomes, type TradeReader } from './market.t
 import type { SaleProxies, TradePkg } from './ports.ts';
 import { turnOf } from './turn.ts';
 
-/** Where trade takes place. */
 export interface TradePlace {
   readonly chainId: bigint;
   readonly dataRecords: Hex;
@@ -28,7 +27,7 @@ export interface TradeTools {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
-  /** Reader, outbox and proxies are those of the place's market. */
+  /** `trade`, `outbox` and `proxies` all refer to `place.market`. */
   readonly trade: TradeReader;
   readonly outbox: Pick<Outbox, 'perform' | 'performAgain'>;
   readonly pkg: TradePkg;
@@ -44,8 +43,8 @@ export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId:
 }
 
 /**
- * How an offer has ended, or undefined while it runs. One whose time is over is settled first: the money goes where silence sends it.
- * @param account whoever pays for the transaction
+ * Returns an offer's outcome, or undefined while it is running. Settles an expired offer first.
+ * @param account pays for the transaction
  */
 export async function endOf(
   { trade, outbox, transfer }: TradeTools,
@@ -57,12 +56,12 @@ export async function endOf(
   if (offer.state !== 'open' && offer.state !== 'sold') return marketOutcomes.find((outcome) => outcome === offer.state);
   // Both sides can settle from the same second on.
   if (!turnOf('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
-  // The same offer can be made and run out again.
+  // The name includes `dueAt`, because the same offer can be made and expire again.
   const name = `end-${offerId}-${offer.dueAt}`;
   try {
     await outbox.perform(name, account, { contract: 'tradeMarket', method: 'settle', arguments: [offerId] }, transfer.signal);
   } catch (error) {
-    // Somebody else was first, or this machine's clock is ahead.
+    // Another account settled first, or this machine's clock is ahead.
     if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
   }
   const settled = (await trade.offer(offerId))?.state;

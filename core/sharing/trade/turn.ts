@@ -1,18 +1,17 @@
-/** Whose turn it is in a trade of version 2, what can be done next, and until when. Command line, services and window all ask here. */
+/** Determines who acts next in a trade, which actions are possible, and the deadline. The command line, services and window all use it. */
 import { isPast } from '../terms.ts';
 import type { MarketOutcome, SaleState } from './market.ts';
 
 export type TradeSide = 'owner' | 'buyer';
-/** What a side can do with an offer. */
 export type TradeAction = 'buy' | 'take-back' | 'receive' | 'settle';
 
-/** What an offer waits for, as one side sees it. */
+/** The next step of an offer, from one side's point of view. */
 export interface Turn {
   readonly waitsFor: TradeSide | 'judge' | 'nobody';
   readonly actions: readonly TradeAction[];
-  /** The last second for them; null once the offer has ended. */
+  /** The last second to act. Null once the offer has ended. */
   readonly until: bigint | null;
-  /** What silence brings; null once the offer has ended. */
+  /** The outcome if nobody acts. Null once the offer has ended. */
   readonly silence: MarketOutcome | null;
 }
 

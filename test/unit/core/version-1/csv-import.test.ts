@@ -85,7 +85,7 @@ describe('the import refuses', () => {
     ],
     ['a quote that is never closed', 'a,b\n1,2\n3,"4\n5,6\n', { columns: [value(0)] }, 'DATASET_CSV_MALFORMED', 3, /never closed/],
     ['text behind a closing quote', 'a,b\n1,"2"x\n', { columns: [value(0)] }, 'DATASET_CSV_MALFORMED', 2, /closing quote/],
-    ['a quote inside a cell', 'a,b\n1,2"x"\n', { columns: [value(0)] }, 'DATASET_CSV_MALFORMED', 2, /quote stands inside/],
+    ['a quote inside a cell', 'a,b\n1,2"x"\n', { columns: [value(0)] }, 'DATASET_CSV_MALFORMED', 2, /contains a quote/],
     ['an endless row', `a,b\n1,"${'x'.repeat(1_100_000)}`, { columns: [value(0)] }, 'DATASET_CSV_MALFORMED', 2, /longer than 1000000/],
     [
       'a word in a number column',
