@@ -1,7 +1,7 @@
-/** Constants that every hash in the field shares. */
+/** Constants shared by all hashes into the scalar field. */
 
 /** The order r of BN254's scalar field: every field element is a non-negative integer below it. */
 export const FIELD_ORDER = 21888242871839275222246405745257275088548364400416034343698204186575808495617n;
 
-/** Children of a Poseidon tree node. */
+/** The number of children of a Poseidon tree node. */
 export const TREE_ARITY = 16;

@@ -1,6 +1,6 @@
 /**
- * Exact decimal numbers and their fixed-point form (docs/version-1.md, "Data and commitment"). Nothing here passes through binary floating point: the text of a
- * cell and the integer that is committed differ by at most half a unit of the last place, and that difference is known exactly.
+ * Exact decimal numbers and their fixed-point form. Nothing here uses binary floating point. Rounding changes a value by at most half a
+ * unit in the last place, and the error is known exactly.
  */
 
 /** The value `digits * 10^exponent`. */
@@ -9,14 +9,12 @@ export interface Decimal {
   readonly exponent: number;
 }
 
-/** The sign between the whole and the fractional part. */
 export type DecimalMark = '.' | ',';
 
-/** Zero, the error of a cell that was not rounded. */
 export const DECIMAL_ZERO: Decimal = { digits: 0n, exponent: 0 };
 
 const NUMBER_TEXT_MAX = 256;
-/** 10^40 lies beyond every width and scale, so larger powers need not be computed. */
+/** No column can hold 10^40, so larger powers are never computed. */
 const POWER_MAX = 40;
 
 const patterns = {
@@ -24,7 +22,7 @@ const patterns = {
   ',': /^([+-]?)(\d*)(?:,(\d*))?(?:[eE]([+-]?\d{1,4}))?$/,
 } as const satisfies Record<DecimalMark, RegExp>;
 
-/** Reads `-12.5`, `.5`, `5.`, `1e-3`; thousands separators, words and anything else are null. */
+/** Parses `-12.5`, `.5`, `5.` and `1e-3`. Returns null for other forms, including thousands separators. */
 export function parseDecimal(text: string, mark: DecimalMark): Decimal | null {
   if (text.length > NUMBER_TEXT_MAX) return null;
   const match = patterns[mark].exec(text);
@@ -35,20 +33,20 @@ export function parseDecimal(text: string, mark: DecimalMark): Decimal | null {
   return { digits: sign === '-' ? -digits : digits, exponent: Number(power) - fraction.length };
 }
 
-/** A fixed-point integer and how far it is from the value. */
+/** A fixed-point integer and its rounding error. */
 export interface FixedPoint {
   readonly integer: bigint;
   /** |value - integer / 10^scale|, exactly. */
   readonly error: Decimal;
 }
 
-/** `round-half-even(value * 10^scale)`; null when the result has more than 40 digits and so fits no width. */
+/** Returns `round-half-even(value * 10^scale)`, or null if that needs a power of ten above 10^40. */
 export function toFixedPoint(value: Decimal, scale: number): FixedPoint | null {
   const shift = value.exponent + scale;
   if (value.digits === 0n) return { integer: 0n, error: DECIMAL_ZERO };
   if (shift >= 0) return shift > POWER_MAX ? null : { integer: value.digits * 10n ** BigInt(shift), error: DECIMAL_ZERO };
   const magnitude = value.digits < 0n ? -value.digits : value.digits;
-  // Below a tenth of a unit: rounds to zero, and the power of ten would be as large as the cell's exponent says.
+  // A value below a tenth of a unit rounds to zero. Returning early avoids computing a huge power of ten.
   if (-shift > magnitude.toString().length) return { integer: 0n, error: { digits: magnitude, exponent: value.exponent } };
   const unit = 10n ** BigInt(-shift);
   const remainder = magnitude % unit;
@@ -66,11 +64,11 @@ export function decimalPlaces(value: Decimal): number {
   return Math.max(places, 0);
 }
 
-/** Negative, zero or positive as `left` is below, equal to or above `right`. */
+/** Returns -1 if `left` is smaller than `right`, 0 if they are equal, and 1 otherwise. */
 export function compareDecimals(left: Decimal, right: Decimal): number {
   if (left.digits === 0n || right.digits === 0n || left.digits < 0n !== right.digits < 0n)
     return Math.sign(Number(sign(left.digits) - sign(right.digits)));
-  // Of two values of one sign, the one whose leading digit stands higher is larger in magnitude; only equal ones are aligned.
+  // The signs are equal. Compare the orders of magnitude first, and align the digits only if these match.
   const height = leadingPower(left) - leadingPower(right);
   if (height !== 0) return Math.sign(height) * Number(sign(left.digits));
   const shift = left.exponent - right.exponent;
@@ -78,7 +76,7 @@ export function compareDecimals(left: Decimal, right: Decimal): number {
   return Number(sign(difference));
 }
 
-/** Decimal text with a point, without trailing zeros; values far from 1 in scientific notation. */
+/** Formats with a point and without trailing zeros. Very large and very small values use scientific notation. */
 export function formatDecimal(value: Decimal): string {
   if (value.digits === 0n) return '0';
   const minus = value.digits < 0n ? '-' : '';

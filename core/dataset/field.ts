@@ -1,6 +1,6 @@
 /**
- * Hashes into BN254's scalar field: SHA-256 for names and keyed values (docs/formats.md, "Notation"), and the port through which the
- * commitment reaches a Poseidon. Every result is below 2^248 or below the field's order, so it is always a canonical field element.
+ * Hashes into BN254's scalar field with SHA-256 (docs/formats.md, "Notation"), and defines the port for Poseidon. Every result is a
+ * canonical field element.
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -8,9 +8,9 @@ import { concatBytes, fromBigEndian } from '../base/bytes.ts';
 import { Encoder } from '../base/codec.ts';
 import { FIELD_ORDER } from './constants.ts';
 
-/** circomlib's Poseidon over BN254, with as many inputs as are given (1 to 16). */
+/** circomlib's Poseidon over BN254, for 1 to 16 inputs. */
 export interface FieldHash {
-  /** Field elements to one field element. An input outside the field is a programmer's error. */
+  /** An input outside the field is a programming error. */
   hash(inputs: readonly bigint[]): bigint;
 }
 
@@ -26,12 +26,12 @@ export function fieldInteger(digest: Uint8Array): bigint {
   return fromBigEndian(digest.subarray(0, FIELD_HASH_BYTES));
 }
 
-/** An integer of either sign as a field element. */
+/** Maps a signed integer to a field element. */
 export function toField(integer: bigint): bigint {
   return integer < 0n ? integer + FIELD_ORDER : integer;
 }
 
-/** SHA-256 over the tag, length first, and the encoding. */
+/** SHA-256 of the length-prefixed tag followed by the encoding. */
 export function taggedDigest(tag: string, encoding: Uint8Array): Uint8Array {
   return sha256(concatBytes(new Encoder().text(tag).finish(), encoding));
 }

@@ -1,9 +1,8 @@
-/** How keywords are spelled. A window checks them while somebody types. */
+/** Normalizes and validates keywords. The app also uses this to check input while the user types. */
 
-/** Most characters of a keyword. */
 export const KEYWORD_LENGTH_MAX = 64;
 
-/** A keyword as it is hashed: NFC, trimmed, lower case. Doing it twice changes nothing. */
+/** Returns the form that is hashed: NFC, trimmed and lower case. The function is idempotent. */
 export function normalizeKeyword(keyword: string): string {
   return keyword.normalize('NFC').toLowerCase().normalize('NFC').trim();
 }

@@ -1,22 +1,22 @@
 /**
- * Poseidon trees of arity 16 (docs/data-and-proofs.md, "The commitment"). A level is cut into groups of 16 and the last one is filled with 0.
+ * Poseidon trees of arity 16 (docs/data-and-proofs.md, "The commitment"). Each level is padded with zeros to a multiple of 16 nodes.
  */
 import { assert } from '../base/assert.ts';
 import { TREE_ARITY } from './constants.ts';
 import type { FieldHash } from './field.ts';
 
-/** Hashes up to 16 nodes into their parent; absent ones are 0. */
+/** Hashes up to 16 nodes into their parent. Missing nodes count as 0. */
 export function hashChildren(hash: FieldHash, nodes: readonly bigint[]): bigint {
   assert(nodes.length <= TREE_ARITY, 'a node has at most 16 children');
   return hash.hash(fillChildren(nodes));
 }
 
-/** Nodes filled with 0 to 16. */
+/** Pads the list with zeros to 16 nodes. */
 export function fillChildren(nodes: readonly bigint[]): bigint[] {
   return Array.from({ length: TREE_ARITY }, (_, index) => nodes[index] ?? 0n);
 }
 
-/** The root of a tree that is as high as its leaves need; one leaf is its own root. */
+/** Returns the root of the smallest tree that holds the leaves. A single leaf is its own root. */
 export function treeRoot(hash: FieldHash, leaves: readonly bigint[]): bigint {
   assert(leaves.length > 0, 'a tree has a leaf');
   let level = leaves;
@@ -24,7 +24,7 @@ export function treeRoot(hash: FieldHash, leaves: readonly bigint[]): bigint {
   return level[0] as bigint;
 }
 
-/** All levels of a tree of exactly `depth` steps: the leaves first, the root alone in the last. Absent nodes are left out. */
+/** Returns all levels of a tree of the given depth, from the leaves to the root, without padding. */
 export function treeLevels(hash: FieldHash, leaves: readonly bigint[], depth: number): readonly (readonly bigint[])[] {
   assert(leaves.length > 0 && leaves.length <= TREE_ARITY ** depth, 'the leaves fit the tree');
   const levels = [leaves];

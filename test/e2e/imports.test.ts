@@ -104,7 +104,7 @@ test('sheet, range, time, sensor and kind can be changed, and the dataset follow
   const start = window.getByRole('button', { name: 'Import 2 rows' });
   await start.waitFor();
   await choose(/Time of a row$/, 'pump');
-  expect(await alertOf(window, 'DATASET_ANSWER_UNFIT')).toMatch(/make no time/);
+  expect(await alertOf(window, 'DATASET_ANSWER_UNFIT')).toMatch(/do not form a time/);
   expect(await start.isDisabled()).toBe(true);
   await choose(/Time of a row$/, 'when');
   await choose(/Sensor of a row$/, 'pump');

@@ -1,7 +1,4 @@
-/**
- * Describes exported files in a `datapackage.json` beside them (Data Package 2, datapackage.org), so that other programs know their columns, units and
- * origin.
- */
+/** Writes a `datapackage.json` (Data Package 2, datapackage.org) beside exported files. It describes their columns, units and origin. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -11,7 +8,6 @@ import { exportedNames, zoneName } from '../../dataset/table/exported.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 
-/** A file that was exported. */
 export interface ExportedFile {
   readonly path: string;
   readonly format: 'csv' | 'xlsx' | 'parquet';
@@ -19,7 +15,7 @@ export interface ExportedFile {
   readonly bytes: number;
   readonly sha256: Hex;
   readonly columns: readonly Column[];
-  /** Where the data comes from, for a reader. */
+  /** The origin of the data, as text for people. */
   readonly source: string;
 }
 
@@ -31,7 +27,7 @@ const mediaTypes = {
   parquet: 'application/vnd.apache.parquet',
 } as const;
 
-/** Writes the description and gives its path; null for a name that a Data Package cannot have. A package of somebody else in the folder is left alone. */
+/** Returns the path of the description, or null if a Data Package cannot hold the file name. Never overwrites another program's package. */
 export async function describeExport(file: ExportedFile): Promise<string | null> {
   const name = basename(file.path);
   if (/^[.~]|\\|:\/\//.test(name)) return null;
@@ -79,7 +75,7 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source
   };
 }
 
-/** `unit` and `timeZone` are members of our own: the standard has none. */
+/** `unit` and `timeZone` are our own extensions of the standard. */
 function typeOf(column: Column, decimalComma: boolean) {
   const { kind, unit, decimals } = column;
   if (kind === 'text') return { type: 'string' };

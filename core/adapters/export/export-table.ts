@@ -13,7 +13,6 @@ import { describeExport } from './data-package.ts';
 import { parquetOf } from './parquet.ts';
 import { workbookOf } from './workbook.ts';
 
-/** What was written. */
 export interface Exported {
   readonly sha256: Hex;
   readonly bytes: number;
@@ -21,23 +20,22 @@ export interface Exported {
   readonly description: string | null;
 }
 
-/** The format that a file's name asks for. @throws AppError `EXPORT_FORMAT_UNKNOWN` */
+/** Chooses the format by the file extension. @throws AppError `EXPORT_FORMAT_UNKNOWN` */
 export function exportFormatOf(path: string, decimalComma: boolean): ExportFormat {
   const ending = extname(path).slice(1).toLowerCase();
   if (ending === 'csv') return decimalComma ? 'csv-comma' : 'csv';
   if (ending === 'xlsx' || ending === 'parquet') return ending;
   throw new AppError('EXPORT_FORMAT_UNKNOWN', {
-    what: say`The name ${path} says no format that a table can be written in.`,
+    what: say`The name ${path} does not end in a supported format.`,
     consequence: 'No file was written.',
     remedy: 'End the name with .csv, .xlsx or .parquet.',
   });
 }
 
-/** Where a table is written. */
 export interface ExportTarget {
   readonly path: string;
   readonly format: ExportFormat;
-  /** Whether a file of this name is replaced, once the new one is whole. */
+  /** Whether to replace an existing file once the new file is complete. */
   readonly replaces: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** A table as a Parquet file, a group of rows at a time. */
+/** Writes a table as a Parquet file, one row group at a time. */
 import type { SchemaElement } from 'hyparquet';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import { say } from '../../base/sentence.ts';
@@ -7,7 +7,7 @@ import { decimalText } from '../../dataset/table/facts.ts';
 import { type Column, EMPTY, INTEGER_END, type Table } from '../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
 
-/** Cells that are kept until they are written as one group of rows. */
+/** The number of cells buffered for one row group. */
 const GROUP_CELLS = 1 << 20;
 
 /** Errors: AppError `EXPORT_NOT_POSSIBLE`. */

@@ -1,11 +1,11 @@
-/** Why a table cannot be written in the format that was chosen. */
+/** The error for a table that does not fit the chosen export format. */
 import { AppError } from '../../base/app-error.ts';
 import type { Said } from '../../base/sentence.ts';
 
 export function notPossible(what: Said): AppError {
   return new AppError('EXPORT_NOT_POSSIBLE', {
     what,
-    consequence: 'No file was written; what was received is kept.',
+    consequence: 'No file was written. The received data is kept.',
     remedy: 'Save it as CSV, which holds every table.',
   });
 }

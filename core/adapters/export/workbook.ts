@@ -1,4 +1,4 @@
-/** A table as an Excel workbook (ECMA-376) with one sheet, written row by row. */
+/** Streams a table into an Excel workbook (ECMA-376) with one sheet. */
 
 import { Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
@@ -13,10 +13,10 @@ import { notPossible } from './refusals.ts';
 /** Limits of Excel. */
 const ROWS_MAX = 1_048_575;
 const TEXT_LENGTH_MAX = 32_767;
-/** Days from Excel's first one to 1970. */
+/** Days from Excel's epoch to 1970. */
 const DAYS_TO_1970 = 25_569;
 const SECONDS_A_DAY = 86_400;
-/** From March 1900 on, Excel counts days as everybody does. */
+/** Excel treats 1900 as a leap year, so its dates are correct only from March 1900. */
 const FIRST_DAY = 61;
 
 const header = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>';
@@ -83,7 +83,10 @@ function textCell(text: string, style = 0): string {
   return `<c t="inlineStr"${style === 0 ? '' : ` s="${style}"`}><is><t xml:space="preserve">${escaped(text)}</t></is></c>`;
 }
 
-/** XML has no control characters, so workbooks write them as `_x0007_`, and a text that looks like that with `_x005F_` before it. */
+/**
+ * XML forbids control characters, so workbooks write them as `_x0007_`. If a text already has that form, its underscore is escaped as
+ * `_x005F_`.
+ */
 function escaped(text: string): string {
   return text
     .replaceAll(/_(?=x[0-9a-f]{4}_)/gi, '_x005F_')

@@ -1,4 +1,4 @@
-/** Files that are imported. */
+/** Checks the input files of an import, and provides the original that the dataset keeps. */
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';
@@ -6,18 +6,17 @@ import { ZipFile } from 'yazl';
 import { noFile, unreadable } from '../../dataset/import/refusals.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 
-/** A file, and what it is called. */
 export interface InputFile extends KeyedPath {
   readonly name: string;
 }
 
 /** A file that is being read. */
 export interface SourceFile extends KeyedPath {
-  /** Told how much has been read, in any unit. What it throws ends the reading. */
+  /** Receives the progress, in any unit. Throwing stops the read. */
   readonly onRead: (done: number, total: number) => void;
 }
 
-/** Files of one kind, or one file; a path stands for a file in clear that is called as there. */
+/** One file, or several files of one kind. A string is the path of an unencrypted file. */
 export type Inputs = string | InputFile | readonly (string | InputFile)[];
 
 /** Errors: AppError `DATASET_SOURCE_UNREADABLE`. */
@@ -32,7 +31,7 @@ export async function inputFiles(inputs: Inputs): Promise<readonly InputFile[]> 
   return files;
 }
 
-/** The file that a dataset keeps: the one that it came from, or a ZIP archive of several. */
+/** Returns the original to store with the dataset: the input file, or a ZIP archive if there are several. */
 export function originalOf(files: readonly InputFile[]): { readonly name: string; pieces(): AsyncIterable<Uint8Array> } {
   const [first] = files as [InputFile];
   if (files.length === 1) return { name: first.name, pieces: () => KeyedFile.pieces(first) };

@@ -1,4 +1,4 @@
-/** Says what files hold, whatever their format. */
+/** Detects the format of input files and inspects the table in them. */
 
 import { isAppError } from '../../base/app-error.ts';
 import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.ts';
@@ -28,8 +28,8 @@ export async function inspectTable(inputs: Inputs, options: TransferOptions = {}
 }
 
 /**
- * The names by which a preset knows files, without reading them to their end. Nobody has answered anything when a preset is looked for, so the answers count only
- * if the file cannot be read without them. Errors: those of {@link inspectTable}.
+ * Reads the column names that identify a preset. Presets are looked up before the user answers anything, so `answers` apply only if the
+ * file is unreadable without them. Errors: see {@link inspectTable}.
  */
 export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Promise<readonly string[]> {
   const read = (said: ReadingAnswers) => withSources(inputs, {}, said, async ([{ source }]) => planOf(source, said).layout.names);
@@ -57,7 +57,7 @@ async function withSources<Result>(
       const onRead = (done: number, total: number): void => {
         signal?.throwIfAborted();
         const share = total === 0 ? 1 : Math.min(1, done / total);
-        // A file that is read again begins another round.
+        // Progress restarts with each pass over the files.
         if (share < (shares[place] as number)) shares.fill(0);
         shares[place] = share;
         onProgress?.(
@@ -75,7 +75,7 @@ async function withSources<Result>(
   }
 }
 
-/** An answer that cannot count is refused, not ignored. */
+/** Refuses answers that do not apply to the file's format. */
 function requireFit({ header, sheets }: RowSource, { sheet, delimiter, range, headerLine, unitsLine }: ReadingAnswers): void {
   const unfit = [sheets === undefined ? sheet : delimiter, header && (range ?? headerLine ?? unitsLine)];
   if (unfit.some((answer) => answer !== undefined)) throw notForFormat();

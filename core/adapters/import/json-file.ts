@@ -1,4 +1,4 @@
-/** JSON and JSON Lines as rows. Only one record is in memory at a time. */
+/** Reads rows from JSON and JSON Lines. A list of records is streamed, one record at a time. */
 import { say } from '../../base/sentence.ts';
 import { columnLists, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/json-records.ts';
 import type { Row } from '../../dataset/import/layout.ts';
@@ -7,10 +7,10 @@ import type { RowSource } from '../../dataset/import/rows.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 
 const SAMPLE_ROWS = 1000;
-/** Most characters of a record. */
+/** In characters. */
 const RECORD_LENGTH_MAX = 64_000_000;
 
-/** Whether a text begins like JSON, perhaps below a remark or the fence of a code block. */
+/** Whether a text starts like JSON. Leading comments and Markdown code fences are skipped. */
 export function isJson(text: string): boolean {
   return /^(\s*(\/\/|#|```).*\n)*\s*(\{\s*"|\[\s*[[{])/.test(text);
 }
@@ -33,7 +33,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     }
     if (reader.openLine !== null) throw brokenJson(reader.openLine);
   };
-  // Reads the file once for the names, because each record may have others.
+  // A first pass collects the column names, because records may differ in their keys.
   const names = new Set<string>();
   const sample: { readonly cells: ReadonlyMap<string, string>; readonly line: number }[] = [];
   await eachRecord((cells, line) => {
@@ -51,14 +51,14 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     return {
       delimiter: ',',
       decisions,
-      // One unit beside the list belongs to its only column besides the time.
+      // A `unit` property beside the list applies only if the list has just a time and a value.
       header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) },
       first: sample.map(({ cells, line }) => ({ cells: rowOf(cells), line })),
       last: [],
       rows: (sink) => eachRecord((cells, line) => sink(rowOf(cells), line)),
     };
   }
-  // Rows that are lists may begin with the header. They are counted, because they often share a line.
+  // The first list may be the header. Row numbers replace line numbers, because the lists often share one line.
   return {
     delimiter: ',',
     decisions,
@@ -72,7 +72,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
   };
 }
 
-/** A file that has a list for each column. It is read as a whole. */
+/** Reads JSON that is organized by columns or by an index. This loads the whole file into memory. */
 async function columnRows(file: TextFile): Promise<RowSource> {
   if (file.size > RECORD_LENGTH_MAX) throw rowTooLong(1, RECORD_LENGTH_MAX);
   let text = '';

@@ -1,4 +1,4 @@
-/** Parquet files as rows, one row group at a time. */
+/** Reads rows from a Parquet file, one row group at a time. */
 import { stat } from 'node:fs/promises';
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import {
@@ -20,7 +20,7 @@ import { KeyedFile } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
 const SAMPLE_ROWS = 1000;
-/** Most bytes of a row group. pyarrow makes groups of a million rows. */
+/** The limit is high because pyarrow writes groups of a million rows. */
 const GROUP_BYTES_MAX = 1_000_000_000n;
 const BILLION = 1_000_000_000n;
 
@@ -37,7 +37,7 @@ const parsers = {
   dateFromDays: (days: number) => new Date(days * 86_400_000).toISOString().slice(0, 10),
 };
 
-/** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`; those of the file system. */
+/** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors. */
 export async function parquetRows({ path, key, onRead }: SourceFile): Promise<RowSource> {
   const { size: byteLength } = await stat(path);
   const file: AsyncBuffer = {
@@ -83,7 +83,7 @@ export async function parquetRows({ path, key, onRead }: SourceFile): Promise<Ro
   };
 }
 
-/** The columns on the first level; those within others are told as JSON. */
+/** Returns the top-level columns. Nested columns become JSON text. */
 function columnsOf({ schema }: FileMetaData): readonly SchemaElement[] {
   const columns: SchemaElement[] = [];
   for (let index = 1; index < schema.length; ) {
@@ -99,7 +99,7 @@ function afterElement(schema: readonly SchemaElement[], index: number): number {
   return next;
 }
 
-/** Time zones that pandas wrote, as minutes east of UTC. Only fixed ones: others are told in UTC. */
+/** Returns the fixed offsets in the pandas metadata, in minutes east of UTC. Columns with a named zone are reported in UTC. */
 function zonesOf({ key_value_metadata }: FileMetaData): ReadonlyMap<string, number> {
   const text = key_value_metadata?.find(({ key }) => key === 'pandas')?.value ?? '{}';
   const zones = new Map<string, number>();
@@ -110,7 +110,7 @@ function zonesOf({ key_value_metadata }: FileMetaData): ReadonlyMap<string, numb
       if (name && offset !== null) zones.set(name, offset);
     }
   } catch {
-    // Another program may write what it likes under this name. The times are right without it.
+    // The metadata is optional and may be malformed. The times are correct without it.
   }
   return zones;
 }
@@ -140,7 +140,7 @@ function textOfValue({ type, converted_type, logical_type, scale }: SchemaElemen
   };
 }
 
-/** The shortest decimal that gives the same number of 4 bytes. */
+/** Returns the shortest decimal that parses to the same 32-bit float. */
 function shortest(value: number): string {
   for (let digits = 6; digits < 9; digits++) {
     const text = Number(value.toPrecision(digits));
@@ -174,7 +174,7 @@ async function readGroup(
     );
 }
 
-/** Reads the cells of a column, whose parts stand in order. */
+/** The parts must be sorted, and rows must be read in ascending order. */
 function cellReader(
   parts: readonly { readonly rowStart: number; readonly columnData: DecodedArray }[],
   toText: ToText,

@@ -20,7 +20,7 @@ export async function withScratchFile(work: (scratch: Scratch) => Promise<void>,
   }
 }
 
-/** A merge reads only the scratch, so the scratch has to notice a cancellation. */
+/** Checks for cancellation on each read. A merge does not read the input file, so nothing else would check. */
 export function cancellable(scratch: Scratch, signal: AbortSignal | undefined): Scratch {
   return {
     get size() {

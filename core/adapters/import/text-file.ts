@@ -1,4 +1,4 @@
-/** Text files of any usual encoding, read in pieces. */
+/** Detects the encoding of a text file and streams its text or rows. */
 
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
@@ -16,7 +16,7 @@ import { isSeabirdFile, seabirdRows } from '../../dataset/import/seabird-file.ts
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** Bytes that are looked at to find the table. */
+/** The size of the sample used to detect the table. */
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
@@ -28,11 +28,11 @@ const encodingNames: Partial<Record<Encoding, string>> = {
   'windows-1252': 'Windows-1252',
 };
 type Encoding = NonNullable<ReadingAnswers['encoding']>;
-/** A delimiter that no text has. */
+/** This delimiter never occurs in text, so each line becomes one cell. */
 const WHOLE_LINES = '\0';
 
 const OFFICE_DOCUMENT = '\xd0\xcf\x11\xe0';
-/** Files that are no text, by their first bytes. */
+/** The magic bytes of common binary formats. */
 const signatures: readonly (readonly [string, Sentence])[] = [
   ['%PDF', say`a PDF document`],
   ['\x1f\x8b', say`compressed with gzip`],
@@ -42,26 +42,25 @@ const signatures: readonly (readonly [string, Sentence])[] = [
   ['\xff\xd8\xff', say`a picture`],
 ];
 
-/** A text file. */
 export interface TextFile {
   readonly file: SourceFile;
   readonly encoding: Encoding;
-  /** Whether the text is taken for UTF-8 by its beginning alone. */
+  /** Whether UTF-8 was assumed from the start of the file only. */
   readonly isGuessed: boolean;
   readonly size: number;
   readonly beginning: string;
-  /** Lines of the end, unless the beginning has them all. */
+  /** The last lines of the file. Empty if `beginning` holds the whole file. */
   readonly end: string;
 }
 
-/** Errors: AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`; those of the file system. */
+/** Errors: AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, and file system errors. */
 export async function openTextFile(file: SourceFile, told?: Encoding): Promise<TextFile> {
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
   const encoding = told ?? encodingOf(withoutPadding(beginning), end, !isWhole);
   const text = new TextDecoder(encoding).decode(beginning);
-  // The first line of the end is a part of one.
+  // The tail starts in the middle of a line, so that line is dropped.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
   return {
     file,
@@ -92,12 +91,12 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
   yield decode();
 }
 
-/** What is said of the encoding if it is no UTF-8. */
+/** Reports the encoding unless it is UTF-8. */
 export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
   return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding] ?? encoding}.`];
 }
 
-/** A cell such as `="007"`, which keeps it a text in a spreadsheet, or `'on'`. */
+/** Matches `'on'` and `="007"`. Programs write the second form to keep a cell as text in spreadsheets. */
 const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
 /** The rows of a text with delimiters. Errors: AppError `DATASET_CSV_MALFORMED`. */
@@ -163,7 +162,7 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
   for (const [index, byte] of bytes.entries()) if (byte === 0) zeros[index % 2] = (zeros[index % 2] as number) + 1;
   const [even = 0, odd = 0] = zeros;
   if (even + odd > 0) {
-    // Every second byte of UTF-16 is zero where the text is English.
+    // In UTF-16, every second byte of ASCII text is zero.
     if (odd > bytes.length / 4 && even * 50 < odd) return 'utf-16le';
     if (even > bytes.length / 4 && odd * 50 < even) return 'utf-16be';
     throw notATable(
@@ -182,13 +181,13 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
   const controls = bytes.reduce((count, byte) => count + (byte < 0x20 && (byte < 0x07 || byte > 0x0d) ? 1 : 0), 0);
   if (controls * 100 > bytes.length)
     throw notATable(
-      'The file is binary: many of its bytes are no characters.',
+      'The file is binary: many of its bytes are not characters.',
       'Export the data as CSV with the program that wrote the file.',
     );
   return 'windows-1252';
 }
 
-/** A document of the format before `.xlsx`, in which encrypted workbooks are wrapped, too. */
+/** Old `.xls` files and encrypted workbooks use the same container format. */
 function officeDocument(parts: Buffer): Error {
   const isEncrypted = parts.includes('EncryptedPackage', 0, 'utf16le');
   return isEncrypted

@@ -1,4 +1,4 @@
-/** Excel workbooks as rows. A sheet is read as it is unpacked; only its shared texts are kept. */
+/** Reads rows from an Excel workbook. Sheets are streamed, and only the shared strings and styles stay in memory. */
 
 import { Readable } from 'node:stream';
 import { SAXParser } from 'sax';
@@ -17,17 +17,17 @@ import type { RowSource } from '../../dataset/import/rows.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** Most bytes of the parts that are kept in memory. */
+/** The size limit for each part that is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
-/** A sheet that shrinks more than this is no table that somebody wrote. */
+/** A higher compression ratio indicates a zip bomb. */
 const RATIO_MAX = 300;
 const RATIO_FREE_BYTES = 20_000_000;
 const COLUMNS_MAX = 16_384;
 const DAY_MS = 86_400_000;
-/** Days from 1899-12-30, where a workbook counts from, to 1970; and from there to the start of old Macs. */
+/** Days from Excel's epoch, 1899-12-30, to 1970 and to 1904. Workbooks from old Macs count from 1904. */
 const DAYS_TO_1970 = 25_569;
 const DAYS_TO_1904 = 1462;
-/** Digits that Excel keeps. */
+/** Excel's precision, in significant digits. */
 const DIGITS = 15;
 
 type TimeFormat = 'date' | 'clock';
@@ -46,12 +46,12 @@ interface Workbook {
   readonly zip: ZipFile;
   readonly sheets: readonly Sheet[];
   readonly texts: readonly string[];
-  /** By the number of the style. */
+  /** Indexed by style number. */
   readonly formats: readonly (TimeFormat | null)[];
   readonly firstDay: number;
 }
 
-/** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`; those of the file system. */
+/** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors. */
 export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise<RowSource> {
   return withWorkbook(file, async (workbook) => {
     const sheet = sheetOf(workbook, answers.sheet);
@@ -60,7 +60,7 @@ export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise
       await readSheet(workbook, sheet, mark, (cells, line) => rows.push({ cells: cells.map((cell) => cell.trim()), line }), SAMPLE_ROWS);
       return rows;
     };
-    // Only texts leave the decimal mark open. The cells that are numbers are written with the same one.
+    // The decimal mark is detected from text cells only. Numeric cells are then formatted with the same mark.
     const decimals = decimalMarkOf(
       (await sample(null)).map(({ cells }) => cells),
       ';',
@@ -114,7 +114,7 @@ function sheetOf({ sheets }: Workbook, told: string | undefined): Sheet {
   return sheet;
 }
 
-/** The bytes of a file for the reader of archives. */
+/** Gives yauzl random access to a file that may be encrypted. */
 class ArchiveBytes extends RandomAccessReader {
   readonly #file: KeyedFile;
 
@@ -141,7 +141,7 @@ async function openZip({ path, key }: KeyedPath): Promise<ZipFile> {
 }
 
 function damaged(error: unknown): never {
-  // A refusal of what stands in the rows, a wish to end, and a fault of the disk are no damage.
+  // Refusals, cancellations and disk errors do not mean that the file is damaged.
   if (isAppError(error) || (error instanceof Error && ('syscall' in error || error.name === 'AbortError'))) throw error;
   throw damagedFile(say`Excel`, error);
 }
@@ -154,7 +154,7 @@ async function readWorkbook(zip: ZipFile): Promise<Workbook> {
     damaged(error);
   }
   const book = entries.get('xl/workbook.xml');
-  if (book === undefined) throw notATable('The file is a ZIP archive, but no Excel workbook.', 'Unpack it and import the table in it.');
+  if (book === undefined) throw notATable('The file is a ZIP archive, but not an Excel workbook.', 'Unpack it and import the table in it.');
   const targets = new Map<string, string>();
   await readPart(zip, entries.get('xl/_rels/workbook.xml.rels'), (tag, { Id = '', Target = '' }) => {
     if (tag === 'Relationship') targets.set(Id, Target.startsWith('/') ? Target.slice(1) : `xl/${Target}`);
@@ -171,7 +171,7 @@ async function readWorkbook(zip: ZipFile): Promise<Workbook> {
     zip,
     entries.get('xl/sharedStrings.xml'),
     (tag) => tag === 'si' && texts.push(''),
-    // Phonetic hints stand beside the text.
+    // `rPh` holds phonetic hints, which are not part of the text.
     (text, parents) => parents.includes('t') && !parents.includes('rPh') && texts.push((texts.pop() ?? '') + text),
   );
   return { zip, sheets, texts, formats: await readFormats(zip, entries.get('xl/styles.xml')), firstDay };
@@ -187,7 +187,7 @@ async function readFormats(zip: ZipFile, styles: Entry | undefined): Promise<rea
   return formats;
 }
 
-/** What a format such as `dd/mm/yyyy hh:mm` shows. Durations such as `[h]:mm` stay numbers of days. */
+/** Classifies a number format such as `dd/mm/yyyy hh:mm`. Durations such as `[h]:mm` remain numbers of days. */
 function formatOf(code: string): TimeFormat | null {
   const letters = code.replaceAll(/"[^"]*"|\\.|\[(?!h|m|s)[^\]]*\]/gi, '').toLowerCase();
   if (/[dy]/.test(letters)) return 'date';
@@ -198,7 +198,7 @@ type Attributes = Readonly<Record<string, string | undefined>>;
 type OnTag = (tag: string, attributes: Attributes, parents: readonly string[]) => unknown;
 type OnText = (text: string, parents: readonly string[]) => unknown;
 
-/** Tells the tags of a part, without the prefixes of namespaces. */
+/** Parses an XML part. Tags are reported without namespace prefixes. */
 async function readPart(zip: ZipFile, entry: Entry | undefined, onTag: OnTag, onText?: OnText): Promise<void> {
   if (entry === undefined) return;
   if (entry.uncompressedSize > PART_BYTES_MAX) throw tooLarge(entry);
@@ -260,7 +260,7 @@ function tooLarge({ fileName, uncompressedSize }: Entry): Error {
   );
 }
 
-/** Tells the rows of a sheet, `most` at most. Without a decimal mark, numbers are left out. */
+/** Passes up to `most` rows to the sink. If `mark` is null, numeric cells are left empty. */
 async function readSheet(
   workbook: Workbook,
   { entry }: Sheet,

@@ -1,4 +1,4 @@
-/** What somebody says of a file: what no program can know from it, and what is read in another way than found. */
+/** The user's answers about a file. They resolve ambiguities and override detected settings. */
 import { z } from 'zod';
 import { rangeOf } from './range.ts';
 import { TimeScanner } from './times.ts';
@@ -20,7 +20,7 @@ export const dateOrders = ['day-first', 'month-first', 'year-first'] as const;
 const text = z.string().max(1000);
 const texts = z.array(text).max(1000).readonly();
 
-/** Everything that is left out is found in the file, or guessed. A column is called by its name or its number. */
+/** Omitted settings are detected or guessed. Columns are identified by name or number. */
 export const readingAnswers = z.strictObject({
   encoding: z.enum(encodings).exactOptional(),
   /** A space stands for aligned columns. */
@@ -30,38 +30,38 @@ export const readingAnswers = z.strictObject({
     .exactOptional(),
   sheet: text.exactOptional(),
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
-  /** Which of several tables below each other, from 1. */
+  /** The number of the table, starting at 1, if the file has several. */
   table: z.int().min(1).exactOptional(),
-  /** 0: the file has no such line. */
+  /** 0 means that the file has no such line. */
   headerLine: z.int().min(0).exactOptional(),
   unitsLine: z.int().min(0).exactOptional(),
-  /** The columns that make the time of a row. Empty: rows have no time. */
+  /** The columns that form the time of a row. An empty list means that rows have no time. */
   time: texts.exactOptional(),
-  /** The time from which a column counts. */
+  /** The start for a column of elapsed time. */
   start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
-  /** The columns that name the sensor of a row. Empty: the table is not long. */
+  /** The columns that name the sensor of a row. An empty list turns off the detection of sensors. */
   sensor: texts.exactOptional(),
   /** The column with the values of a long table. */
   value: text.exactOptional(),
-  /** By columns or sensors. */
+  /** Keyed by column or sensor. */
   kinds: z.record(text, z.enum(['number', 'text'])).exactOptional(),
   dateOrder: z.enum(dateOrders).exactOptional(),
   decimalMark: z.enum(['.', ',']).exactOptional(),
-  /** Words and numbers that would count as missing, and do not. */
+  /** Words and numbers that must not count as missing. */
   readings: texts.exactOptional(),
-  /** Words and numbers that count as missing where they stand among numbers. */
+  /** Words and numbers that count as missing in numeric columns. */
   missing: texts.exactOptional(),
-  /** The clock that wrote times without a zone: `Europe/Berlin`, `+01:00` or `UTC`. */
+  /** The zone for times that name none: `Europe/Berlin`, `+01:00` or `UTC`. */
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
-  /** Which hour it is, where one exists twice and the file has it once. */
+  /** One hour repeats when summer time ends. If the file contains it only once, this says which one it is. */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });
 export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
 
-/** The answers that say where the table stands. With others, the file has other columns. */
+/** The answers that locate the table. Changing one of them may change the columns. */
 export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
 
-/** Both together; the later one counts. */
+/** Merges two sets of answers. The second set wins. */
 export function withAnswer(known: ReadingAnswers, { readings = [], missing = [], kinds, ...others }: ReadingAnswers): ReadingAnswers {
   const unsaid = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
   return {

@@ -1,4 +1,4 @@
-/** What a cell looks like by itself, before anything is known of its column. */
+/** Classifies a single cell without looking at its column. */
 import { parseNumber } from './numbers.ts';
 import { TimeScanner } from './times.ts';
 
@@ -7,14 +7,13 @@ export type CellClass = 'empty' | 'number' | 'time' | 'text';
 const scanner = new TimeScanner();
 export const timeName = /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|(^|_)(ts|at)$|^(ts|t|dt|utc|unix)$|created|updated/i;
 
-/** Texts that stand for "no value" in files of all kinds. */
+/** Common marks for a missing value. */
 const marks = new Set(
   'nan null none nil n/a na #n/a #n/v #nv #wert! -nan 1.#qnan -1.#ind #na - -- --- . ? * nanstt nonemsg missing unknown unavailable undefined #div/0! #value! #ref! #num! #name? #null! \\n'.split(
     ' ',
   ),
 );
 
-/** Whether a text is known to stand for a missing value. */
 export function isMissingMark(text: string): boolean {
   return marks.has(text.toLowerCase());
 }

@@ -1,4 +1,4 @@
-/** Makes the cells of a table from those of a file, by the importer's rules (docs/data-and-proofs.md, "The table"). */
+/** Converts the cells of a file to table cells (docs/data-and-proofs.md, "The table"). */
 
 import { utf8 } from '../../base/bytes.ts';
 import { type Decimal, toFixedPoint } from '../decimal.ts';
@@ -21,7 +21,7 @@ const DECIMALS_LEAST = -11;
 const DECIMALS_MOST = 27;
 const NANO_DECIMALS = 9;
 const TEXTS_MAX = 1000;
-/** A greater number makes a column text. */
+/** A column with a number this large is stored as text. */
 const NUMBER_END = powerOfTen(20);
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
@@ -33,11 +33,11 @@ export class ColumnCells {
   readonly kind: 'number' | 'text';
   readonly #decimals: number;
   readonly #reader: NumberReader;
-  /** Of a column of dates that is not the time of the rows. */
+  /** Set for a date column other than the main time column. */
   readonly #dates: TimeReader | null;
   readonly #plan: Plan;
   readonly #ends: readonly [Decimal, Decimal] | null;
-  /** The first texts, because most columns repeat a few. */
+  /** Caches the first distinct texts, because most columns repeat a few values. */
   readonly #texts = new Map<string, string>();
   #isRounded = false;
 
@@ -53,25 +53,25 @@ export class ColumnCells {
     this.#decimals = decimals ?? 0;
   }
 
-  /** The integer that a row has in a column of numbers. */
+  /** Returns the row's value in a numeric column, as a fixed-point integer. */
   integer(row: readonly string[]): bigint {
     if (this.#dates !== null) return this.#dates.readOther(row, this.#plan.zone) === 'time' ? this.#store(decimalOf(this.#dates)) : EMPTY;
     const text = this.#text(row);
     if (text === '') return EMPTY;
     if (this.#reader.read(text)) {
       const reader = this.#reader;
-      if (this.recipe.stopgaps.size > 0 && this.recipe.stopgaps.has(reader.digits / 10 ** reader.decimals)) return EMPTY;
+      if (this.recipe.sentinels.size > 0 && this.recipe.sentinels.has(reader.digits / 10 ** reader.decimals)) return EMPTY;
       const integer = reader.digits * 10 ** (this.#decimals - reader.decimals);
       return this.#decimals >= reader.decimals && Math.abs(integer) <= Number.MAX_SAFE_INTEGER
         ? BigInt(integer)
         : this.#store({ digits: BigInt(reader.digits), exponent: -reader.decimals });
     }
     const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, markOf(this.#plan, this.recipe.position));
-    const { stopgaps } = this.recipe;
-    return number === null || (stopgaps.size > 0 && stopgaps.has(toNumber(number.value))) ? EMPTY : this.#store(number.value);
+    const { sentinels } = this.recipe;
+    return number === null || (sentinels.size > 0 && sentinels.has(toNumber(number.value))) ? EMPTY : this.#store(number.value);
   }
 
-  /** The text that a row has in a column of texts. */
+  /** Returns the row's value in a text column. */
   text(row: readonly string[]): string {
     const cell = row[this.recipe.position] ?? '';
     const known = this.#texts.get(cell);
@@ -82,13 +82,13 @@ export class ColumnCells {
     return kept;
   }
 
-  /** What is said of the column once all cells were read. */
+  /** Call this after all cells have been read. */
   describe(): Column {
     const { name } = this.recipe;
     const unit = this.#dates === null ? this.recipe.unit : OTHER_TIMES;
     const title = titleOf(name);
     if (this.kind === 'text' || this.#ends === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
-    // `0.1 °C`: ten steps are one degree.
+    // A unit such as `0.1 °C` becomes `°C` with one more decimal.
     const [, zeros, symbol = unit ?? ''] = /^0\.(0*)1 (.+)$/.exec(unit ?? '') ?? [];
     const decimals = this.#decimals + (zeros === undefined ? 0 : zeros.length + 1);
     const column = { unit: cutTo(ucumOf(symbol) ?? symbol, UNIT_BYTES_MAX - 2), decimals };
@@ -108,7 +108,7 @@ export class ColumnCells {
   }
 }
 
-/** Makes the column of the times of the rows: one of numbers if its gaps are too long for a time column, one of texts if no row has a time. */
+/** Builds the time column. It becomes a numeric column if its gaps are too long, and a text column if no row has a time. */
 export class TimeCells {
   readonly #title: string;
   readonly #kind: Column['kind'];
@@ -121,7 +121,7 @@ export class TimeCells {
     this.#zone = zone;
     this.#title = title;
     const needed = times.decimals;
-    // Up to one second more than the gap.
+    // `times.gap` ignores fractions, which can add up to one second.
     const gap = times.gap + (needed > 0 ? 1 : 0);
     let decimals = needed;
     while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
@@ -169,7 +169,7 @@ function decimalOf({ seconds, nanos }: Moment): Decimal {
   return { digits: BigInt(seconds) * powerOfTen(NANO_DECIMALS) + BigInt(nanos), exponent: -NANO_DECIMALS };
 }
 
-/** The most decimals, up to those that are needed, with which all numbers fit a column; null if none do. */
+/** Returns the highest number of decimals, up to `needed`, at which all numbers fit a column. Returns null if they never fit. */
 function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
   for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {
     const [low, high] = [toFixedPoint(least, decimals)?.integer, toFixedPoint(greatest, decimals)?.integer];
@@ -184,7 +184,7 @@ function titleOf(name: string): string {
   return cutTo(name, TITLE_BYTES_MAX);
 }
 
-/** The beginning of a text that takes at most so many bytes of JSON. */
+/** Truncates a text until its JSON encoding fits into `bytes`. */
 function cutTo(text: string, bytes: number): string {
   let cut = text.toWellFormed().normalize('NFC').trim();
   while (utf8(JSON.stringify(cut)).length > bytes) cut = cut.slice(0, -1).toWellFormed();

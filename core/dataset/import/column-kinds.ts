@@ -1,8 +1,8 @@
-/** Settles what each column and sensor holds, its unit, and what counts as missing in it. */
+/** Decides the kind, the unit and the missing values of each column and sensor. */
 import { type Said, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { type ColumnSummary, isConstant } from './column-summary.ts';
-import { nameOf, type Question, stopgapQuestion, wordQuestion } from './decisions.ts';
+import { nameOf, type Question, sentinelQuestion, wordQuestion } from './decisions.ts';
 import { columnNamed, legendOf } from './layout.ts';
 import type { ColumnRecipe, Pass } from './reading.ts';
 import type { Plan } from './rows.ts';
@@ -12,18 +12,18 @@ import { unitInLegend, unitMeant } from './units.ts';
 const ODD_TEXTS_MAX = 3;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
 
-/** Words that stand for "missing" in this file: those that a column of numbers has in place of some of them, such as `MM` or `ERR`. */
+/** Finds words such as `MM` or `ERR` that replace some values in numeric columns. They count as missing. */
 function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
   const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
   return new Set(found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word))));
 }
 
-/** The few texts that make a column of numbers one of text. */
+/** Returns the stray texts that prevent columns from being numeric. */
 export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> {
   return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
 }
 
-/** Says what counts as missing, and asks whether it does. */
+/** Reports the values that count as missing, and asks the user to confirm them. */
 export function describeMissing(
   recipes: readonly ColumnRecipe[],
   { missing = [] }: ReadingAnswers,
@@ -34,24 +34,24 @@ export function describeMissing(
     decisions.push(say`"${word}" counts as missing (columns: ${recipes.filter(({ words }) => words.has(word)).length}).`);
     if (!missing.includes(word)) questions.push(wordQuestion(word, true));
   }
-  for (const value of new Set(recipes.flatMap(({ stopgaps }) => [...stopgaps]))) {
-    const count = recipes.filter(({ stopgaps }) => stopgaps.has(value)).length;
+  for (const value of new Set(recipes.flatMap(({ sentinels }) => [...sentinels]))) {
+    const count = recipes.filter(({ sentinels }) => sentinels.has(value)).length;
     decisions.push(say`${String(value)} counts as missing (columns: ${count}).`);
-    if (!missing.includes(String(value))) questions.push(stopgapQuestion(value));
+    if (!missing.includes(String(value))) questions.push(sentinelQuestion(value));
   }
 }
 
-/** Words that stand for missing values, and what does not although it looks like it. */
+/** Facts and answers that apply to all columns of a file. */
 interface Known {
   readonly words: ReadonlySet<string>;
   readonly readings: ReadonlySet<string>;
   readonly hasNines: boolean;
-  /** What somebody says, by the place of a column or the name of a sensor. */
+  /** The kinds that the user chose, by column index or sensor name. */
   readonly kinds: ReadonlyMap<number | string, ToldKind>;
 }
 
 type ToldKind = 'number' | 'text' | undefined;
-type SettledNumbers = Pick<ColumnRecipe, 'kind' | 'numbers' | 'times' | 'words' | 'stopgaps' | 'odd' | 'sketch'>;
+type SettledNumbers = Pick<ColumnRecipe, 'kind' | 'numbers' | 'times' | 'words' | 'sentinels' | 'odd' | 'sketch'>;
 
 /** Errors: AppError `DATASET_NO_COLUMN`. */
 export function knownOf({ layout }: Plan, { columns, series }: Pass, answers: ReadingAnswers): Known {
@@ -68,15 +68,15 @@ export function knownOf({ layout }: Plan, { columns, series }: Pass, answers: Re
   };
 }
 
-export function missingIn(column: ColumnSummary, { kind, words, stopgaps }: SettledNumbers): number {
+export function missingIn(column: ColumnSummary, { kind, words, sentinels }: SettledNumbers): number {
   let { missing } = column;
   if (kind === 'number') missing += column.texts;
   else for (const word of words) missing += column.words.get(word)?.count ?? 0;
-  for (const value of stopgaps) missing += column.stopgaps.get(value)?.count ?? 0;
+  for (const value of sentinels) missing += column.sentinels.get(value)?.count ?? 0;
   return missing;
 }
 
-/** Whether a column holds numbers, and which of them are missing ones. */
+/** Decides whether a column is numeric, and which of its values count as missing. */
 function settleNumbers(
   name: string,
   column: ColumnSummary,
@@ -86,27 +86,27 @@ function settleNumbers(
   decisions: Said[],
 ): SettledNumbers {
   const { numbers, units, code, sketch, odd } = column;
-  const plain = { numbers, times: null, words: new Set<string>(), stopgaps: new Set<number>(), odd: [], sketch };
+  const plain = { numbers, times: null, words: new Set<string>(), sentinels: new Set<number>(), odd: [], sketch };
   if (told === 'text' || (told === undefined && unit === null && numbers.decimals === 0 && serialName.test(name)))
     return { ...plain, kind: 'text' };
-  const stopgaps = column.settleStopgaps(known.readings, known.hasNines);
+  const sentinels = column.settleSentinels(known.readings, known.hasNines);
   const words = new Set([...column.words.keys()].filter((word) => known.words.has(word)));
   const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
-  const settled = { ...plain, words, stopgaps, odd };
+  const settled = { ...plain, words, sentinels, odd };
   if (told === 'number' && texts > 0) decisions.push(say`Texts in the column "${name}" count as missing: ${texts}.`);
   // `60min` in every row is a label, and `007` is a code unless it has a unit.
   const isLabel = (units.size > 0 && isConstant(numbers) && numbers.count > 1) || (code !== null && unit === null);
-  // A column of nothing but `NaN`, or with a unit, is one of numbers without a reading.
+  // A column without readings is still numeric if it has a unit or contains `NaN`.
   const isMeasured =
-    numbers.count + words.size + stopgaps.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
+    numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
   if (units.size < 2 && (told === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
   // `off` may stand for a missing number in one column, and for a state in another.
   if (numbers.count === 0) return { ...plain, kind: column.words.size < 50 ? 'category' : 'text' };
   explainText(name, column, words, decisions);
-  return { ...settled, stopgaps: plain.stopgaps, kind: 'text' };
+  return { ...settled, sentinels: plain.sentinels, kind: 'text' };
 }
 
-/** The sensors of a long table, whose values stand in `column`. */
+/** Decides the kind and unit of each sensor in a long table. `column` holds the values. */
 export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined, known: Known, decisions: Said[]) {
   const names = sensorNames([...series.keys()]);
   const position = column?.position ?? 0;
@@ -131,7 +131,7 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
     position,
     numbers: column.numbers,
     words: new Set<string>(),
-    stopgaps: new Set<number>(),
+    sentinels: new Set<number>(),
     odd: [],
     sketch: column.sketch,
   };
@@ -141,7 +141,7 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
   const [unitInCells] = column.units;
   const unit =
     layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
-  // Of a long table, only the sensors are recorded.
+  // A long table records only its sensors, so decisions about its columns are not reported.
   const settled = settleNumbers(name, column, unit, known, told, plan.series === null ? decisions : []);
   return { ...base, ...settled, unit: settled.kind === 'number' ? unitMeant(unit, name) : null };
 }
@@ -153,7 +153,7 @@ function explainText(name: string, { code, units, words: found }: ColumnSummary,
     decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
 }
 
-/** Takes the unit of a number column from the next column that says nothing but `kWh`. */
+/** Gives a numeric column the unit from a nearby unit column, if that column has a single value such as `kWh`. */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
   for (const { name, kind, position } of columns) {

@@ -1,19 +1,19 @@
-/** What a column of a file holds, from all its cells. */
+/** Collects statistics about the cells of one column. */
 import { compareDecimals, type Decimal, type DecimalMark } from '../decimal.ts';
 import { isMissingMark } from './cell-class.ts';
 import { type MeasuredNumber, NumberReader, NumberSummary, parseNumber } from './numbers.ts';
 import { ownText } from './records.ts';
 import { Sketch } from './sketch.ts';
 
-/** A text that is no number, how often it stands in the column, and the first line that has it. */
+/** A non-numeric text, with its count and the first line that contains it. */
 export interface Word {
   readonly text: string;
   readonly line: number;
   count: number;
 }
 
-/** Numbers that many programs write where there is no reading. */
-const stopgaps = new Set([
+/** Sentinel values that many programs write for a missing reading. */
+const sentinels = new Set([
   -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
   99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
   -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
@@ -30,20 +30,20 @@ const ZERO = 0x30;
 export class ColumnSummary {
   /** Empty cells and known marks. */
   missing = 0;
-  /** The first of the marks, in a column that has any. */
+  /** How often each mark for a missing value occurs. */
   readonly marks = new Map<string, number>();
   readonly numbers = new NumberSummary();
   readonly sketch = new Sketch();
-  /** Numbers that may stand for "no reading": not among {@link numbers} yet. */
-  readonly stopgaps = new Map<number, { readonly value: Decimal; count: number }>();
-  /** Texts: the first {@link WORDS_MAX} different ones. */
+  /** Possible sentinel values. They are not yet included in {@link numbers}. */
+  readonly sentinels = new Map<number, { readonly value: Decimal; count: number }>();
+  /** The first {@link WORDS_MAX} distinct texts. */
   readonly words = new Map<string, Word>();
   texts = 0;
-  /** The first whole number with a zero before it, such as `007`. */
+  /** The first integer with a leading zero, such as `007`. */
   code: Word | null = null;
-  /** Units behind numbers. */
+  /** The units that follow numbers in the cells. */
   readonly units = new Set<string>();
-  /** Whether a cell is a number only with the other decimal mark. */
+  /** Whether some cell parses only with the other decimal mark. */
   hasOtherMark = false;
   #row = -1;
   readonly #mark: DecimalMark;
@@ -52,7 +52,7 @@ export class ColumnSummary {
 
   readonly #told: ReadonlySet<number>;
 
-  /** @param told numbers that somebody says are missing */
+  /** @param told numbers that the user or the file declares as missing */
   constructor(mark: DecimalMark, told: ReadonlySet<number>) {
     this.#told = told;
     this.#mark = mark;
@@ -75,7 +75,7 @@ export class ColumnSummary {
     const { digits, decimals } = reader;
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
     const value = decimals === 0 ? digits : digits / 10 ** decimals;
-    if (this.#isStopgap(value)) this.#addStopgap(value, { digits: BigInt(digits), exponent: -decimals });
+    if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
     else {
       this.numbers.add(digits, decimals);
       this.sketch.add(this.#row, value);
@@ -87,21 +87,21 @@ export class ColumnSummary {
     return this.texts > this.numbers.count ? [] : [...this.words.values()];
   }
 
-  /** Whether the column has 999 or the like where a reading is missing. */
+  /** Whether the column uses a sentinel such as 999. */
   get hasNines(): boolean {
-    return [...this.stopgaps].some(([value, { count }]) => String(value).startsWith('999') && this.#isOutside(value, count));
+    return [...this.sentinels].some(([value, { count }]) => String(value).startsWith('999') && this.#isOutside(value, count));
   }
 
   /**
-   * Adds the numbers that turned out to be readings, or that somebody says are, and returns the others. Called once.
-   * @param hasNines of any column. 99 is a usual reading in other files.
+   * Returns the sentinels that count as missing, and adds the other candidates to the numbers. Call it once.
+   * @param hasNines whether any column uses a sentinel such as 999. Otherwise 99 is a normal reading.
    */
-  settleStopgaps(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
-    const missing = [...this.stopgaps].filter(
+  settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
+    const missing = [...this.sentinels].filter(
       ([value, { count }]) => this.#told.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
     );
     const found = new Set(missing.map(([value]) => value).filter((value) => !readings.has(String(value))));
-    for (const [value, { value: decimal, count }] of this.stopgaps) if (!found.has(value)) this.numbers.addDecimal(decimal, count);
+    for (const [value, { value: decimal, count }] of this.sentinels) if (!found.has(value)) this.numbers.addDecimal(decimal, count);
     return found;
   }
 
@@ -111,14 +111,14 @@ export class ColumnSummary {
     return isFarFrom(value, count, toNumber(least), toNumber(greatest));
   }
 
-  #isStopgap(value: number): boolean {
-    if (Math.abs(value) >= OVERFLOW) return this.stopgaps.size < WORDS_MAX || this.stopgaps.has(value);
-    return ((value <= -99 || value >= 99) && stopgaps.has(value)) || (this.#told.size > 0 && this.#told.has(value));
+  #isSentinel(value: number): boolean {
+    if (Math.abs(value) >= OVERFLOW) return this.sentinels.size < WORDS_MAX || this.sentinels.has(value);
+    return ((value <= -99 || value >= 99) && sentinels.has(value)) || (this.#told.size > 0 && this.#told.has(value));
   }
 
-  #addStopgap(value: number, decimal: Decimal): void {
-    const known = this.stopgaps.get(value);
-    if (known === undefined) this.stopgaps.set(value, { value: decimal, count: 1 });
+  #addSentinel(value: number, decimal: Decimal): void {
+    const known = this.sentinels.get(value);
+    if (known === undefined) this.sentinels.set(value, { value: decimal, count: 1 });
     else known.count++;
   }
 
@@ -135,7 +135,7 @@ export class ColumnSummary {
       this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
       return;
     }
-    // A column of texts only is not searched for numbers to its end.
+    // Stop parsing numbers once the column has shown many texts and no number.
     let number = this.texts > CACHE_MAX && this.numbers.count === 0 ? null : this.#cache.get(text);
     if (number === undefined) {
       number = parseNumber(text, this.#mark);
@@ -147,7 +147,7 @@ export class ColumnSummary {
     }
     if (number.unit !== '') this.units.add(number.unit);
     const value = toNumber(number.value);
-    if (this.#isStopgap(value)) this.#addStopgap(value, number.value);
+    if (this.#isSentinel(value)) this.#addSentinel(value, number.value);
     else {
       this.numbers.addDecimal(number.value);
       this.sketch.add(this.#row, value);
@@ -167,7 +167,10 @@ export function toNumber({ digits, exponent }: Decimal): number {
   return Number(`${digits}e${exponent}`);
 }
 
-/** Whether a value lies so far from all others that it is hardly a reading: a negative one among none, or one farther away than the others from each other. */
+/**
+ * Whether a value is an outlier. Either its distance from the other values exceeds their range, or it is a repeated negative value
+ * among non-negative ones.
+ */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
   if (value >= least && value <= greatest) return false;
   const distance = value < least ? least - value : value - greatest;

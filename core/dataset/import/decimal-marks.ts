@@ -4,7 +4,7 @@ import type { Layout } from './layout.ts';
 import { parseNumber } from './numbers.ts';
 import type { RowSource } from './rows.ts';
 
-/** Which mark stands before decimals; `open` names a cell such as `1,234` if nothing in the file settles it. */
+/** Detects the decimal mark. If it is ambiguous, `open` holds an example such as `1,234`. */
 export function decimalMarkOf(
   sample: readonly (readonly string[])[],
   delimiter: string,
@@ -28,7 +28,8 @@ export function decimalMarkOf(
   if (evidence['.'] > 0) return { mark: '.', open: null };
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
-  // In quotes in a file of commas, `1,234` is above a thousand. So it is beside `987`, but `99,123` is not beside `100`.
+  // In a comma-separated file, a quoted `1,234` has a thousands separator. Otherwise the column decides: `1,234` beside `987` has one,
+  // but `99,123` beside `100` does not.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>
     cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
@@ -36,7 +37,7 @@ export function decimalMarkOf(
   return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
 }
 
-/** Formats with numbers of their own write a point. Only texts in them can have a decimal comma. */
+/** JSON and Parquet numbers always use a point. Only their strings can contain a decimal comma. */
 export function withPoints(source: RowSource): RowSource {
   const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
   return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };

@@ -1,4 +1,4 @@
-/** Says in words how a file was read, and asks what it leaves open. */
+/** Builds the sentences that explain how a file was read, and the questions about ambiguous content. */
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
 import type { Layout } from './layout.ts';
@@ -8,12 +8,12 @@ import { type DateOrder, isoTime } from './times.ts';
 import type { ZoneClock } from './zone-clock.ts';
 import type { Zone } from './zones.ts';
 
-/** What no program can know from the file. */
+/** An ambiguity that only the user can resolve. */
 export interface Question {
   readonly about: Said;
   readonly choices: readonly Said[];
   readonly suggested: Said;
-  /** What each choice says to `readTable`; empty for zone, sheet and table, which the app has fields for. */
+  /** The answers to pass to `readTable` for each choice. Empty for zone, sheet and table, which have their own fields in the app. */
   readonly answers: readonly ReadingAnswers[];
 }
 
@@ -24,12 +24,11 @@ const orders: Readonly<Record<DateOrder, Sentence>> = {
 };
 const missing = say`missing`;
 
-/** The name of a column, or its place if it has none. */
+/** Returns the name of a column, or its number if it has no name. */
 export function nameOf({ names }: Layout, column: number): string {
   return names[column] || `(column ${column + 1})`;
 }
 
-/** Whether a text that stands among numbers is one that is missing. */
 export function wordQuestion(word: string, isMissing: boolean): Question {
   const text = say`text`;
   return {
@@ -40,8 +39,7 @@ export function wordQuestion(word: string, isMissing: boolean): Question {
   };
 }
 
-/** Whether a number far from all others is a reading. */
-export function stopgapQuestion(value: number): Question {
+export function sentinelQuestion(value: number): Question {
   return {
     about: say`Is ${String(value)} a reading? It lies far from all others.`,
     choices: [missing, say`a reading`],
@@ -53,7 +51,7 @@ export function stopgapQuestion(value: number): Question {
 export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipped, dataLine }: Layout): Sentence[] {
   if (hasNames && headerLine === null) return [];
   const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Other rows above it are left out: ${skipped}.`];
-  if (headerLine === null) return [say`The file has no header, so the columns have numbers.`, ...others];
+  if (headerLine === null) return [say`The file has no header, so the columns are numbered.`, ...others];
   const header =
     unitsLine === null
       ? say`The header is in line ${headerLine}.`
@@ -72,7 +70,7 @@ export function rowDecisions({ footers, shortRows, undated, between, misdated, f
   const decisions: Sentence[] = [];
   if (footers[0] !== undefined) decisions.push(say`Rows below the table are left out: ${footers.length}, from line ${footers[0].line}.`);
   if (between > 0) decisions.push(say`Headers, subtotals and remarks between the rows are left out: ${between}.`);
-  if (undated > 0) decisions.push(say`Rows without a date take that of the row above: ${undated}.`);
+  if (undated > 0) decisions.push(say`Rows without a date use the date of the row above: ${undated}.`);
   if (shortRows > 0) decisions.push(say`Rows with fewer cells than the table has columns: ${shortRows}. The other cells count as missing.`);
   if (firstMisdated !== null)
     decisions.push(say`Rows without a time: ${misdated}. The first is in line ${firstMisdated.line}: "${firstMisdated.text}".`);
@@ -81,7 +79,7 @@ export function rowDecisions({ footers, shortRows, undated, between, misdated, f
 
 export function describeTime(plan: Plan, time: TimePlan, offset: number | null, decisions: Said[], questions: Question[]): void {
   const parts = time.parts.map(({ column }) => nameOf(plan.layout, column)).join(', ');
-  decisions.push(say`The time of a row stands in: ${parts}.`);
+  decisions.push(say`The time of a row comes from: ${parts}.`);
   const [{ column, part }] = time.parts as [TimePlan['parts'][number]];
   if (part === 'days since 1900') decisions.push(say`The numbers in "${nameOf(plan.layout, column)}" are read as Excel dates.`);
   if (part === 'seconds since the start' || time.start.seconds !== 0)
@@ -108,18 +106,18 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   questions.push({ about: say`In which time zone are the times?`, choices: [say`local`, 'UTC'], suggested: say`local`, answers: [] });
 }
 
-/** Says how the times of a zone were read, and asks for hours that the order of the rows does not settle. */
+/** Reports the zone. Asks about repeated hours that the row order does not resolve. */
 export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: Said[], questions: Question[]): void {
   const { single, skipped, isDescending } = clock;
-  decisions.push(say`Times without a zone are those of ${zone.name}.`);
+  decisions.push(say`Times without a zone are read as ${zone.name}.`);
   if (skipped > 0)
     decisions.push(
-      say`Times that this clock left out when it was set forward: ${skipped}. Perhaps the clock of the file has no summer time; then name its offset, such as +01:00.`,
+      say`Times in the hour that is skipped when summer time begins: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
     );
   if (single.size === 0 || plan.singleHours.size > 0) return;
   const choices = [say`summer time`, say`standard time`];
   questions.push({
-    about: say`The clock was set back, and the file has the hour that exists twice only once (${single.size}). Which one is it?`,
+    about: say`One hour repeats when summer time ends, but the file has it only once (cases: ${single.size}). Which one is it?`,
     choices,
     suggested: choices[isDescending ? 1 : 0] as Sentence,
     answers: [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }],
@@ -137,7 +135,7 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
   };
 }
 
-/** Says which columns a long table is made of, and warns of a last column that has numbers but no name. */
+/** Reports the sensor and value columns of a long table. Warns if the last column has numbers but no name. */
 export function columnDecisions({ layout, series }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;
   if (series !== null) {

@@ -1,4 +1,4 @@
-/** How the names of files with data end. */
+/** The file extensions of data files. */
 export const dataEndings: readonly string[] = 'csv tsv txt dat lvm cnv lp log json jsonl ndjson xlsx parquet'.split(' ');
 
 export function isNamedAsData(file: string): boolean {

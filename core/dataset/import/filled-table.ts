@@ -12,26 +12,24 @@ import { memoryScratch, type Scratch } from './scratch.ts';
 import { sensorOf } from './series.ts';
 import type { Moment } from './times.ts';
 
-/** What the owner chooses. */
 export interface TableChoices {
-  /** What to record of the columns or series that the reading lists: their places there. Everything unless given. */
+  /** The indexes of the columns or series to record. The default is all of them. */
   readonly columns?: ReadonlySet<number>;
 }
 
-/** Where the table goes. */
+/** The destination of a table. */
 export interface TableRoom {
-  /** Takes the cells of each column in the next rows. They are overwritten afterwards. */
+  /** Receives the next block of rows, one array per column. The arrays are reused after the call. */
   put(block: readonly Cells[]): void;
   readonly scratch: Scratch;
 }
 
-/** What is known of a table once its cells are written. */
 export interface TableFacts {
   readonly columns: readonly Column[];
   readonly rows: number;
 }
 
-/** Errors: AppError `DATASET_TOO_LARGE`, and what the source throws. */
+/** Errors: AppError `DATASET_TOO_LARGE`, and errors of the source. */
 export async function fillTable({ recipe, rows }: Reading, choices: TableChoices, room: TableRoom): Promise<TableFacts> {
   const { plan } = recipe;
   if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
@@ -84,9 +82,9 @@ function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
   return new TimeCells(title, times, zone);
 }
 
-/** Finds the rows of a long table: the readings of different sensors at one time share a row. */
+/** Assigns output rows for a long table. Readings of different sensors with the same time share a row. */
 class SharedRows {
-  /** The first row of the time that was told last. */
+  /** The first row that has the current time. */
   first = 0;
   #last: Moment | null | undefined;
   /** How many readings each sensor has at this time. */
@@ -105,7 +103,7 @@ class SharedRows {
   }
 }
 
-/** The blocks that are being filled. A block is used again once it is passed on. */
+/** The blocks that are being filled. A block is reused after it has been written. */
 class OpenBlocks {
   rows = 0;
   readonly #kinds: readonly ('number' | 'text')[];
@@ -119,7 +117,7 @@ class OpenBlocks {
     this.#put = put;
   }
 
-  /** Makes room for a row, and passes on the blocks that end before `first`: no row before that is written again. */
+  /** Makes room for `row` and writes the blocks that end before `first`. The caller must not change rows before `first` again. */
   reach(row: number, first: number): void {
     if (row >= this.rows) this.rows = row + 1;
     while (this.#passedOn + BLOCK_ROWS <= first && this.#open.length > 0) this.#pass(BLOCK_ROWS);
@@ -134,7 +132,7 @@ class OpenBlocks {
     return this.#open[Math.floor((row - this.#passedOn) / BLOCK_ROWS)]?.[column] as string[];
   }
 
-  /** Passes on the rest. */
+  /** Writes the remaining blocks. */
   end(): void {
     while (this.#open.length > 0) this.#pass(Math.min(BLOCK_ROWS, this.rows - this.#passedOn));
   }
@@ -160,7 +158,7 @@ class OpenBlocks {
   }
 }
 
-/** The table that a file holds, in memory: 8 bytes a number. Errors: those of {@link fillTable}. */
+/** Loads the whole table into memory, at 8 bytes per number. Errors: see {@link fillTable}. */
 export async function tableOf(reading: Reading, choices: TableChoices = {}): Promise<Table> {
   const blocks: (readonly Cells[])[] = [];
   const scratch = memoryScratch();

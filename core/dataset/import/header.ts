@@ -9,11 +9,11 @@ const HEADER_ROWS_MAX = 10;
 interface Header {
   readonly names: Row | null;
   readonly units: Row | null;
-  /** Names of groups of columns, which may hold units. */
+  /** A row of group titles above the names. It may contain units. */
   readonly groups: Row | null;
 }
 
-/** Which of the rows above the data holds the names: the one with the most different texts that are no units. */
+/** Chooses the row with the most distinct texts as the header. Rows of units are excluded. */
 function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
   const width = classes.length;
   const time = classes.indexOf('time');
@@ -42,12 +42,12 @@ function different({ cells }: Row): number {
 
 export function headerOf(above: readonly Row[], classes: readonly CellClass[], told: Row | null | undefined): Header {
   const width = classes.length;
-  // Rows above the header may be wider than the table. The last row may be, too, if the last columns are empty.
+  // Rows wider than the table are titles. The row directly above the data is exempt, because its last columns may have no data.
   const candidates = above
     .slice(-HEADER_ROWS_MAX)
     .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
     .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
-  // Settings of a logger have as many cells as its table by chance. Only rows of one width stand between a header and its data.
+  // A logger's settings line may match the table's width by chance. A real header has only rows of that width between it and the data.
   const isNear = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
     const isSetting =
@@ -72,10 +72,10 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], t
 
 function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   if (cells.length === 1 && classes.length > 1) return false;
-  // Campbell's loggers take any text as a unit.
+  // Campbell loggers allow any text as a unit.
   if (cells[0] === 'TS' && cells[1] === 'RN') return true;
   const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
-  // `C` is a unit in a row of units only.
+  // A bare `C` or `F` counts as a unit here.
   const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
   return units.length > 0 && units.length * 2 >= measured.length;
 }
@@ -87,7 +87,7 @@ export function unitOf({ units, groups }: Header, name: string, column: number):
   return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');
 }
 
-/** The names of a header, each at the place of its column. */
+/** Returns the header names, aligned with the data columns. */
 export function namesOf(
   { names: row, units }: Header,
   above: readonly Row[],
@@ -101,13 +101,13 @@ export function namesOf(
   // A cell that is merged over two rows has its name in the upper one.
   const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
   let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
-  // Spaces also stand before a unit, and behind the sign of a remark.
+  // A space before a unit or after a comment sign does not separate columns.
   if (delimiter === ALIGNED && names.length !== classes.length)
     names = names
       .join(' ')
       .replace(/^[#%] /, '')
       .split(/ (?![[(])/);
-  // A last column without cells is only a delimiter too many.
+  // An empty last column comes from a trailing delimiter.
   if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;
   const time = classes.indexOf('time');
   if (time >= 0 && timeName.test(names[time] ?? ''))

@@ -1,4 +1,4 @@
-/** Meter files of the Australian format NEM12, in which a line holds a day of one channel. They become a table with a row for each value. */
+/** Reads Australian NEM12 meter files. Each line holds one day of one channel and becomes one row per value. */
 import { say } from '../../base/sentence.ts';
 import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
@@ -7,13 +7,12 @@ import type { RowSource } from './rows.ts';
 const DAY_MINUTES = 1440;
 const names = ['channel', 'time', 'value', 'quality'];
 
-/** Whether the rows begin as such a file does: a channel, then its days. */
+/** A NEM12 file starts with a channel record (200) followed by a day record (300). */
 export function isIntervalFile(rows: readonly Row[]): boolean {
   const channel = rows.findIndex(({ cells }) => cells[0] === '200' && cells.length >= 9);
   return channel >= 0 && channel < 3 && rows[channel + 1]?.cells[0] === '300' && /^\d{8}$/.test(rows[channel + 1]?.cells[1] ?? '');
 }
 
-/** The values of such a file as rows. */
 export function intervalRows(source: RowSource): RowSource {
   const first: Row[] = [];
   const days = new Unfolder((cells, line) => first.push({ cells, line }));
@@ -34,7 +33,7 @@ export function intervalRows(source: RowSource): RowSource {
   };
 }
 
-/** Makes rows of days. The lines after a day say of which quality its values are. */
+/** Expands day records into rows. The 400 records after a day give the quality of its values. */
 class Unfolder {
   readonly #sink: RowSink;
   #meter: string | undefined;
@@ -54,7 +53,7 @@ class Unfolder {
     }
     this.end();
     if (cells[0] === '200') {
-      // Each meter of a file has its own E1.
+      // Channel names such as E1 are unique only within one meter.
       this.#meter ??= cells[1];
       this.#channel = cells[1] === this.#meter ? (cells[4] ?? '') : `${cells[4]} ${cells[1]}`;
       this.#minutes = Number(cells[8]) || this.#minutes;
@@ -65,7 +64,7 @@ class Unfolder {
     }
   }
 
-  /** Tells the values of the last day. */
+  /** Emits the rows of the pending day. */
   end(): void {
     if (this.#day === null) return;
     const { cells, line } = this.#day;

@@ -12,7 +12,6 @@ import { isoTime } from './times.ts';
 import { zoneInTitles } from './titles.ts';
 import { unitInLegend } from './units.ts';
 
-/** A file and what it is called. */
 export interface NamedSource {
   readonly name: string;
   readonly source: RowSource;
@@ -21,11 +20,11 @@ export interface NamedSource {
 interface Part extends NamedSource {
   readonly plan: Plan;
   readonly units: readonly (string | null)[];
-  /** Where each column of the first file is in this one. */
+  /** For each column of the first file, its index in this file. */
   readonly places: readonly number[];
 }
 
-/** The files follow each other in the order of their times. Errors: AppError `DATASET_COLUMNS_DIFFER`, and those of each file with its name. */
+/** Concatenates the files in time order. Errors: AppError `DATASET_COLUMNS_DIFFER`, and each file's errors prefixed with its name. */
 export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswers): RowSource {
   const parts: Part[] = [];
   for (const file of files) parts.push(partOf(file, parts[0], answers));
@@ -36,10 +35,10 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   const decisions = [
     say`The files are read as one, in the order of their times: ${files.length}.`,
     ...new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision])).values(),
-    // A missing header is said of all files together.
+    // A missing header is reported later, once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
   ];
-  /** What is left out of each file is known once it was read. */
+  /** The skipped rows of a file are known only after it has been read. */
   const leftOut = new Map<Part, readonly Sentence[]>();
   return {
     ...model.source,
@@ -97,19 +96,19 @@ function partOf({ name, source }: NamedSource, model: Part | undefined, answers:
   return { ...part, places };
 }
 
-/** The earliest time among the rows that were looked at. */
+/** Returns the earliest time in the sample. */
 function beginOf({ plan: { time, mark, layout } }: Part): number {
   if (time === null) return 0;
   const reader = new TimeReader(time, mark);
   return Math.min(...layout.sample.map((cells) => (reader.read(cells) === 'time' ? reader.seconds : Number.POSITIVE_INFINITY)));
 }
 
-/** Whether the times are counted from a start that stands above the table. */
+/** Whether the file holds elapsed times since a start. */
 function isCounted({ time }: Plan): boolean {
   return time?.parts[0]?.part === 'seconds since the start';
 }
 
-/** Puts the cells of a row into the order of the first file. Counted times become those of a clock, because each file has its own start. */
+/** Reorders cells to match the first file. Elapsed times become absolute, because each file has its own start. */
 function arrangerOf({ places, plan }: Part): (cells: readonly string[]) => readonly string[] {
   const isOrdered = places.every((place, column) => place === column);
   if (plan.time === null || !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');

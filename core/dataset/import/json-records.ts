@@ -1,25 +1,24 @@
-/** Finds the records in a JSON text without building all of it: the elements of its longest list, or one value in each line. */
+/** Finds the records in a JSON text without parsing all of it. Records are the elements of the longest list, or the lines of JSON Lines. */
 
-/** A list in a text. */
 interface List {
-  /** Where its first element begins. */
+  /** The offset of the first element. */
   readonly start: number;
-  /** `energy.values`; empty for the outermost list. */
+  /** The keys that lead to the list, such as `energy.values`. Empty for a top-level list. */
   readonly path: string;
-  /** The list that this one stands in, however deep. */
+  /** The nearest enclosing list. */
   readonly outer: List | null;
   elements: number;
   /** The first character of the first element. */
   first: string;
 }
 
-/** Where the records stand. */
+/** The location of the records in the text. */
 export interface RecordPlace {
   /** Characters before the first record. */
   readonly start: number;
-  /** Names on the way there. */
+  /** The keys that lead to the list. */
   readonly path: string;
-  /** Names on the way from an element of that list to the list of the records, if each element has one. */
+  /** If each element has its own list of records, the keys that lead to that list. */
   readonly inner: readonly string[] | null;
 }
 
@@ -27,7 +26,7 @@ export interface RecordPlace {
 const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
 const QUOTE = '"';
 
-/** Told the text of each record and the line that it begins in. */
+/** Receives the text of each record and its first line number. */
 export type RecordSink = (text: string, line: number) => void;
 
 /** Splits a text into the elements of a list, or into values that follow each other. Looks at each character once. */
@@ -35,7 +34,7 @@ export class RecordReader {
   readonly #sink: RecordSink;
   /** Parts of the open record from earlier pieces. */
   #parts: string[] = [];
-  /** Characters of the next piece that need no look. */
+  /** The number of characters to skip in the next piece. */
   #skip: number;
   #line = 1;
   #beginLine: number | null = null;
@@ -81,14 +80,14 @@ export class RecordReader {
         this.#sink(record, line);
       }
     }
-    // The character behind a backslash may be in the next piece.
+    // The character after a backslash may be in the next piece.
     this.#skip += at - text.length;
     if (this.#beginLine === null) return;
     this.#parts.push(text.slice(begin));
     this.#length += text.length - begin;
   }
 
-  /** The line of a record that the text breaks off in, or null. */
+  /** The first line of the incomplete record, or null if there is none. */
   get openLine(): number | null {
     return this.#beginLine;
   }
@@ -99,7 +98,7 @@ export class RecordReader {
   }
 }
 
-/** Finds the records by the beginning of a text; null if it has no list of objects or lists. */
+/** Locates the records from the start of a text. Returns null if there is no list of records to stream. */
 export function placeOf(text: string): RecordPlace | null {
   if (/^\s*\{[^\n]*\}\s*\n\s*\{/.test(text) || /^\s*\[[^\n]*\]\s*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
   if (pandasSplit.test(text)) return null;
@@ -115,7 +114,7 @@ export function placeOf(text: string): RecordPlace | null {
 
 function listsIn(text: string): readonly List[] {
   const lists: List[] = [];
-  /** Open objects, as the name that was read last in each, and open lists. */
+  /** The stack of open lists and objects. `name` is an object's most recent key. */
   const open: { readonly list: List | null; name: string }[] = [];
   let lastText = '';
   for (let at = 0; at < text.length; at++) {
@@ -145,7 +144,7 @@ function listsIn(text: string): readonly List[] {
   return lists;
 }
 
-/** Rows that a text holds as a list for each column, with the names and units of these; null if it has none. Errors: SyntaxError. */
+/** Reads JSON that is organized by columns or by an index. Returns null for other shapes. Errors: SyntaxError. */
 export function columnLists(
   text: string,
 ): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly string[])[] } | null {
@@ -185,7 +184,7 @@ function longestLists(value: Json, units: Lists['units']): Lists | null {
   return inner.toSorted((left, right) => lengthOf(right) - lengthOf(left))[0] ?? null;
 }
 
-/** The columns that pandas writes with a name or a time for each row, or its rows by their numbers; null if the text has none. */
+/** Reads the `columns` and `index` formats of pandas, whose rows are keyed by number or time. Returns null for other shapes. */
 function indexedLists(value: Json): Lists | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
   const parts = Object.entries(value as Readonly<Record<string, Json>>).filter(
@@ -212,13 +211,13 @@ function indexedLists(value: Json): Lists | null {
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 
-/** The rows of a record, as cells by name: one, or those of the list within it. Errors: SyntaxError. */
+/** Returns one row for a record, or the rows of its inner list. Errors: SyntaxError. */
 export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, string>[] {
   const record = parseExactly(text);
   return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);
 }
 
-/** What stands beside a list, such as the name of the sensor, belongs to each of its rows. InfluxDB has the names of the columns there. */
+/** Properties beside a list, such as the sensor name, are copied into each row. InfluxDB puts the column names there. */
 function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, string>[] {
   const [name, ...rest] = path;
   if (Array.isArray(value))
@@ -229,7 +228,7 @@ function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]
   return rowsWithin(inner, rest, Array.isArray(columns) ? columns : []).map((cells) => new Map([...labels, ...cells]));
 }
 
-/** Keeps the digits of numbers that a JavaScript number does not hold. */
+/** Keeps long numbers as text, because a JavaScript number would lose digits. */
 function parseExactly(json: string): Json {
   // Python writes `NaN`, which JSON does not have.
   const text = /NaN|Infinity/.test(json)

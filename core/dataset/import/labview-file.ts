@@ -1,4 +1,4 @@
-/** LabVIEW measurement files. The header of each segment has its start, its units, and the step of rows that have no time. */
+/** Reads LabVIEW measurement files. Each segment's header gives its start, its units and the interval for rows without a time. */
 import { say } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
 import type { Row } from './layout.ts';
@@ -13,12 +13,15 @@ const RELATIVE_MAX = 1e9;
 const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value']);
 type Entries = ReadonlyMap<string, Row>;
 
-/** The delimiter of such a file; undefined for any other. */
+/** Returns undefined if the text is not a LabVIEW file. */
 export function labviewDelimiter(beginning: string): string | undefined {
   return /^LabVIEW Measurement.*\r?\n\w+([\t,])/.exec(beginning)?.[1];
 }
 
-/** The rows of all segments, with the seconds since the start of the first. Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`. */
+/**
+ * Joins all segments. Times are seconds since the start of the first segment. Errors: AppError `DATASET_EMPTY`,
+ * `DATASET_CSV_MALFORMED`.
+ */
 export function labviewRows(source: RowSource): RowSource {
   const mark = source.first.some(({ cells }) => cells.some((cell) => /^-?\d+,\d+(E[-+]\d+)?$/.test(cell))) ? ',' : '.';
   const first: Row[] = [];
@@ -78,7 +81,7 @@ class Segments {
       const seconds = x === '' ? x0 + shift + step * segment.rows : toNumber(x) + shift;
       segment.rows++;
       const time = x !== '' && shift === 0 ? x : seconds.toFixed(x !== '' && x0 > RELATIVE_MAX ? 6 : 9).replace('.', this.#mark);
-      // Most rows end before their comment.
+      // Most rows omit the comment cell.
       this.#sink([time, ...cells.slice(1), ...(cells.length === width - 1 ? [''] : [])], line);
     }
   }
@@ -89,7 +92,7 @@ class Segments {
     const [x0 = 0, step = 0] = ['X0', 'Delta_X'].map((name) => toNumber(this.#latest.get(name)?.cells[1]));
     const [first, own] = [this.entries, this.#latest].map((entries) => startOf({ titles: startRows(entries) }, {}, false));
     const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
-    // A segment counts from its own start, or goes on with the count of the first.
+    // A segment either counts from its own start or continues the count of the first segment.
     const shift = x0 > RELATIVE_MAX ? -toNumber(this.entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0;
     this.#segment = { width: names.length, x0, step, shift, rows: 0 };
   }

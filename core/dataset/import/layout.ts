@@ -1,4 +1,4 @@
-/** Finds the table in a file from its first and last rows: delimiter, titles, header, units and decimal mark. */
+/** Detects the delimiter, titles, header and units of a table from the first and last rows of a file. */
 
 import type { ReadingAnswers } from './answers.ts';
 import { type CellClass, classOf } from './cell-class.ts';
@@ -9,16 +9,16 @@ import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
 import { unitInName } from './units.ts';
 
-/** A row and the line that it begins in. */
+/** A row and its first line number. */
 export interface Row {
   readonly line: number;
   readonly cells: readonly string[];
 }
 
-/** Where the table stands, and what stands above it. */
+/** The position and the header of a table. */
 export interface Layout {
   readonly width: number;
-  /** As the file has them; empty where it has none. */
+  /** The names as written in the file. An unnamed column has an empty string. */
   readonly names: readonly string[];
   readonly units: readonly (string | null)[];
   readonly hasNames: boolean;
@@ -31,22 +31,22 @@ export interface Layout {
   readonly dataLine: number;
   /** Rows above the header. */
   readonly titles: readonly Row[];
-  /** Rows between the header and the data that hold no units. */
+  /** The number of rows between the header and the data, excluding the row of units. */
   readonly skipped: number;
-  /** Rows of data among those that were looked at. */
+  /** Data rows from the start and the end of the file. */
   readonly sample: readonly (readonly string[])[];
 }
 
 export const SAMPLE_ROWS = 1000;
 
-/** The place of a column that is called by its name or its number. @throws AppError `DATASET_NO_COLUMN` */
+/** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
 export function columnNamed({ names }: Layout, name: string): number {
   const column = names.includes(name) ? names.indexOf(name) : Number(/^(?:\(column )?(\d+)\)?$/.exec(name)?.[1]) - 1;
   if (names[column] === undefined) throw noColumn(name);
   return column;
 }
 
-/** The rows of a part of a file. */
+/** Splits a sample of the file into rows. */
 export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): readonly Row[] {
   const rows: Row[] = [];
   const splitter = new RecordSplitter(delimiter, (cells, line) => {
@@ -56,12 +56,12 @@ export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): rea
   return rows;
 }
 
-/** The delimiter under which most rows have equally many cells, and these are numbers and times. */
+/** Chooses the delimiter that gives the most regular rows of numbers and times. */
 export function delimiterOf(text: string): string {
   const [, told] = /^sep=(.)\r?\n/i.exec(text) ?? [];
   if (told !== undefined) return told;
   let best = { delimiter: ',', score: 0 };
-  // Commas and spaces also stand within cells, so the others come first.
+  // Commas and spaces also occur inside cells, so they have a lower weight.
   for (const [delimiter, weight] of [
     ['\t', 1],
     [';', 1],
@@ -78,7 +78,7 @@ export function delimiterOf(text: string): string {
   return best.delimiter;
 }
 
-/** How many rows agree in their number of cells, and how many of these cells are numbers or times. */
+/** Scores rows by how many have the same width, and by their share of numbers and times. */
 function regularity(all: readonly Row[]): number {
   const rows = withoutProse(all);
   const regular = regularRows(rows);
@@ -91,7 +91,7 @@ function regularity(all: readonly Row[]): number {
   return (regular.length / rows.length) * (0.2 + typed);
 }
 
-/** A report may have more lines of prose than of data. Where the last rows begin with dates, only such rows count. */
+/** A report may have more prose than data. If it ends with rows that start with a date, only dated rows are kept. */
 function withoutProse(rows: readonly Row[]): readonly Row[] {
   const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
   return dated.length >= 3 &&
@@ -102,7 +102,7 @@ function withoutProse(rows: readonly Row[]): readonly Row[] {
     : rows;
 }
 
-/** The rows with the most usual number of cells. Titles and remarks have one cell; a table has one only if nothing has more. */
+/** Returns the rows of the most common width. Single-cell rows are usually titles, so they win only if no row is wider. */
 function regularRows(rows: readonly Row[]): readonly Row[] {
   const counts = new Map<number, number>();
   for (const { cells } of rows) counts.set(cells.length, (counts.get(cells.length) ?? 0) + 1);
@@ -112,9 +112,9 @@ function regularRows(rows: readonly Row[]): readonly Row[] {
   return rows.filter(({ cells }) => cells.length === usual?.[0]);
 }
 
-/** The part of regular rows that is data whatever stands above it. */
+/** Returns the last third of the rows, which is unlikely to contain titles or headers. */
 function bodyOf(rows: readonly Row[]): readonly Row[] {
-  // Remarks below the table may be as wide as it is.
+  // Remarks below the table may have the same width as the table.
   const end = rows.findLastIndex(({ cells }) => cells.some((cell) => classOf(cell) === 'number')) + 1;
   return rows.slice(0, end * 2 > rows.length ? end : rows.length).slice(-Math.max(3, Math.ceil(rows.length / 3)));
 }
@@ -163,7 +163,7 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   };
 }
 
-/** Null for line 0, which says that the file has no such row. */
+/** Returns null for line 0, which means that the file has no such row. */
 function rowIn(rows: readonly Row[], line: number | undefined): Row | null | undefined {
   if (!line) return line === 0 ? null : undefined;
   const row = rows.find((candidate) => candidate.line === line);
@@ -189,12 +189,12 @@ export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource
   };
 }
 
-/** `#YY` and `# STN` begin a header, `#` alone is a name. */
+/** Removes the comment sign from `#YY` and `# STN`. A lone `#` is a name. */
 function cleanName(name: string, column: number): string {
   return column === 0 ? name.replace(/^#\s*(?=\S)/, '') : name;
 }
 
-/** What each column mostly holds. */
+/** Returns the most common class of each column. */
 function columnClasses(rows: readonly Row[], width: number): readonly CellClass[] {
   return Array.from({ length: width }, (_, column) => {
     const counts = { empty: 0, number: 0, time: 0, text: 0 };
@@ -206,12 +206,15 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
   });
 }
 
-/** The first row that agrees with the columns and is about as full as the others; the header of a table of texts is its first row. */
+/**
+ * Finds the first row that matches the column classes and is about as full as the rest. In a text-only table, data starts after the
+ * first row.
+ */
 function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
     return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
-  // Without a time, only its width tells a row from numbers in a title.
+  // Without a time column, only the width distinguishes data from a title that contains numbers.
   const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
   const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
   const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
@@ -231,13 +234,13 @@ export function isTotal(cells: readonly string[]): boolean {
   return totals.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');
 }
 
-/** Totals, remarks and a header between the rows say nothing of the columns. */
+/** Removes totals, remarks and repeated headers from the sample. */
 function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): readonly Row[] {
   const data = rows.filter((row) => agrees(row, classes) && !isTotal(row.cells));
   return data.length > 0 ? data : rows;
 }
 
-/** Whether the numbers of a row are years one after another, as in a header. */
+/** Whether a row holds consecutive years, as a header might. */
 function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   const years = cells.filter((_, column) => classes[column] === 'number').map(Number);
   return (
@@ -246,13 +249,13 @@ function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   );
 }
 
-/** Whether a row is data: its time is one, and most of its numbers are numbers. */
+/** Whether a row is data: it has no invalid time, and most numeric columns hold numbers. */
 function agrees(row: Row, classes: readonly CellClass[]): boolean {
   const { same, other } = comparison(row, classes);
   return same > other || (same > 0 && same === other && classes.includes('time'));
 }
 
-/** Cells that are what their column mostly is, and those that are not. A row without a time has none of the first. */
+/** Counts the cells that match their column's class and the cells that do not. A row with an invalid time has no matches. */
 function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly same: number; readonly other: number } {
   let same = 0;
   let other = 0;
@@ -266,7 +269,7 @@ function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly s
   return { same, other };
 }
 
-/** What a line such as `T = Temperature (in 0.1 °C)` above the header says of a column. */
+/** Returns a column's description from a title line such as `T = Temperature (in 0.1 °C)`. */
 export function legendOf({ names, titles }: Layout, column: number): string | null {
   const name = names[column];
   if (name === undefined || name === '') return null;

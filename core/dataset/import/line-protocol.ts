@@ -1,4 +1,4 @@
-/** The line protocol of InfluxDB: `home,room=kitchen temp=21.5,co=3i 1706601600000000000`. It becomes a table with a row for each value. */
+/** Reads the InfluxDB line protocol, such as `home,room=kitchen temp=21.5,co=3i 1706601600000000000`. Each value becomes one row. */
 import { say } from '../../base/sentence.ts';
 import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
@@ -10,7 +10,7 @@ const point = /^((?:[^\\ ]|\\.)+) (.+) (\d{9,19})$/;
 const field = /((?:[^\\=, ]|\\.)+)=(?:"((?:[^\\"]|\\.)*)"|(-?\d+)[iu]|([^", ]+))(?:,|$)/gy;
 const remark = /^(#|CREATE DATABASE |$)/;
 
-/** The values of a line, or null if it is no point. */
+/** Returns one row per field, or null if the line is not a valid point. */
 function valuesOf(line: string): readonly (readonly string[])[] | null {
   const [, series = '', fields = '', time = ''] = (line.length < LINE_LENGTH_MAX && point.exec(line)) || [];
   const found = [...fields.matchAll(field)];

@@ -1,4 +1,4 @@
-/** Numbers as people and programs write them. Nothing here passes through binary floating point. */
+/** Parses and sums numbers in their common spellings. All results are exact. */
 import { compareDecimals, type Decimal, type DecimalMark, decimalPlaces, formatDecimal, parseDecimal } from '../decimal.ts';
 import { powerOfTen } from '../table/integers.ts';
 import { isUnit } from './units.ts';
@@ -6,7 +6,7 @@ import { isUnit } from './units.ts';
 const ZERO = 0x30;
 const PLUS = 0x2b;
 const MINUS = 0x2d;
-/** Integers of so many digits are exact in a JavaScript number. */
+/** A JavaScript number holds integers of up to 15 digits exactly. */
 const DIGITS_MAX = 15;
 
 /** Reads plain numbers such as `-12.50` without allocating anything. */
@@ -20,7 +20,7 @@ export class NumberReader {
     this.#mark = mark.charCodeAt(0);
   }
 
-  /** False for text and for numbers that {@link parseNumber} has to read. */
+  /** Returns false for text, and for spellings that need {@link parseNumber}. */
   read(text: string): boolean {
     const length = text.length;
     const sign = text.charCodeAt(0);
@@ -41,7 +41,7 @@ export class NumberReader {
   }
 }
 
-/** A number with the unit that is written behind it, or the currency before it. */
+/** A number with its unit or currency sign. */
 export interface MeasuredNumber {
   readonly value: Decimal;
   readonly unit: string;
@@ -53,7 +53,7 @@ const grouped = {
 } as const;
 const currency = /^([$€£¥]) ?(.*)$/u;
 
-/** Reads any spelling: `1,234.5`, `1.2e-3`, `(12)`, `12-`, `21.5 °C`, `85%`. Null for anything that is no number. */
+/** Parses `1,234.5`, `1.2e-3`, `(12)`, `12-`, `21.5 °C` and `85%`. Returns null if the text is not a number. */
 export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | null {
   const direct = parseDecimal(text, mark);
   if (direct !== null) return { value: direct, unit: '' };
@@ -68,7 +68,7 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
   const [, before = '', whole = '', , fraction = '', power = '', after = '', space = '', unit = sign] = match;
   const isBracketed = before.startsWith('(');
   if (isBracketed !== (after === ')') || (after === '-' && before !== '')) return null;
-  // `12A` is a code, `12 A` a current.
+  // `12A` is a code, but `12 A` is a current.
   if (unit !== '' && unit !== sign && (!isUnit(unit) || (space === '' && /^[a-z]$/i.test(unit)))) return null;
   const value = parseDecimal(`${whole.replaceAll(/\D/g, '')}${fraction}${power}`, mark);
   if (value === null) return null;
@@ -78,19 +78,19 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
 
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => 10 ** power);
 
-/** How many numbers there are, the least, the greatest and the exact sum. */
+/** Tracks the count, minimum, maximum and exact sum. */
 export class NumberSummary {
   count = 0;
-  /** Decimals that a value needs, trailing zeros aside. */
+  /** The most decimals of any value, ignoring trailing zeros. */
   decimals = 0;
   #least = Number.POSITIVE_INFINITY;
   #greatest = Number.NEGATIVE_INFINITY;
-  /** Digits and decimals of both, if they came through {@link add}. */
+  /** Digits and decimals of the minimum and the maximum passed to {@link add}. */
   readonly #ends = [0, 0, 0, 0];
-  /** Of numbers that came through {@link addDecimal}. */
+  /** The minimum and maximum passed to {@link addDecimal}. */
   #leastLong: Decimal | null = null;
   #greatestLong: Decimal | null = null;
-  /** Sums of the digits by decimals: the parts are exact below 2^53 and move to the totals before. */
+  /** Partial sums, indexed by the number of decimals. Each moves to `#totals` before it reaches 2^53 and loses precision. */
   readonly #parts: number[] = [];
   readonly #totals: bigint[] = [];
   #sumLong: Decimal = { digits: 0n, exponent: 0 };

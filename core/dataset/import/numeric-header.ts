@@ -1,12 +1,12 @@
 /** Detects a header that consists of numbers, such as depths, wavelengths or channel codes. */
 import { classOf } from './cell-class.ts';
 
-/** Fewer rows do not show which values are usual. */
+/** The fewest rows needed to judge which values are normal. */
 const ROWS_MIN = 4;
 
 /** Whether the first row clearly does not fit the rows below it. */
 export function isNumericHeader([first = [], ...rest]: readonly (readonly string[])[]): boolean {
-  // A logger that starts up writes the same placeholder into every column.
+  // A row of equal numbers is data: some loggers write placeholders at startup.
   if (rest.length < ROWS_MIN || new Set(first.filter((cell) => classOf(cell) === 'number')).size < 2) return false;
   if (first.some((cell) => classOf(cell) === 'time')) return false;
   const [corner, below] = [first, rest[0] ?? []].map((cells) => classOf(cells[0] ?? ''));

@@ -1,4 +1,4 @@
-/** What a person sees of a file before the import: its first rows and those that caused trouble, with what each cell counts as. */
+/** Builds the import preview: the first rows and the problem rows, with the kind of each cell. */
 
 import { isMissingMark } from './cell-class.ts';
 import type { Row } from './layout.ts';
@@ -7,7 +7,7 @@ import type { ColumnRecipe, Reading } from './reading.ts';
 import { markOf } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
-/** `odd`: a text among numbers, or something in place of a time. */
+/** `odd` marks a text among numbers or an invalid time. */
 export type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';
 
 export interface PreviewCell {
@@ -22,7 +22,7 @@ export interface PreviewRow {
 
 export interface Preview {
   readonly columns: readonly Pick<ColumnRecipe, 'name' | 'kind'>[];
-  /** Columns that are left out. */
+  /** The number of columns that are not shown. */
   readonly hidden: number;
   readonly first: readonly PreviewRow[];
   readonly troubles: readonly PreviewRow[];
@@ -31,7 +31,7 @@ export interface Preview {
 const FIRST_ROWS = 12;
 const COLUMNS_SHOWN = 30;
 
-/** Reads the file once more if a row that caused trouble is not among its first ones. */
+/** Reads the file again if a problem row lies outside the sample. */
 export async function previewOf({ recipe, troubles }: Reading): Promise<Preview> {
   const { source, plan } = recipe;
   const data = source.first.filter(({ line, cells }) => line >= plan.layout.dataLine && cells.some((cell) => cell !== ''));
@@ -51,7 +51,7 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   const look = (cells: readonly string[], line: number): void => {
     if (!troubles.includes(line) || found.has(line)) return;
     const row = shown({ cells, line });
-    // Files that are read as one have a row in this line each.
+    // Joined files share line numbers, so check that this row really has the problem.
     if (row.cells.some(({ text, kind }, place) => kind === 'odd' || columns[place]?.odd.some((word) => word.text === text)))
       found.set(line, row);
   };
@@ -65,11 +65,11 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   };
 }
 
-function kindOf(text: string, { kind, words, stopgaps, odd }: ColumnRecipe, mark: '.' | ',', hasTime: boolean): CellKind {
+function kindOf(text: string, { kind, words, sentinels, odd }: ColumnRecipe, mark: '.' | ',', hasTime: boolean): CellKind {
   if (text === '' || isMissingMark(text) || words.has(text)) return 'missing';
   if (kind === 'time') return hasTime ? 'time' : 'odd';
   if (odd.some((word) => word.text === text)) return 'odd';
   if (kind !== 'number') return 'text';
   const number = parseNumber(text, mark);
-  return number === null || stopgaps.has(Number(plainDecimal(number.value))) ? 'missing' : 'number';
+  return number === null || sentinels.has(Number(plainDecimal(number.value))) ? 'missing' : 'number';
 }

@@ -1,6 +1,6 @@
-/** A part of a sheet or of a text, as spreadsheets name it. */
+/** Parses cell ranges in spreadsheet notation. */
 
-/** Lines count from 1 and columns from 0. Both ends belong to it. */
+/** Lines count from 1 and columns from 0. All bounds are inclusive. */
 export interface Range {
   readonly top: number;
   readonly bottom: number;
@@ -8,14 +8,14 @@ export interface Range {
   readonly right: number;
 }
 
-/** The place of a column such as `AB` in `AB12`, counted from 0. */
+/** Returns the zero-based column index of an address such as `AB12`. */
 export function columnOf(address: string): number | null {
   let column = 0;
   for (const letter of /^[A-Z]{1,3}/.exec(address)?.[0] ?? '') column = column * 26 + letter.charCodeAt(0) - 64;
   return column === 0 ? null : column - 1;
 }
 
-/** Reads `B3:F200`, `B3:F`, `B:F`, `3:200` or `3:`. Null for a text that is no range. */
+/** Parses `B3:F200`, `B3:F`, `B:F`, `3:200` or `3:`. Returns null for an invalid range. */
 export function rangeOf(text: string): Range | null {
   const match = /^(?!:)([A-Z]{0,3})(\d{0,9}):([A-Z]{0,3})(\d{0,9})$/.exec(text.toUpperCase().replaceAll('$', ''));
   if (match === null) return null;

@@ -1,4 +1,4 @@
-/** Reads one table of a file, or of several files as one. */
+/** Reads one table from a file, or joins the tables of several files. */
 
 import { isAppError } from '../../base/app-error.ts';
 import type { ReadingAnswers } from './answers.ts';
@@ -18,12 +18,12 @@ export async function readFiles(
   const parts: NamedSource[] = [];
   for (const { name, source } of files)
     parts.push({ name, source: await named(name, async () => oneTable(source, await tablesIn(source), answers)) });
-  // The joined rows have the times of a clock.
+  // Joined rows already have absolute times.
   const { start: _, ...others } = answers;
   return readTable(joinedRows(parts, answers), others, withScratch);
 }
 
-/** Most files hold one table, so others are looked for while the file is read as one. */
+/** Most files hold one table. To save a pass, this assumes one table and looks for more while it reads. */
 async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)
     return readTable(await oneTable(source, await tablesIn(source), answers), answers, withScratch);

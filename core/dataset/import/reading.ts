@@ -1,6 +1,6 @@
 /**
- * Reads a table from the rows of a file: what its columns hold, its times, and its sensors if it is long. What no program can know becomes a question;
- * everything that was decided is said in words.
+ * Inspects a table: its columns, its times and its sensors. Every decision is reported in words, and every ambiguity becomes a
+ * question.
  */
 
 import { type Said, say } from '../../base/sentence.ts';
@@ -37,7 +37,7 @@ export interface ColumnReading {
   readonly unit: string | null;
   readonly kind: 'time' | 'number' | 'category' | 'text';
   readonly missing: number;
-  /** Decimal text in the unit of the file; null for columns that are no numbers. */
+  /** Decimal text in the file's unit. Null for non-numeric columns. */
   readonly min: string | null;
   readonly max: string | null;
   readonly sum: string | null;
@@ -60,43 +60,41 @@ export interface SeriesReading extends Span, ColumnReading {
   readonly rows: number;
 }
 
-/** What a file holds. */
+/** The result of inspecting a file. */
 export interface Reading {
   readonly rows: number;
-  /** The names of all columns as they stand in the file, by which a preset knows it. */
+  /** All column names as written in the file. Presets are matched against them. */
   readonly header: readonly string[];
   readonly columns: readonly ColumnReading[];
   readonly time: TimeReading | null;
   readonly series: readonly SeriesReading[];
   readonly decisions: readonly Said[];
   readonly questions: readonly Question[];
-  /** Lines with a text among numbers, or something in place of a time: the first of them. */
+  /** The first few lines that have a text among numbers or an invalid time. */
   readonly troubles: readonly number[];
-  /** What `tableOf` needs to read the cells. */
   readonly recipe: Recipe;
 }
 
-/** How the cells of a file become a table. */
+/** The settings that `fillTable` needs to convert the cells of a file. */
 export interface Recipe {
   readonly source: RowSource;
   readonly plan: Plan;
   readonly columns: readonly ColumnRecipe[];
-  /** By `sensorOf` a row; empty unless the table is long. */
+  /** Keyed by the result of `sensorOf`. Empty unless the table is long. */
   readonly series: ReadonlyMap<string, ColumnRecipe>;
-  /** Of the rows. */
   readonly times: TimeSummary;
-  /** The zone in which the times were written; null for UTC, and if it is not known. */
+  /** The zone of the times. Null if it is UTC or unknown. */
   readonly zone: string | null;
 }
 
 export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kind'> {
   readonly position: number;
   readonly numbers: NumberSummary;
-  /** Of a column of times. */
+  /** Set only for time columns. */
   readonly times: TimeSummary | null;
   /** Words and numbers that count as missing. */
   readonly words: ReadonlySet<string>;
-  readonly stopgaps: ReadonlySet<number>;
+  readonly sentinels: ReadonlySet<number>;
   readonly odd: readonly Word[];
   readonly sketch: Sketch;
 }
@@ -104,7 +102,7 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
 const TROUBLES_MAX = 20;
 const SERIES_MAX = 10_000;
 
-/** Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and what the source throws. */
+/** Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and errors of the source. */
 export async function readTable(
   source: RowSource,
   answers: ReadingAnswers = {},
@@ -128,7 +126,7 @@ export async function readTable(
   return readingOf(source, plan, pass, answers);
 }
 
-/** Another plan if the sample was misleading. */
+/** Returns a new plan if the whole file contradicts the sample, and null otherwise. */
 function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
   const isOrderRight = isOrderKnown || notes.redated === 0;
   const { time, mark } = plan;
@@ -144,7 +142,7 @@ function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, i
   };
 }
 
-/** What was collected on the way through the file. */
+/** The statistics from one pass over the file. */
 export interface Pass {
   readonly rows: number;
   readonly notes: RowNotes;
@@ -154,7 +152,7 @@ export interface Pass {
   readonly offset: number | null;
   /** Some times name a zone and others do not. */
   readonly isPartlyZoned: boolean;
-  /** Of the other columns of dates: null if a cell is none. */
+  /** Summaries of the other date columns. Null if a column contains an invalid date. */
   readonly dates: ReadonlyMap<number, TimeSummary | null>;
   readonly series: ReadonlyMap<string, SeriesSummary>;
 }
@@ -162,7 +160,7 @@ export interface Pass {
 interface SeriesSummary {
   readonly times: TimeSummary;
   readonly values: ColumnSummary;
-  /** The first two in the column of units. */
+  /** The first two distinct values in the unit column. */
   readonly units: Set<string>;
   rows: number;
 }
@@ -175,7 +173,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
   );
   const { layout, mark, series: seriesColumns } = plan;
   const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), told));
-  // All that is asked of these is how many cells are missing.
+  // Time columns only need a count of missing cells.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
   const dates = new Map<number, TimeSummary | null>();
@@ -208,7 +206,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
     sensor.values.add(cells[seriesColumns.value] ?? '', line);
     if (time !== null) sensor.times.add(time.seconds, time.nanos);
   });
-  // Times with different offsets are said in UTC.
+  // Times with different offsets are reported in UTC.
   return {
     rows,
     notes,
@@ -238,7 +236,7 @@ function seriesNamed(
 async function compareUnsorted(source: RowSource, plan: Plan, { times, series }: Pass, scratch: Scratch): Promise<void> {
   const sorter = new RowSorter(scratch);
   const none: readonly string[] = [];
-  // Shared lists avoid holding on to the pieces of the file that the cells come from.
+  // Rows share these keys. A cell would keep its whole piece of the file in memory.
   const keys = new Map([...series.keys()].map((key) => [key, [key]]));
   await eachRow(source, plan, (cells, _line, time) => {
     if (time !== null) sorter.add((plan.series && keys.get(sensorOf(cells, plan.series))) ?? none, time);
@@ -358,7 +356,7 @@ function isNothing({ layout }: Plan, { columns, rows }: Pass, position: number):
   return layout.names[position] === '' && column.missing === rows && column.marks.size === 0;
 }
 
-/** Whether a column has no name and the numbers from 0 or 1 on, as programs write them before each row. */
+/** Whether a column is an unnamed row counter that starts at 0 or 1. */
 function countsRows({ layout }: Plan, { columns, rows }: Pass, position: number): boolean {
   const { numbers } = columns[position] as ColumnSummary;
   if (!layout.hasNames || layout.names[position] !== '' || numbers.count !== rows || numbers.decimals > 0 || rows < 2) return false;

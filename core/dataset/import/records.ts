@@ -1,22 +1,22 @@
-/** Splits the text of a file into rows of cells: any delimiter, or columns that are aligned with spaces. */
+/** Splits text into rows of cells. Supports any delimiter, and columns aligned with spaces. */
 import { rowTooLong, unclosedQuote } from './refusals.ts';
 
-/** Told each row with the line that it begins in. An empty line is a row without cells. */
+/** Receives each row and its first line number. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
 
 /** Stands for columns that are aligned with spaces. */
 export const ALIGNED = ' ';
-/** Most characters of a row. 20,000 columns fit. */
+/** In characters. This is enough for 20,000 columns. */
 const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 
-/** A cell to keep. Otherwise the engine keeps the piece of the file that the cell is a part of. */
+/** Copies a cell. In V8, a substring keeps its whole parent string in memory. */
 export function ownText(cell: string): string {
   return [...cell].join('');
 }
 
-/** Takes a text in pieces. */
+/** Accepts text in pieces of any size. */
 export class RecordSplitter {
   readonly #delimiter: string;
   readonly #sink: RowSink;
@@ -82,7 +82,7 @@ export class RecordSplitter {
     this.#sink(this.#delimiter === ALIGNED ? cells.filter((cell) => cell !== '') : cells, this.#line);
   }
 
-  /** Reads a row in which some cells stand in quotes; returns where the next row begins, or -1 if this one is incomplete. */
+  /** Reads a row with quoted cells. Returns the start of the next row, or -1 if this row is incomplete. */
   #quotedRow(text: string, begin: number): number {
     const cells: string[] = [];
     let lines = 1;

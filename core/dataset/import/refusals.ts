@@ -1,10 +1,10 @@
-/** Why a file cannot be imported. Each names the cause and what to do. */
+/** The errors of an import. Each names the cause and the next step. */
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 
 const nothing = 'Nothing was imported.';
 
-/** What a reader of the file system threw, as an AppError `DATASET_SOURCE_UNREADABLE`; any other error as it is. */
+/** Converts a file system error to AppError `DATASET_SOURCE_UNREADABLE`. Returns other errors unchanged. */
 export function unreadable(file: string, error: unknown): unknown {
   if (isAppError(error) || !(error instanceof Error) || !('syscall' in error)) return error;
   const code = 'code' in error ? String(error.code) : 'unknown';
@@ -67,9 +67,9 @@ export function brokenJson(line: number, cause?: unknown): AppError {
   return new AppError(
     'DATASET_JSON_MALFORMED',
     {
-      what: say`The record that ends near line ${line} of the file is no valid JSON.`,
+      what: say`The record that ends near line ${line} of the file is not valid JSON.`,
       consequence: nothing,
-      remedy: 'Check that the file was saved to its end, or save the data again.',
+      remedy: 'Check that the file is complete, or save the data again.',
     },
     { data: { line }, cause },
   );
@@ -85,22 +85,22 @@ export function noRecords(): AppError {
 
 export function noFile(path: string): AppError {
   return new AppError('DATASET_SOURCE_UNREADABLE', {
-    what: say`${path} is no file, but a folder, a pipe or a device.`,
+    what: say`${path} is a folder, a pipe or a device, not a file.`,
     consequence: nothing,
     remedy: 'Choose a file, or several files of one kind.',
   });
 }
 
-/** A file that was changed between the look at it and the import. */
+/** The file changed between the inspection and the import. */
 export function fileChanged(): AppError {
   return new AppError('DATASET_FILE_CHANGED', {
-    what: 'The file has fewer columns than when it was looked at.',
+    what: 'The file has fewer columns than when it was inspected.',
     consequence: 'Nothing was imported.',
     remedy: 'Choose the file again, and look at its columns.',
   });
 }
 
-/** What is wrong with one of several files. */
+/** Adds the file name to an error. */
 export function inFile(name: string, { code, sentences, data, cause }: AppError): AppError {
   return new AppError(code, { ...sentences, what: say`${name}: ${sentences.what}` }, { data: { ...data, file: name }, cause });
 }
@@ -117,7 +117,6 @@ export function otherColumn(file: string, column: string, model: string): AppErr
   );
 }
 
-/** The unit that a file gives a column. */
 interface GivenUnit {
   readonly name: string;
   readonly unit: string | null | undefined;
@@ -141,7 +140,7 @@ export function noColumn(name: string): AppError {
     {
       what: say`The file has no column "${name}".`,
       consequence: nothing,
-      remedy: 'Look at what the file holds, and name its columns as they are called there.',
+      remedy: 'Inspect the file, and use the column names shown there.',
     },
     { data: { name } },
   );
@@ -206,9 +205,9 @@ export function notATable(what: Said, remedy: Said): AppError {
 
 export function noPoint(line: number): AppError {
   return new AppError('DATASET_CSV_MALFORMED', {
-    what: say`Line ${line} of the file is no InfluxDB point with fields and a time.`,
+    what: say`Line ${line} of the file is not an InfluxDB point with fields and a time.`,
     consequence: nothing,
-    remedy: 'Check that the file was saved to its end, or save the data again.',
+    remedy: 'Check that the file is complete, or save the data again.',
   });
 }
 
@@ -224,7 +223,7 @@ export function otherEncoding(cause: unknown): AppError {
   );
 }
 
-/** The user said something of a file that does not fit it. */
+/** The error for an answer that does not fit the file. */
 function unfit(what: Said, remedy: Said = say`Change this choice, or leave it out.`): AppError {
   return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothing, remedy });
 }
@@ -246,7 +245,7 @@ export function noLine(line: number): AppError {
 
 export function noTimes(columns: readonly string[]): AppError {
   return unfit(
-    say`These columns make no time: ${columns.join(', ')}.`,
+    say`These columns do not form a time: ${columns.join(', ')}.`,
     say`Choose columns with a date. For seconds since a start, name the start.`,
   );
 }

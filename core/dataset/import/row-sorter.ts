@@ -66,7 +66,7 @@ function byTime([left, leftNanos]: TimedRow, [right, rightNanos]: TimedRow): num
   return left - right;
 }
 
-/** Sorted rows in consecutive pieces of the scratch. Only one run may be written at a time. */
+/** Sorted rows, stored as consecutive pieces. Only one run may be written at a time. */
 class Run {
   readonly #scratch: Scratch;
   readonly #sizes: number[] = [];

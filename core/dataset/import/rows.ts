@@ -1,4 +1,4 @@
-/** The rows of data in a file: finds the table, and leaves out what stands above, between and below. */
+/** Iterates over the data rows of a file. Skips titles, repeated headers, remarks and totals. */
 
 import type { Said } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
@@ -21,69 +21,68 @@ import { Zone } from './zones.ts';
 /** The rows of a file, which can be read more than once. */
 export interface RowSource {
   readonly delimiter: string;
-  /** What was decided to get the rows, such as the encoding. */
+  /** The decisions made while opening the file, such as the encoding. */
   readonly decisions: readonly Said[];
   readonly questions?: readonly Question[];
-  /** Of a workbook. */
+  /** Set only for workbooks. */
   readonly sheets?: readonly string[];
-  /** If the file has several. */
+  /** Set only if the file has several tables. */
   readonly tables?: readonly TableLines[];
-  /** How numbers are written, if the format says it. */
+  /** Set if the format determines the decimal mark. */
   readonly decimals?: ReturnType<typeof decimalMarkOf>;
-  /** Names and units of the columns, if the format has them apart from the rows. */
+  /** Set if the format stores names and units separately from the rows. */
   readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
   /** The first lines of a text whose columns are aligned with spaces. */
   readonly alignedLines?: readonly string[];
-  /** Rows of the beginning and the end. */
+  /** Samples from the start and the end of the file. */
   readonly first: readonly Row[];
   readonly last: readonly Row[];
   rows(sink: RowSink): Promise<void>;
 }
 
-/** How the cells are read: found in the sample, and corrected if the rest of the file contradicts it. */
+/** The settings for reading cells. They come from the sample, and are corrected if the rest of the file contradicts it. */
 export interface Plan {
   readonly layout: Layout;
   readonly mark: DecimalMark;
-  /** The columns that use another decimal mark than the rest of the file. */
+  /** The columns whose decimal mark differs from the rest of the file. */
   readonly columnMarks: ReadonlyMap<number, DecimalMark>;
-  /** A cell such as `1,234` if nothing settles what it is. */
+  /** An example such as `1,234` if the decimal mark is ambiguous. */
   readonly openNumber: string | null;
   readonly time: TimePlan | null;
   /** Other columns of dates. */
   readonly dates: readonly TimePlan[];
   readonly series: SeriesColumns | null;
-  /** Of the clock that wrote times without a zone, if it is known. */
+  /** The zone for times that name none, if it is known. */
   readonly zone: Zone | null;
-  /** Hours that exist twice, of which the file has one: which one that is. */
+  /** The user's choice for each repeated hour that the file contains only once. */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
 }
 
-/** Rows that are left out, or lack something. */
+/** Notes about skipped and incomplete rows. */
 export interface RowNotes {
-  /** Below the table. */
   footers: readonly Row[];
   shortRows: number;
   /** Rows that take their date from a row above. */
   undated: number;
-  /** The header again, and remarks that begin with `#`. */
+  /** Repeated headers, subtotals, and remarks that start with `#`. */
   between: number;
-  /** Rows whose cell is no time. */
+  /** Rows with an invalid time. */
   misdated: number;
-  /** Those of them whose cell is a date in the other order. */
+  /** Rows whose time is valid only in the other date order. */
   redated: number;
-  /** A date that only the chosen order allows, if the sample left it open. */
+  /** A date that confirms the chosen order, if the sample was ambiguous. */
   settledBy: string | null;
   firstMisdated: { readonly line: number; readonly text: string } | null;
-  /** Lines of the first of them. */
+  /** The first few lines with an invalid time. */
   misdatedLines: number[];
-  /** What the clock of a zone with summer time leaves open. */
+  /** Records the skipped and repeated hours around summer time. */
   clock: ZoneClock | null;
 }
 
-/** Told each row of data, and its time unless it has none. */
+/** Receives each data row and its time, or null if it has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
 
-/** Rows that do not look like data are held back until it is clear that they stand between others. */
+/** Rows that do not look like data are held back, because they may be a footer. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
 const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };
@@ -113,12 +112,12 @@ export function markOf({ mark, columnMarks }: Plan, column: number): DecimalMark
   return columnMarks.get(column) ?? mark;
 }
 
-/** The order that a date may have as well. */
+/** Returns the alternative date order. */
 export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
   return otherOrder ?? (order === 'day-first' ? 'month-first' : 'day-first');
 }
 
-/** Reads the file and tells each row of data. Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and what the source throws. */
+/** Visits each data row. Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and errors of the source. */
 export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
   const { layout, mark, time, zone, series } = plan;
   const clock = zone && new ZoneClock(zone, plan.singleHours);
@@ -140,7 +139,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
   };
   const release = (): void => {
     const released = held.splice(0);
-    // Titles and units come again with their header.
+    // A repeated header may come with its titles and units.
     const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
       if (
@@ -199,14 +198,14 @@ function isHeader(cells: readonly string[], { names }: Layout): boolean {
   return cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
 }
 
-/** Rows at the end that only lack cells belong to the table. */
+/** Finds where the footer starts. Data rows with a few missing cells still belong to the table. */
 function footersStart(held: readonly Row[], { width }: Layout, reader: TimeReader | null): number {
   const isData = ({ cells }: Row) =>
     cells.length * 2 > width && (reader === null ? !isTotal(cells) && !isComment(cells) : reader.read(cells) === 'time');
   return reader === null && !held.every(isData) ? held.findIndex((row) => !isData(row)) : held.findLastIndex(isData) + 1;
 }
 
-/** Tells the rows below the header. A date that stands only in the first row of its day, or in a merged cell, is written into the others. */
+/** Emits the non-empty rows below the header. A row with a time of day but no date inherits the date above it. */
 function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink): Promise<void> {
   const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
   let above = '';

@@ -8,7 +8,7 @@ export interface Scratch {
   read(position: number, length: number): Promise<Uint8Array>;
 }
 
-/** Provides a scratch for the duration of `work`. */
+/** Provides temporary storage for the duration of `work`. */
 export type WithScratch = (work: (scratch: Scratch) => Promise<void>) => Promise<void>;
 
 export function memoryScratch(): Scratch {

@@ -1,4 +1,4 @@
-/** Long tables, which have a row for each sensor and time. */
+/** Detects long tables, which have one row for each sensor and time. */
 import type { ReadingAnswers } from './answers.ts';
 import { classOf } from './cell-class.ts';
 import { columnNamed, type Layout } from './layout.ts';
@@ -6,7 +6,7 @@ import { notLong } from './refusals.ts';
 import type { TimePlan } from './time-columns.ts';
 
 export interface SeriesColumns {
-  /** Together they name the sensor. */
+  /** The columns that together identify the sensor. */
   readonly keys: readonly number[];
   readonly value: number;
   /** -1 if no column has the units. */
@@ -17,12 +17,12 @@ const WIDTH_MAX = 12;
 const BETWEEN_KEYS = '\x1f';
 const sensorName =
   /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
-/** These name a sensor only where they tell rows of one time apart. */
+/** Columns with these names identify a sensor only if they distinguish rows with the same time. */
 const vagueName =
   /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
 const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
 export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
-/** Each other column of an InfluxDB export is a tag. */
+/** The fixed columns of an InfluxDB export. All other columns are tags. */
 const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 
 /** Null unless the table is long. Errors: AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`. */
@@ -62,13 +62,13 @@ function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readon
   return keys;
 }
 
-/** What tells the sensor of a row from all others. */
+/** Returns the unique key of a row's sensor. */
 export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): string {
   if (keys.length === 1) return (cells[keys[0] as number] ?? '').trim();
   return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
 }
 
-/** A name for each sensor: its first key, and those others that tell sensors apart. */
+/** Names each sensor by its first key. Adds further keys only if they distinguish sensors. */
 export function sensorNames(sensors: readonly string[]): readonly string[] {
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
   let names = keys.map(([first = '']) => first);

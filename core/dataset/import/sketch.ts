@@ -1,4 +1,4 @@
-/** A small chart of a column: the least and the greatest number in each part of the rows. Its size does not depend on the number of rows. */
+/** Data for a column's small chart: the minimum and maximum of each group of rows. Its size does not depend on the number of rows. */
 
 const PARTS = 64;
 
@@ -9,13 +9,13 @@ export class Sketch {
   #shift = 0;
   #parts = 0;
 
-  /** Rows come in the order of the file. */
+  /** Rows must be added in file order. */
   add(row: number, value: number): void {
     while (row >>> this.#shift >= PARTS) this.#joinParts();
     this.#least ??= new Float64Array(PARTS).fill(Number.NaN);
     this.#greatest ??= new Float64Array(PARTS).fill(Number.NaN);
     const part = row >>> this.#shift;
-    // A comparison with NaN is false.
+    // An empty part holds NaN, so the negated comparison is true for it.
     if (!((this.#least[part] as number) <= value)) this.#least[part] = value;
     if (!((this.#greatest[part] as number) >= value)) this.#greatest[part] = value;
     this.#parts = part + 1;
@@ -29,7 +29,7 @@ export class Sketch {
     });
   }
 
-  /** Makes room by joining each two parts. */
+  /** Makes room by merging neighbouring parts in pairs. */
   #joinParts(): void {
     this.#shift++;
     const { ranges } = this;

@@ -5,7 +5,8 @@ import type { Plan } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
 /**
- * Returns a test for rows without a time. The sample may be only a part of the file, so a number counts as a sum if it reaches the sum of the sample.
+ * Returns a test for rows without a time. The sample may cover only part of the file, so any number that reaches the sample's sum
+ * counts.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;

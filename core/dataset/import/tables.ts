@@ -1,4 +1,4 @@
-/** Finds tables that stand below each other in a file, and cuts out one of them or a range. */
+/** Finds several tables in one file, and selects one table or a range. */
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { classOf } from './cell-class.ts';
@@ -18,17 +18,17 @@ export interface TableLines {
 const TABLES_MAX = 1000;
 const HEADERS_MAX = 10;
 
-/** Looks at cells only after an empty line or a header, so that a large file costs little. */
+/** For speed, this classifies cells only after an empty line or a header. */
 export class TableFinder {
   readonly #found: TableLines[] = [];
-  /** Rows of texts above the present table, and its first time. */
+  /** The text rows above the current table. */
   #headers: readonly (readonly string[])[] = [];
   #firstTime: string | undefined;
-  /** What stands between the last row of data and the next. */
+  /** The rows since the last data row. Null while inside a table. */
   #gap: { readonly top: number; headers: readonly (readonly string[])[] } | null = null;
   #line = 0;
 
-  /** A header with one row above the first table describes the file. */
+  /** A first table with only one row is metadata, so it is left out. */
   get tables(): readonly TableLines[] {
     return this.#found.filter(({ rows }, place) => place > 0 || rows > 1);
   }
@@ -53,7 +53,7 @@ export class TableFinder {
     if (!classes.includes('number') || (classes[0] !== 'number' && !classes.includes('time'))) return;
     const header = gap.headers.findLast(({ length }) => length >= cells.length - 1)?.join();
     const time = cells.filter((_, column) => classes[column] === 'time').join();
-    // The same header goes on with the table, unless its times begin again and nothing in a row names the sensor.
+    // A repeated header continues the table, unless the times restart and no cell names a sensor.
     const beginsAgain = time !== '' && time === this.#firstTime && !classes.includes('text');
     const isOther = header !== undefined && (beginsAgain || this.#headers.every((known) => known.join() !== header));
     this.#gap = null;
@@ -71,7 +71,7 @@ export async function tablesIn(source: RowSource): Promise<readonly TableLines[]
   return finder.tables;
 }
 
-/** The table that the answers name, or the one with their header line, or the largest. Errors: AppError `DATASET_ANSWER_UNFIT`. */
+/** Selects a table by its number or header line. The default is the largest table. Errors: AppError `DATASET_ANSWER_UNFIT`. */
 export async function oneTable(
   source: RowSource,
   tables: readonly TableLines[],
@@ -97,7 +97,7 @@ export async function oneTable(
   };
 }
 
-/** The range that the answers name, or everything. */
+/** Limits the source to the chosen range, if there is one. */
 export async function inRange(source: RowSource, { range: name = '' }: ReadingAnswers): Promise<RowSource> {
   const range = rangeOf(name);
   if (range === null) return source;

@@ -1,4 +1,4 @@
-/** Which columns hold the time of a row. */
+/** Detects the columns that hold the time of a row. */
 
 import type { DecimalMark } from '../decimal.ts';
 import type { ReadingAnswers } from './answers.ts';
@@ -12,7 +12,7 @@ import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner }
 import { startOf } from './titles.ts';
 import { ucumOf } from './units.ts';
 
-/** What a cell adds to the time of its row. */
+/** The part of a time that one column provides. */
 export type TimePart =
   | 'date'
   | 'clock'
@@ -33,21 +33,21 @@ export type TimePart =
   | 'epoch'
   | 'days since 1900';
 
-/** How the time of a row is read. */
+/** The settings for reading the time of a row. */
 export interface TimePlan {
   readonly parts: readonly { readonly column: number; readonly part: TimePart }[];
   readonly order: DateOrder;
-  /** The order that is just as possible, if nothing settles it. */
+  /** The alternative order, if the dates are ambiguous. */
   readonly otherOrder: DateOrder | null;
-  /** A date that shows the order, or leaves it open. */
+  /** A date to show in the decision or question about the order. */
   readonly example: string;
-  /** Minutes east of UTC, or null if neither names nor titles say it. */
+  /** Minutes east of UTC, or null if the header names no offset. */
   readonly offset: number | null;
-  /** For seconds since 1970: 3 if they are written in milliseconds, 6 and 9 for finer ones. */
+  /** The resolution of a counted time: 0 for seconds, 3 for milliseconds, and so on. */
   readonly decimals: number;
-  /** For seconds since a start. */
+  /** The origin of a counted time. It also supplies the year if no column has one. */
   readonly start: Moment;
-  /** 60 if minutes are counted in place of seconds. */
+  /** Seconds per counted unit, such as 60 for minutes. */
   readonly step: number;
 }
 
@@ -67,7 +67,7 @@ const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)
 /** The first year and the decimals of each epoch: .NET ticks, Windows file times, LabVIEW, and Unix in s, ms, us and ns. */
 const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
 const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
-/** By the unit of a column that counts from a start. */
+/** The scale of an elapsed time, by its unit. */
 const counts = new Map([
   ['s', {}],
   ['ms', { decimals: 3 }],
@@ -76,7 +76,7 @@ const counts = new Map([
   ['h', { step: 3600 }],
   ['d', { step: 86_400 }],
 ]);
-/** What columns may be if somebody says that they make the time. */
+/** Names to try for the time columns that the user chose. */
 const usualNames = [
   'time',
   'date time',
@@ -138,7 +138,7 @@ type Columns = readonly (readonly string[])[];
 type Parts = readonly (readonly [number, TimePart])[];
 type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 
-/** Tries the columns with their own names, and then with usual ones. */
+/** Tries the chosen columns under their own names first, then under {@link usualNames}. */
 function toldPlan(layout: Layout, cells: Columns, told: readonly string[], find: Finder): PartialPlan {
   const chosen = told.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
@@ -154,10 +154,10 @@ function planOf(parts: Parts, more: Partial<PartialPlan> = {}): PartialPlan {
   return { decimals: 0, start: noStart, step: 1, ...more, parts: parts.map(([column, part]) => ({ column, part })) };
 }
 
-/** A column of dates, with its times of day or with another column that has them. */
+/** Finds a date column. The time of day may be in the same column or in others. */
 function dated(layout: Layout, cells: Columns): PartialPlan | null {
   const dates = cells.flatMap((column, position) => (isDates(column, layout.names[position] ?? '') ? [position] : []));
-  // A period that all rows share, such as `_start`, is not their time.
+  // Prefer dates that vary. A constant column such as `_start` describes the whole file.
   const candidates = [...dates.filter((position) => new Set(cells[position]).size > 1), ...dates];
   const [first] = candidates;
   if (first === undefined) return null;
@@ -168,14 +168,14 @@ function dated(layout: Layout, cells: Columns): PartialPlan | null {
   return planOf([...parts, ...additions(layout, cells, parts.at(-1)?.[0] ?? date)]);
 }
 
-/** `12.30` is a time of day only below a name that says so. A sunrise or a duration is not the time of its row. */
+/** `12.30` counts as a time of day only in a column named like one. Sunrise times and durations never count. */
 function isClock(cells: readonly string[], name: string): boolean {
   if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name)) return false;
   const isNamed = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|klo)$/i.test(name);
   return mostly(cells, (cell) => scanner.time(cell) && (isNamed || !/^-?\d+\.\d+$/.test(cell)));
 }
 
-/** The columns with the time of day, for a date that ends in the column `date`. */
+/** Finds the columns with the time of day. `date` is the last column of the date. */
 function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): Parts {
   const find = (test: (column: readonly string[], name: string) => boolean, among = [date + 1, ...cells.keys()]) =>
     among.find((position) => test(cells[position] ?? [], names[position] ?? ''));
@@ -194,7 +194,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   return packed === undefined ? [] : [[packed, 'hour and minute']];
 }
 
-/** As many of these parts as stand side by side from a column on. */
+/** Matches `parts` against consecutive columns from `first`, and stops at the first mismatch. */
 function following(
   { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
   cells: Columns,
@@ -205,7 +205,7 @@ function following(
   return parts.slice(0, end < 0 ? parts.length : end).map((part, step) => [first + step, part]);
 }
 
-/** What the column behind a time adds to it. */
+/** Checks the column after a time for AM/PM, milliseconds or a zone. */
 function additions({ names }: Layout, cells: Columns, last: number): Parts {
   const [column = [], name = ''] = [cells[last + 1], names[last + 1]];
   if (column.length < (cells[last]?.length ?? 0)) return [];
@@ -220,12 +220,12 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   return isZone ? [[last + 1, 'zone']] : [];
 }
 
-/** Spreadsheets write midnight behind a date that has no time of day. */
+/** Midnight does not count, because spreadsheets append it to plain dates. */
 function hasClock(cells: readonly string[]): boolean {
   return cells.some((cell) => (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) && scanner.clock + scanner.nanos > 0);
 }
 
-/** Whether nearly all cells are dates. Numbers of eight digits are no dates below a name that says something else. */
+/** Whether nearly all cells are dates. Plain digits count only if the column name is empty or suggests a date. */
 function isDates(cells: readonly string[], name: string): boolean {
   if (cells.every((cell) => /^\d+$/.test(cell)) && !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa/i.test(name)) return false;
   return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));
@@ -249,7 +249,7 @@ function isHourMinute(cells: readonly string[]): boolean {
   );
 }
 
-/** Year, month, day and so on in neighbouring columns, or year, day of the year, and hour and minute. */
+/** Finds a time that is split over neighbouring columns, such as year, month and day. */
 function inParts(layout: Layout, cells: Columns): PartialPlan | null {
   const isNamed = layout.hasNames;
   const year = cells.findIndex((column, position) => isPart(column, layout.names[position] ?? '', 'year', isNamed));
@@ -279,14 +279,14 @@ function inParts(layout: Layout, cells: Columns): PartialPlan | null {
     : null;
 }
 
-/** Without names only the order tells the parts. The day of the year may stand before the month. */
+/** Without a header, the parts are identified by their order. The day of the year may come before the month. */
 function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan | null {
   const hasDayOfYear = layout.sample.every((row) => {
     const [full = 0, ofYear = 0, month = 0, day = 0] = row.slice(year).map(Number);
     return daysSince1970(full, month, day) === daysSince1970(full, 1, ofYear);
   });
   const parts = following(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
-  // Once the rows have different times, a column that varies is a reading.
+  // If the earlier parts already make each time unique, the next varying column is a reading.
   const different = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
   const end = parts.findIndex(
     (part, place) => place > 1 && different([[year, 'year'], ...parts.slice(0, place)]) === layout.sample.length && different([part]) > 1,
@@ -333,7 +333,7 @@ function counted(layout: Layout, cells: Columns): PartialPlan | null {
   return null;
 }
 
-/** A column that counts from a start. One without a unit counts seconds only if somebody says so. */
+/** Finds a column of elapsed time. A missing unit means seconds only if the name implies it or the user chose the column or start. */
 function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isTold: boolean): PartialPlan | null {
   for (const [position, name] of names.entries()) {
     if (!elapsedName.test(name) || (position > 1 && !isTold)) continue;

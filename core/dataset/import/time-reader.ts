@@ -1,4 +1,4 @@
-/** Makes the time of a row from its cells. */
+/** Reads the time of a row from its cells. */
 import type { DecimalMark } from '../decimal.ts';
 import { isMissingMark } from './cell-class.ts';
 import { parseNumber } from './numbers.ts';
@@ -6,10 +6,10 @@ import type { TimePart, TimePlan } from './time-columns.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
 
-/** A greater count is no time: about the year 5000. */
+/** About the year 5000. Larger counts are invalid. */
 const SECONDS_MAX = 1e11;
 const UPTIME_MAX = 365 * 86_400;
-/** Greatest values of the parts that are whole numbers. */
+/** The maximum of each integer part. */
 const greatest = {
   year: 2200,
   month: 12,
@@ -22,12 +22,11 @@ const greatest = {
   'hour and minute': 2400,
 } as const;
 
-/** Reads the time of each row by a plan. */
 export class TimeReader {
-  /** Since 1970 UTC, or on the local clock if the offset is null. */
+  /** Seconds since 1970, in UTC. They are local time if `offset` is null. */
   seconds = 0;
   nanos = 0;
-  /** The zone that the cell or the file names. */
+  /** Minutes east of UTC, if the cell or the file names a zone. */
   offset: number | null = null;
   #days = 0;
   #year: number;
@@ -42,7 +41,7 @@ export class TimeReader {
     this.#year = new Date(plan.start.seconds * 1000).getUTCFullYear();
   }
 
-  /** Whether the row has a time, none, or something else in its place. */
+  /** Returns `other` if the cells hold an invalid time. */
   read(cells: readonly string[]): 'time' | 'empty' | 'other' {
     this.seconds = 0;
     this.nanos = 0;
@@ -60,14 +59,14 @@ export class TimeReader {
     return 'time';
   }
 
-  /** Reads a time that is not the one of the row, such as that of a later change. */
+  /** Reads a secondary date column, such as a modification time. */
   readOther(cells: readonly string[], zone: Zone | null): 'time' | 'empty' | 'other' {
     const found = this.read(cells);
     if (found === 'time' && this.offset === null && zone !== null) this.settle(zone.offsetOf(this.seconds));
     return found;
   }
 
-  /** Makes a time on a local clock one in UTC. */
+  /** Converts the current local time to UTC. */
   settle(offsetSeconds: number): void {
     this.seconds -= offsetSeconds;
     this.offset = offsetSeconds / 60;

@@ -1,4 +1,4 @@
-/** The times of the rows of a table: the first, the last, their order, and how many stand there again. */
+/** Tracks the range, order and duplicates of the times in a table. */
 import type { Moment } from './times.ts';
 
 export type TimeOrder = 'ascending' | 'descending' | 'unsorted';
@@ -7,11 +7,11 @@ export class TimeSummary {
   count = 0;
   earliest: Moment | null = null;
   latest: Moment | null = null;
-  /** Times that the row before had, too: all duplicates once the rows are sorted. */
+  /** The number of times equal to the previous one. For sorted rows, this counts all duplicates. */
   repeated = 0;
-  /** Decimals of a second that a time needs. */
+  /** The most decimals of a second in any time. */
   decimals = 0;
-  /** Steps back, and those of an hour or less, as when a clock leaves summer time. */
+  /** The number of backward steps. `hoursBack` counts steps of at most an hour, as at the end of summer time. */
   stepsBack = 0;
   hoursBack = 0;
   /** The longest gap between neighbours, in seconds. */
@@ -24,7 +24,7 @@ export class TimeSummary {
   #lastNanos = 0;
   #lastSorted: Moment | null = null;
 
-  /** Tells of a row without a time. */
+  /** Records a row without a time. */
   skip(): void {
     this.#hasSkipped = true;
   }
@@ -52,7 +52,7 @@ export class TimeSummary {
     this.#lastNanos = nanos;
   }
 
-  /** Takes all times a second time, in ascending order, to correct `repeated` and `gap`. */
+  /** Corrects `repeated` and `gap` for an unsorted table. Pass every time again, in ascending order. */
   addSorted(time: Moment): void {
     const last = this.#lastSorted;
     this.#lastSorted = time;

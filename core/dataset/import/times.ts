@@ -1,10 +1,10 @@
-/** Times as people and programs write them, read without regular expressions: a large file has millions. */
+/** Parses and formats times. The common spellings avoid regular expressions, because a large file has millions of times. */
 import { respelled } from './time-spellings.ts';
 
-/** In which order numbers stand in a date, unless the year has four digits and comes first. */
+/** The order of the numbers in a date. It is ignored if the date starts with a four-digit year. */
 export type DateOrder = 'day-first' | 'month-first' | 'year-first';
 
-/** A point in time. Seconds since 1970 are those of UTC, or of the local clock if no zone is known. */
+/** A point in time, counted from 1970. It is in UTC, or in local time if the zone is unknown. */
 export interface Moment {
   readonly seconds: number;
   readonly nanos: number;
@@ -42,7 +42,7 @@ const weekdays = new Set(
     ' ',
   ),
 );
-/** Minutes east of UTC. Names with more than one meaning, such as IST, are not here. */
+/** Minutes east of UTC. Abbreviations without one dominant meaning, such as IST, are left out. */
 const zones: Readonly<Record<string, number>> = {
   z: 0,
   utc: 0,
@@ -84,7 +84,7 @@ const zones: Readonly<Record<string, number>> = {
   sast: 120,
 };
 
-/** What Chinese and Japanese write behind year, month, day, hour, minute and second. */
+/** The Chinese and Japanese suffixes for year, month, day, hour, minute and second. */
 const eastern = new Map(
   [...'年月日時时点分秒'].map((sign, place) => [
     sign.charCodeAt(0),
@@ -92,31 +92,30 @@ const eastern = new Map(
   ]),
 );
 
-/** Reads one text at a time; what it found stands in the fields until the next. */
+/** Parses one text at a time. The fields hold the result until the next call. */
 export class TimeScanner {
-  /** Days since 1970, if {@link hasDate}. */
+  /** Days since 1970. */
   days = 0;
-  hasDate = false;
   /** Seconds of the day. */
   clock = 0;
   hasClock = false;
   nanos = 0;
   /** Minutes east of UTC, or null if the text names no zone. */
   offset: number | null = null;
-  /** Whether the order of day, month and year was taken as told. */
+  /** Whether the result depends on the `order` argument. */
   isOrdered = false;
   readonly #numbers = new Float64Array(NUMBERS_MAX);
   readonly #lengths = new Uint8Array(NUMBERS_MAX);
-  /** The sign before each number. */
+  /** The separator before each number. */
   readonly #signs = new Uint8Array(NUMBERS_MAX);
   #count = 0;
   #month = 0;
-  /** Numbers before the name of the month. */
+  /** How many numbers come before the month name. */
   #monthAt = 0;
-  /** 12 for p.m., 0 for a.m., -1 for a clock of 24 hours. */
+  /** 12 for p.m., 0 for a.m., -1 for a 24-hour clock. */
   #half = -1;
 
-  /** Reads a date, with or without a time of day; the beginning of `01.02.2024 00:00 - 01.02.2024 01:00`. */
+  /** Reads a date with an optional time of day. For `01.02.2024 00:00 - 01.02.2024 01:00`, reads the start. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
     if (text.length < 12 || text.length >= 100) return false;
@@ -138,11 +137,10 @@ export class TimeScanner {
   /** Reads a time of day. For `08:00 - 08:15`, reads the start. */
   time(cell: string): boolean {
     const text = (cell.length > 9 && /^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$/.exec(cell)?.[1]) || cell;
-    this.hasDate = false;
     return this.#tokens(text) && this.#month === 0 && this.#count >= (this.#half < 0 ? 2 : 1) && this.#readClock(0);
   }
 
-  /** Splits a text into numbers and the signs before them; false if it holds anything that no time has. */
+  /** Splits a text into numbers and separators. Returns false if it cannot be a time. */
   #tokens(text: string): boolean {
     this.#count = 0;
     this.#month = 0;
@@ -241,12 +239,12 @@ export class TimeScanner {
     }
     if (lengthA === 8) return this.#setDate(Math.floor(a / 10_000), Math.floor(a / 100) % 100, a % 100) ? 1 : 0;
     if (lengthA === 14 || lengthA === 12) return this.#readPacked(lengthA === 14 ? a : a * 100) ? 1 : 0;
-    // `2024013008`. Seconds since 1970 have as many digits, but begin with 18 at most until 2030.
+    // `2024013008`. Unix times also have ten digits, but stay below 1.9e9 until 2030.
     if (lengthA === 10) return a >= 1.9e9 && this.#count === 1 && this.#readPacked(a * 10_000) ? 1 : 0;
     // `2024-01`
     if (this.#count === 2 && lengthA === 4 && lengthB === 2 && (this.#signs[1] === MINUS || this.#signs[1] === SLASH))
       return this.#setDate(a, b, 1) ? 2 : 0;
-    // `2024-030T08:00`; without a time of day it is rather a number of an order.
+    // `2024-030T08:00`. Without a time of day, such a text is more likely an ID.
     if (this.#count > 2 && lengthA === 4 && lengthB === 3 && this.#signs[1] === MINUS && b > 0 && b <= 366) {
       const isYear = this.#setDate(a, 1, 1);
       this.days += b - 1;
@@ -286,7 +284,6 @@ export class TimeScanner {
   #setDate(year: number, month: number, day: number): boolean {
     if (year < 1800 || year > 2200 || month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) return false;
     this.days = daysSince1970(year, month, day);
-    this.hasDate = true;
     return true;
   }
 
@@ -331,14 +328,14 @@ export class TimeScanner {
       if (hour < 1 || hour > 12) return false;
       hour = (hour % 12) + this.#half;
     }
-    // 24:00 is midnight at the end of the day, and a leap second the second after it.
+    // 24:00 is the end of the day. A leap second becomes the first second of the next minute.
     if (hour > 24 || minute > 59 || second > 60 || (hour === 24 && minute + second > 0)) return false;
     this.clock = hour * 3600 + minute * 60 + second;
     return true;
   }
 }
 
-/** Whether a sign may stand behind the `a` of `a. m.`. */
+/** Whether a character may follow the `a` in `a. m.`. */
 function isOfHalf(code: number): boolean {
   return isSpace(code) || code === 0x6d || code === 0x4d;
 }
@@ -351,7 +348,7 @@ function isLetter(code: number): boolean {
   return (code >= 0x61 && code <= 0x7a) || (code >= 0x41 && code <= 0x5a) || (code >= 0xc0 && code <= 0x24f);
 }
 
-/** Years of two digits are those from 1950 to 2049. */
+/** Maps two-digit years to the range 1950 to 2049. */
 function fullYear(year: number, length: number): number {
   return length === 4 ? year : year + (year < 50 ? 2000 : 1900);
 }
@@ -362,28 +359,28 @@ export function daysInMonth(year: number, month: number): number {
   return month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : (monthDays[month - 1] as number);
 }
 
-/** Days since 1970 of a date of the Gregorian calendar. */
+/** Uses the Gregorian calendar. */
 export function daysSince1970(year: number, month: number, day: number): number {
   const shifted = month <= 2 ? year - 1 : year;
   const dayOfYear = Math.floor((153 * (month + (month > 2 ? -3 : 9)) + 2) / 5) + day - 1;
   return shifted * 365 + Math.floor(shifted / 4) - Math.floor(shifted / 100) + Math.floor(shifted / 400) + dayOfYear - 719_468;
 }
 
-/** Minutes east of UTC of `+02:00`, `-0500` or `+1`; null if the text is no offset of a zone. */
+/** Parses `+02:00`, `-0500` or `+1` as minutes east of UTC. Returns null for an invalid offset. */
 export function readOffset(text: string): number | null {
   const [, sign, hours, minutes = '0'] = /^([+-])(\d{1,2})(?::?(\d\d))?$/.exec(text.trim()) ?? [];
   const offset = (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
   return Number(minutes) < 60 && offset >= -12 * 60 && offset <= 14 * 60 ? offset : null;
 }
 
-/** The zone that a name or a legend holds, such as `GMT-08:00` or `(UTC)`, in minutes east of UTC. */
+/** Finds a zone such as `GMT-08:00` or `(UTC)` in a text. Returns minutes east of UTC. */
 export function offsetInText(text: string): number | null {
   const [all, offset] = /(?<![a-z])(?:UTC|GMT|UT)(?: ?([+-]\d{1,2}(?::?\d\d)?))?(?![a-z\d])/i.exec(text) ?? [];
   if (all === undefined) return null;
   return offset === undefined ? 0 : readOffset(offset);
 }
 
-/** ISO 8601; without a zone if none is known. A fraction has six digits, or nine if they are needed. */
+/** Formats as ISO 8601, without a zone if `offset` is null. A fraction has six digits, or nine if needed. */
 export function isoTime({ seconds, nanos }: Moment, offset: number | null): string {
   const local = new Date((seconds + (offset ?? 0) * 60) * 1000).toISOString().slice(0, 19);
   const digits = String(nanos).padStart(9, '0');

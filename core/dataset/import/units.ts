@@ -1,6 +1,6 @@
-/** Units as people write them, and what UCUM calls them. */
+/** Finds units in headers and converts them to UCUM codes. */
 
-/** Usual spellings that UCUM spells in another way; the others stand for themselves. */
+/** Common spellings that differ from their UCUM code. */
 const spellings: Readonly<Record<string, string>> = {
   '°c': 'Cel',
   '℃': 'Cel',
@@ -85,7 +85,7 @@ const spellings: Readonly<Record<string, string>> = {
   mmhg: 'mm[Hg]',
 };
 
-/** Symbols that may stand in a product. UCUM has more, such as `T` and `G`, but in names these are no units. */
+/** The symbols allowed in a compound unit. `T` and `G` are left out, because they rarely mean a unit in a column name. */
 const symbols = new Set(
   (
     'm mm cm dm km um nm ha g kg mg ug ng t s ms us min h d wk A mA uA kA V mV uV kV W mW kW MW GW Wh kWh MWh GWh mWh VA kVA MVA VAh kVAh var kvar ' +
@@ -111,7 +111,7 @@ const inUcum: Readonly<Record<string, string>> = {
 const byLowerCase = new Map([...symbols].toReversed().map((symbol) => [symbol.toLowerCase(), symbol]));
 const superscripts: Readonly<Record<string, string>> = { '⁻': '-', '¹': '1', '²': '2', '³': '3', '^': '' };
 
-/** The UCUM code of a unit as people write it, such as `°C`, `m³/h` or `kwh`; null for any other text. */
+/** Returns the UCUM code for a spelling such as `°C`, `m³/h` or `kwh`, or null if it is unknown. */
 export function ucumOf(text: string): string | null {
   const unit = text
     .trim()
@@ -135,12 +135,11 @@ export function ucumOf(text: string): string | null {
   return written.includes(null) ? null : written.join('');
 }
 
-/** Whether a text is a unit that people write. */
 export function isUnit(text: string): boolean {
   return ucumOf(text) !== null;
 }
 
-/** Texts in a row of units that say that there is none. `TS` and `RN` are Campbell's for time and record number. */
+/** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
 const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1']);
 
 /** The unit in a cell below or above a name, without brackets. */
@@ -149,7 +148,7 @@ export function unitInCell(cell: string): string | null {
   return noUnit.has(unit.toLowerCase()) ? null : unit;
 }
 
-/** Endings of names such as `power_kw`. One letter is a unit only behind the name of what it measures. */
+/** Unit suffixes, as in `power_kw`. A single letter counts only after the name of its quantity. */
 const endings = /[_ ](kwh|wh|mwh|kw|kva|hpa|kpa|mbar|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3)$/i;
 const letters: readonly (readonly [RegExp, string])[] = [
   [/temp\w*([_ ]c|\(c\))$/i, '°C'],
@@ -160,7 +159,7 @@ const letters: readonly (readonly [RegExp, string])[] = [
   [/power\w*[_ ]w$/i, 'W'],
 ];
 
-/** The unit that a name holds: `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)`, `power_kw`; null if it holds none. */
+/** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)` or `power_kw`. */
 export function unitInName(name: string): string | null {
   const bracketed = [...name.matchAll(/(\s?)([[(（])([^\])）]{1,20})[\])）]/gu)].findLast(([, space, bracket, unit = '']) => {
     if (!isUnit(unit)) return false;
@@ -221,7 +220,7 @@ const readable: Readonly<Record<string, string>> = {
   '[in_i]': 'in',
 };
 
-/** A unit as people write it. */
+/** Returns the common spelling of a UCUM code. */
 export function unitForPeople(code: string): string {
   return Object.hasOwn(readable, code) ? (readable[code] as string) : code;
 }

@@ -1,13 +1,13 @@
-/** Follows a clock with summer time through the rows of a file: where an hour exists twice, the order of the rows says which one it is. */
+/** Finds the UTC offset of each row's local time. One hour repeats when summer time ends, and the row order decides which one is meant. */
 import type { Zone } from './zones.ts';
 
-/** Which of two equal hours a time belongs to if the file has one of them only. */
+/** The choice for a repeated hour that the file contains only once. */
 export type RepeatedHour = 'summer' | 'standard';
 
 const DAY = 86_400;
 const HALF_HOUR = 1800;
 
-/** The last time of a sensor, and what was found in the hour that it stands in, if that exists twice. */
+/** A sensor's previous time, and its state within a repeated hour. */
 interface Last {
   clock: number;
   /** The last step that was not 0. */
@@ -18,17 +18,17 @@ interface Last {
 }
 
 export class ZoneClock {
-  /** Hours that exist twice, of which the file has one. */
+  /** The repeated hours that the file contains only once. */
   readonly single = new Set<string>();
   /** Whether the newest rows come first. */
   isDescending = false;
-  /** Times that the clock never showed. */
+  /** The number of times in the hour that is skipped when summer time begins. */
   skipped = 0;
   readonly #zone: Zone;
   readonly #settled: ReadonlyMap<string, RepeatedHour>;
   readonly #sensors = new Map<string, Last>();
 
-  /** @param settled what is known of hours that were in {@link single} */
+  /** @param settled the user's choices for the hours in {@link single} from an earlier pass */
   constructor(zone: Zone, settled: ReadonlyMap<string, RepeatedHour>) {
     this.#zone = zone;
     this.#settled = settled;
@@ -39,7 +39,7 @@ export class ZoneClock {
     return this.#sensors.size > 0;
   }
 
-  /** The offset of the time of the next row. */
+  /** Returns the offset in seconds. Call it for each row in file order. */
   offsetOf(clock: number, sensor: string): number {
     const possible = this.#zone.offsetsOf(clock);
     let last = this.#sensors.get(sensor);
@@ -74,7 +74,7 @@ export class ZoneClock {
   }
 }
 
-/** Whether a step leads to the beginning of the hour. The step of readings that are an hour apart is 0 then. */
+/** Whether a step restarts the repeated hour. For hourly readings, that step is 0. */
 function beginsAgain({ step: usual }: Last, step: number): boolean {
   return step <= -HALF_HOUR || (step <= 0 && Math.abs(usual) > HALF_HOUR);
 }

@@ -1,16 +1,16 @@
-/** The clocks that write times without a zone. */
+/** Looks up the UTC offsets of time zones. */
 import { readOffset } from './times.ts';
 
-/** Offsets change at quarters of an hour only. */
+/** Offsets change only on the quarter hour. */
 const QUARTER = 900;
 const DAY = 86_400;
 
-/** A zone by an offset such as `+01:00`, or by a name such as `Europe/Berlin`. Times and offsets are in seconds. */
+/** A fixed offset such as `+01:00`, or a named zone such as `Europe/Berlin`. Times and offsets are in seconds. */
 export class Zone {
   readonly name: string;
   readonly #format: Intl.DateTimeFormat | null;
   readonly #fixed: readonly [number];
-  /** Caches the offset by UTC time: one entry a day, and one a quarter of an hour on days with a change. */
+  /** Caches offsets by UTC time. Only days with a clock change need more than one entry. */
   readonly #offsets = new Map<number, number>();
 
   private constructor(name: string, format: Intl.DateTimeFormat | null, fixed = 0) {
@@ -19,7 +19,7 @@ export class Zone {
     this.#fixed = [fixed];
   }
 
-  /** Null for a text that names no zone. */
+  /** Returns null for an unknown zone. */
   static named(name: string): Zone | null {
     const minutes = /^(?:utc|z)$/i.test(name) ? 0 : readOffset(name);
     if (minutes !== null) return new Zone(name.trim(), null, minutes * 60);
@@ -31,7 +31,7 @@ export class Zone {
     }
   }
 
-  /** The offsets that a time on the clock may have: two where the clock was set back, summer time first; none where it was set forward. */
+  /** Returns the possible offsets of a local time. A repeated hour has two, with summer time first. A skipped hour has none. */
   offsetsOf(clock: number): readonly number[] {
     if (this.#format === null) return this.#fixed;
     const [before, after] = [this.offsetAt(clock - DAY), this.offsetAt(clock + DAY)];
@@ -57,7 +57,7 @@ export class Zone {
     return offset;
   }
 
-  /** The offset of a time that stands alone. One that the clock left out counts from before. */
+  /** Returns the offset of a local time without context. Repeated and skipped hours get the offset from before the clock change. */
   offsetOf(clock: number): number {
     return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY);
   }

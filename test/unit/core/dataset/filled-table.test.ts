@@ -1,4 +1,4 @@
-/** The table that an importer fills, by the rules in docs/data-and-proofs.md. */
+/** Checks imported tables against the rules in docs/data-and-proofs.md. */
 import { describe, expect, test } from 'vitest';
 import type { ReadingAnswers } from '../../../../core/dataset/import/answers.ts';
 import { tableOf } from '../../../../core/dataset/import/filled-table.ts';
@@ -30,7 +30,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('is sorted, too, if the file does not fit into the memory', async () => {
+  test('is sorted even if the rows exceed the sort buffer', async () => {
     const rows = 50_000;
     const lines = Array.from(
       { length: rows },
@@ -43,17 +43,17 @@ describe('a filled table', () => {
     expect({ next, isSorted }).toEqual({ next: rows, isSorted: true });
   });
 
-  test('keeps the decimals that are needed, and fewer where the range asks for it', async () => {
+  test('keeps all needed decimals unless the range is too wide', async () => {
     const cells = ['1.50;0.1;1e15;120000000000000000000', '-2.25;5000000000.26;0;1', ';;;'];
     expect(await filled(`a;b;c;d\n${cells.join('\n')}\n`)).toEqual([
       'number a [] 2: 150,-225',
-      'number b [] 0 rounded: 0,5000000000'.replace(' 0 rounded', ' -1 rounded').replace('0,5000000000', '0,500000000'),
+      'number b [] -1 rounded: 0,500000000',
       'number c [] -6: 1000000000,0',
       'text d [] 0: 120000000000000000000,1',
     ]);
   });
 
-  test('spells units in UCUM, also tenths of one', async () => {
+  test('converts units to UCUM, including tenths of a unit', async () => {
     const text =
       'T = Temperature (in 0.1 degrees Celsius)\nF = Flow (in m³/h)\n\ntime,T,F,Energy [kwh],Level (mm)\n2024-01-30,215,1.5,2,3\n2024-01-31,220,2.5,2,3\n';
     expect((await filled(text)).slice(1)).toEqual([
@@ -83,7 +83,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('makes a column of numbers of times that are too far apart', async () => {
+  test('stores times as numbers if they are too far apart', async () => {
     expect((await filled('time,x\n1850-01-01T00:00:00Z,1\n2020-01-01T00:00:00Z,2\n'))[0]).toBe(
       'number time [s{since1970}] -1: -378682560,157783680',
     );

@@ -1,4 +1,4 @@
-/** Times of clocks that know summer time. */
+/** Local times in zones with summer time. */
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import type { ReadingAnswers } from '../../../../core/dataset/import/answers.ts';
@@ -9,7 +9,7 @@ import { textSource } from '../../../kit/text-source.ts';
 
 const berlin = { zone: 'Europe/Berlin' };
 
-/** The hours in UTC that a file of times gives, with what is decided and asked. */
+/** Imports the times. Returns their hours in UTC, the decisions and the questions. */
 async function read(times: readonly string[], answers: ReadingAnswers = berlin) {
   const reading = await readTable(textSource(`time,x\n${times.map((time, row) => `${time},${row}`).join('\n')}\n`), answers);
   const table = await tableOf(reading);
@@ -21,21 +21,21 @@ async function read(times: readonly string[], answers: ReadingAnswers = berlin) 
 const day = (date: string, ...clocks: string[]) => clocks.map((clock) => `${date} ${clock}`);
 const autumn = (...clocks: string[]) => day('2024-10-27', ...clocks);
 
-describe('where the clock is set back', () => {
+describe('when summer time ends', () => {
   test.each([
     ['hours', autumn('01:00', '02:00', '02:00', '03:00'), '23:00 00:00 01:00 02:00', 'ascending'],
     ['half hours', autumn('01:30', '02:00', '02:30', '02:00', '02:30', '03:00'), '23:30 00:00 00:30 01:00 01:30 02:00', 'ascending'],
     ['the newest first', autumn('03:00', '02:30', '02:00', '02:30', '02:00', '01:30'), '23:30 00:00 00:30 01:00 01:30 02:00', 'descending'],
-  ])('the order of the rows settles %s', async (_, times, hours, order) => {
+  ])('the row order resolves %s', async (_, times, hours, order) => {
     expect(await read(times)).toMatchObject({ hours, order, questions: [] });
   });
 
-  test('an hour that stands there once is asked for', async () => {
+  test('asks about a repeated hour that occurs only once in the file', async () => {
     const times = [...autumn('01:00', '02:00', '03:00'), ...day('2025-10-26', '02:00', '02:00', '03:00')];
     const open = await read(times);
     expect(open.hours).toBe('23:00 00:00 02:00 00:00 01:00 02:00');
     expect(open.questions.map(({ about, suggested }) => [english(about), english(suggested)])).toEqual([
-      ['The clock was set back, and the file has the hour that exists twice only once (1). Which one is it?', 'summer time'],
+      ['One hour repeats when summer time ends, but the file has it only once (cases: 1). Which one is it?', 'summer time'],
     ]);
     expect(await read(times, { ...berlin, repeatedHour: 'standard' })).toMatchObject({
       hours: '23:00 01:00 02:00 00:00 01:00 02:00',
@@ -53,10 +53,10 @@ describe('where the clock is set back', () => {
   });
 });
 
-test('times that the clock left out are reported', async () => {
+test('reports times in the skipped hour', async () => {
   const { hours, decisions } = await read(day('2024-03-31', '01:00', '02:00', '04:00'));
   expect(hours).toBe('00:00 01:00 02:00');
-  expect(decisions.join()).toContain('Times that this clock left out when it was set forward: 1.');
+  expect(decisions.join()).toContain('Times in the hour that is skipped when summer time begins: 1.');
 });
 
 test('a zone is a name or an offset', () => {

@@ -1,4 +1,4 @@
-/** Tables that are written for other programs: what an importer reads in each file is what the table had. */
+/** Exports tables, imports the files again and compares the results. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -42,7 +42,7 @@ const table: Table = {
 };
 
 const profile = JSON.parse(readFileSync(new URL('../../../../vectors/data-package/datapackage.json', import.meta.url), 'utf8'));
-// The public schema has keywords and formats for editors.
+// Strict mode is off because the public schema has extra keywords and formats for editors.
 const isDataPackage = new Ajv({ strict: false, validateFormats: false }).compile(profile);
 
 let folder: string;
@@ -109,7 +109,7 @@ describe.each(exportFormats)('a table as %s', (format) => {
   });
 });
 
-test('texts that look like formulas stay texts, in CSV with a space before them', async () => {
+test('texts that look like formulas stay text, and get a leading space in CSV', async () => {
   await write('csv');
   expect(readFileSync(join(folder, 'data.csv'), 'utf8').split('\n').slice(0, 3)).toEqual([
     'Measured,Pressure (kPa),Pressure (kPa) 2,State',
@@ -120,7 +120,7 @@ test('texts that look like formulas stay texts, in CSV with a space before them'
   expect(readFileSync(join(folder, 'comma.csv'), 'utf8').split('\n')[1]).toBe('2026-01-31 23:59:58,0;-12,34;1;running');
 });
 
-test('a folder has one description of all its exports, and that of somebody else stays', async () => {
+test("exports in one folder share a description, and another program's description is kept", async () => {
   await write('csv');
   await write('parquet');
   await write('csv', 'data.csv', true);
@@ -131,7 +131,7 @@ test('a folder has one description of all its exports, and that of somebody else
   expect(described().name).toBe('mine');
 });
 
-test('a file that exists stays unless it is to be replaced, and a name says the format', async () => {
+test('replaces an existing file only on request, and takes the format from the extension', async () => {
   writeFileSync(join(folder, 'data.csv'), 'mine');
   await expect(write('csv')).rejects.toMatchObject({ code: 'FILE_EXISTS' });
   expect(readFileSync(join(folder, 'data.csv'), 'utf8')).toBe('mine');
@@ -140,7 +140,7 @@ test('a file that exists stays unless it is to be replaced, and a name says the 
   expect(() => exportFormatOf('b.txt', false)).toThrow(expect.objectContaining({ code: 'EXPORT_FORMAT_UNKNOWN' }));
 });
 
-test('what Excel cannot hold is refused with the reason, and leaves no file', async () => {
+test('refuses a table that Excel cannot hold, and leaves no file', async () => {
   const long: Table = {
     ...table,
     texts: async function* () {

@@ -1,4 +1,4 @@
-/** Files of loggers, meters and databases, and what the options of the command line change in their reading. */
+/** Reads files from loggers, meters and databases, with and without command-line options. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -62,7 +62,7 @@ test('takes neither names nor units from the settings of a logger', async () => 
   expect(await recorded('##\tAxis\t3\n#end\n1\t2\t3\n4\t5\t6')).toMatch(/^\(column 1\)/);
 });
 
-test('takes no reading for a time of day', async () => {
+test('does not mistake a reading for a time of day', async () => {
   expect((await read('Date,T\n2024-01-30,12.30\n2024-01-31,13.45')).columns[1]).toMatchObject({ sum: '25.75' });
 });
 
@@ -71,11 +71,11 @@ test('asks whether dates are the first days of months', async () => {
   expect(questions[0]?.answers).toContainEqual({ dateOrder: 'day-first' });
 });
 
-test('keeps a state that stands for a missing number in another column', async () => {
+test('keeps a word in a text column even if it means missing in a numeric column', async () => {
   expect(await recorded('a,b\n1,on\n2,on\noff,off\n3,on\n4,on')).toBe('a,b\n1,on\n2,on\n,off\n3,on\n4,on');
 });
 
-test('finds marks for missing numbers in any spelling, and 99 only beside 999', async () => {
+test('detects sentinel values in any spelling, and 99 only if the file also uses 999', async () => {
   expect(await recorded('a,b\n1,2\n-9.999E+03,99\n2,3')).toBe('a,b\n1,2\n,99\n2,3');
   expect(await recorded('a,b\n1,2\n999,99\n2,3')).toBe('a,b\n1,2\n,\n2,3');
 });
@@ -122,7 +122,7 @@ describe('a workbook', () => {
     typeof value === 'number' ? `<c><v>${value}</v></c>` : `<c t="inlineStr"><is><t>${value}</t></is></c>`;
   const sheet = (...lines: (string | number)[][]) => lines.map((cells) => `<row>${cells.map(cell).join('')}</row>`).join('');
 
-  test('has 17.176 as a number with decimals, also beside texts with a decimal comma', async () => {
+  test('reads the number 17.176 correctly beside texts with a decimal comma', async () => {
     expect(await read(workbookOf({ A: sheet(['a'], [17.176], [987]) }))).toMatchObject({ columns: [{ min: '17.176' }], questions: [] });
     expect(await recorded(workbookOf({ A: sheet(['a', 'b'], [17.176, '1,5'], [987, '2,5']) }))).toBe('a,b\n17.176,1.5\n987.000,2.5');
   });
@@ -132,7 +132,7 @@ describe('a workbook', () => {
     expect((await read(book)).columns).toMatchObject([{ name: 'Date' }, { name: 'in', unit: 'kWh' }, { name: 'out', unit: 'kWh' }]);
   });
 
-  test('is read in the sheet and range that are named, and keeps the header that presets know it by', async () => {
+  test('reads the chosen sheet and range, and keeps the header for presets', async () => {
     const book = workbookOf({
       Large: sheet(['x'.repeat(900)], [1]),
       Small: sheet(['title'], ['a', 'b', 'c'], [1, 2, 3], [4, 5, 6], [7, 8, 9]),
@@ -173,7 +173,7 @@ test.each<[AnswerOptions, string]>([
   [{ sheet: 'A' }, 'Only workbooks have sheets'],
   [{ table: '2' }, 'no table 2'],
   [{ headerLine: '9' }, 'Line 9 is empty'],
-  [{ time: ['T'] }, 'make no time'],
+  [{ time: ['T'] }, 'do not form a time'],
   [{ start: '2024-01-30' }, 'no column counts'],
   [{ sensor: ['T'] }, 'three different columns'],
 ])('refuses %j', async (options, what) => {

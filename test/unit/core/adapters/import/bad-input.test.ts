@@ -1,4 +1,4 @@
-/** Files that are no tables, or too much of one: each is refused with its cause and what to do. */
+/** Invalid and oversized files are refused with the cause and the next step. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -58,7 +58,7 @@ test.each<[string, string | Uint8Array, what: string, remedy: string]>([
   await expect(inspectTable(file(content))).rejects.toMatchObject({ text });
 });
 
-test('of 20,000 columns the owner chooses', async () => {
+test('lets the owner choose among 20,000 columns', async () => {
   const columns = Array.from({ length: 20_000 }, (_, column) => column);
   const reading = await inspectTable(file(['time', '2024-01-01', '2024-01-02'].map((first) => `${first},${columns.join()}\n`).join('')));
   expect(reading.columns.length).toBe(20_001);

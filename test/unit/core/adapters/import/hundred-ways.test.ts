@@ -1,4 +1,4 @@
-/** One small table in a hundred ways in which people, loggers and spreadsheets save it. */
+/** Saves one small table in over a hundred ways, and checks that each gives the same result. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,6 @@ const readings: readonly Reading[] = [
   ['2024-02-01T12:30', 12, 1001.25, 'on'],
   ['2024-02-13T23:59', -0.5, 1100, 'on'],
 ];
-/** What every way has to give. */
 const expected = readings.map(([time, ...cells]) => [`${time}:00Z`, ...cells].join(','));
 
 interface Way {
@@ -38,7 +37,7 @@ interface Way {
 }
 
 const pad = (value: number, digits = 2) => String(value).padStart(digits, '0');
-/** `Y-M-D h:m` with the parts of a time. `H` is the hour of a clock of 12 hours, `a` its half, `n` the name of the month. */
+/** Formats a time by a pattern such as `%Y-%M-%D %h:%m`. `%H` is the 12-hour value, `%a` is AM or PM, and `%n` is the month name. */
 const clock =
   (pattern: string, months = 'Jan Feb') =>
   (time: Date) => {
@@ -306,7 +305,7 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   ),
 };
 
-/** The names and rows of the table that a file gives. */
+/** Imports a file and returns its column names and rows. */
 async function read(content: string | Uint8Array): Promise<{ readonly names: string; readonly rows: readonly string[] }> {
   const path = join(folder, 'file');
   writeFileSync(path, content);
@@ -318,7 +317,7 @@ async function read(content: string | Uint8Array): Promise<{ readonly names: str
   return { names, rows: rows.map((row) => row.replaceAll(/(\.\d*?)0+(?=[,Z]|$)/g, '$1').replaceAll(/\.(?=[,Z]|$)/g, '')) };
 }
 
-test('there are a hundred', () => expect(Object.keys(ways).length).toBeGreaterThan(100));
+test('covers at least a hundred ways', () => expect(Object.keys(ways).length).toBeGreaterThan(100));
 
 test.each(Object.entries(ways))('%s', async (_, content) => {
   const { names, rows } = await read(content);

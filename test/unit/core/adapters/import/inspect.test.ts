@@ -1,4 +1,4 @@
-/** Reading a file takes long if it is large: it says how far it is, and can be cancelled. */
+/** Progress and cancellation while a file is read. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ const files: readonly (readonly [string, string | Uint8Array])[] = [
   ['Excel', workbookOf({ Data: cells })],
 ];
 
-test.each(files)('%s tells how far it is read, and ends when it is cancelled', async (_, content) => {
+test.each(files)('%s reports progress and stops when cancelled', async (_, content) => {
   const file = join(folder, 'file');
   await writeFile(file, content);
   const told: number[] = [];

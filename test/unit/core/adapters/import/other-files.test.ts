@@ -38,9 +38,9 @@ describe('a workbook', () => {
     expect(reading.decisions.map(english)).toContain('The sheet "Data" is read, the other sheets are left out: 1.');
   });
 
-  test('is refused if it is none, empty, damaged, or a bomb', async () => {
+  test('is refused if it is a plain ZIP, empty, damaged or a zip bomb', async () => {
     const what = (text: string) => ({ text: { what: expect.stringContaining(text) as string } });
-    await expect(read(zipOf({ 'notes.txt': 'x' }))).rejects.toMatchObject(what('a ZIP archive, but no Excel workbook'));
+    await expect(read(zipOf({ 'notes.txt': 'x' }))).rejects.toMatchObject(what('a ZIP archive, but not an Excel workbook'));
     await expect(read(workbookOf({ Data: '' }))).rejects.toMatchObject(what('no rows of data'));
     await expect(read(workbookOf({ Data: '<row><c><v>1</c></row>' }))).rejects.toMatchObject(what('The Excel file is damaged'));
     await expect(read(workbookOf({ Data: header }, texts).subarray(0, 500))).rejects.toMatchObject(what('The Excel file is damaged'));

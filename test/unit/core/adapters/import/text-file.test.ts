@@ -1,4 +1,4 @@
-/** Tables in text form, as engineers have them: each test writes a small file and looks at its reading. */
+/** Reads tables from text files. Each test writes a small file and checks the result. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ const asRead = 'time:time flow:number=6.75 state:category';
 describe('answers', () => {
   const open = 'time,flow\n03/04/2026 10:00,"1,234"\n03/04/2026 11:00,-200\n03/04/2026 12:00,"2,345"\n03/04/2026 13:00,-200\n';
 
-  test('each choice of a question gives the reading that it names', async () => {
+  test('applies each choice of a question', async () => {
     const reading = await read(open);
     expect(columns(reading)).toBe('time:time flow:number=3579');
     expect(reading.time?.first).toBe('2026-03-04T10:00:00');
@@ -51,7 +51,7 @@ describe('answers', () => {
     expect(other.questions).toHaveLength(1);
   });
 
-  test('a text that makes a column of numbers one of text may stand for a missing number', async () => {
+  test('lets a stray text among numbers count as missing', async () => {
     const file = `time,flow\n${plain.split('\n').slice(1, 3).join('\n').replaceAll(',on', '')}\n2024-01-31 10:00,see note 4\n`;
     const { questions, columns: found } = await read(file);
     expect(found[1]?.kind).toBe('text');
@@ -76,7 +76,7 @@ describe('encodings', () => {
     expect([reading.rows, columns(reading)]).toEqual([3, asRead]);
   });
 
-  test('Windows-1252, which is said', async () => {
+  test('detects and reports Windows-1252', async () => {
     const reading = await read(Buffer.from('Zeit;T (°C)\n30.01.2024 08:00;1,5\n31.01.2024 08:00;2,5\n', 'latin1'));
     expect(columns(reading)).toBe('Zeit:time T (°C)[°C]:number=4');
     expect(reading.decisions.map(english)).toContain('The text is read as Windows-1252.');
@@ -99,7 +99,7 @@ describe('structure', () => {
     expect([reading.rows, columns(reading)]).toEqual([3, asRead]);
   });
 
-  test('an export of InfluxDB, with remarks and the header before each sensor', async () => {
+  test('reads an InfluxDB export that repeats its header for each sensor', async () => {
     const remarks =
       '#datatype,string,long,dateTime:RFC3339,dateTime:RFC3339,double,string\n#group,false,false,true,false,false,true\n#default,_result,,,,,\n';
     const sensor = (name: string, value: number) =>
@@ -109,7 +109,7 @@ describe('structure', () => {
     expect(reading.series.map(({ name, sum }) => `${name} ${sum}`)).toEqual(['temp 3', 'hum 80']);
   });
 
-  test('titles, remarks below, and units in brackets below the names', async () => {
+  test('finds titles, footers and a row of units in brackets', async () => {
     const reading = await read(
       'Latitude (degrees):\t45.0\nDatabase:\tA\n\ntime,P,T\n,(W),(°C)\n20240130:0810,0.5,1\n20240130:0910,1.5,1\n\nP: power, of the system, at noon (W)\nT: temperature\n',
     );
@@ -117,11 +117,11 @@ describe('structure', () => {
     expect(reading.time?.first).toBe('2024-01-30T08:10:00');
   });
 
-  test('years as names', async () => {
+  test('accepts years as column names', async () => {
     expect(columns(await read('month,2023,2024\nMarch,1,2\nApril,3,4\n'))).toBe('month:category 2023:number=4 2024:number=6');
   });
 
-  test('a logger with four header lines', async () => {
+  test('reads a logger file with four header lines', async () => {
     const reading = await read(
       '"TOA5","Station","CR1000","1","Std","CPU:a.cr1","1","Table"\n"TIMESTAMP","RECORD","Temp","Wind"\n"TS","RN","C","m/s"\n"","","Avg","Avg"\n' +
         '"2024-01-30 08:00:00.2",1,1.5,2\n"2024-01-30 08:00:01",2,2.5,3\n',
@@ -131,7 +131,7 @@ describe('structure', () => {
     expect(reading.decisions.map(english)).toContain('The header is in line 2, the units are in line 3.');
   });
 
-  test('aligned with spaces, newest first, the time in five columns', async () => {
+  test('reads aligned text with the newest row first and the time in five columns', async () => {
     const reading = await read(
       '#YY  MM DD hh mm  WDIR WSPD\n#yr  mo dy hr mn  degT m/s\n2024 01 30 08 10   280  3.0\n2024 01 30 08 00    MM  4.5\n2024 01 30 07 50   270  2.0\n' +
         '2024 01 30 07 40   260  2.0\n2024 01 30 07 30   260  2.0\n',
@@ -146,7 +146,7 @@ describe('structure', () => {
     });
   });
 
-  test('a measurement whose rows count seconds from a start in the header', async () => {
+  test('counts seconds from a start in the header', async () => {
     const reading = await read(
       'LabVIEW Measurement\t\nSeparator\tTab\nDate\t2024/01/30\nTime\t08:00:00.2500000000000000000\n***End_of_Header***\t\n\t\nChannels\t1\t\t\nSamples\t1\t\t\n' +
         '***End_of_Header***\t\t\nX_Value\tPressure (MPa)\tComment\n0.000000\t1.5\tOK\n1.500000\t2.5\tOK\n2.000000\t2.5\tlost\n',
@@ -155,13 +155,13 @@ describe('structure', () => {
     expect(reading.time).toMatchObject({ first: '2024-01-30T08:00:00.250000', last: '2024-01-30T08:00:02.250000' });
   });
 
-  test('no header, with year, day of the year, and hour and minute', async () => {
+  test('finds year, day of the year and time without a header', async () => {
     const reading = await read('101,2024,60,2330,1.5\n101,2024,60,2400,.25\n101,2024,61,30,-.5\n');
     expect(columns(reading)).toBe('(column 1):number=303 (column 2):time (column 3):time (column 4):time (column 5):number=1.25');
     expect(reading.time).toMatchObject({ first: '2024-02-29T23:30:00', last: '2024-03-01T00:30:00' });
   });
 
-  test('one row for each sensor and time', async () => {
+  test('reads a table with one row for each sensor and time', async () => {
     const reading = await read(
       'VarName;TimeString;VarValue\n"T1";"30.01.2024 8:00:00";1,5\n"T2";"30.01.2024 8:00:00";-4,5E-03\n"T1";"30.01.2024 9:00:00";2,5\n',
     );
@@ -173,7 +173,7 @@ describe('structure', () => {
   });
 });
 
-test('a meter file with a day in each line', async () => {
+test('reads a meter file with one day in each line', async () => {
   const day = (date: string, values: readonly number[]) => `300,${date},${values.join()},V,,\n400,1,2,A,,\n400,3,4,F14,,\n`;
   const channel = (name: string) => `200,1,E1B1,${name},${name},,7,KWH,360,\n`;
   const reading = await read(`${channel('E1')}${day('20240130', [1, 2, 3, 4])}${channel('B1')}${day('20240130', [5, 6, 7, 8])}900\n`);
@@ -201,7 +201,7 @@ describe('numbers', () => {
     expect(columns(await read(rows(cells)))).toMatch(new RegExp(`^time:time x(\\[°C\\])?:number=${sum.replace('.', '\\.')}$`));
   });
 
-  test('a column of nothing but stopgaps has no readings', async () => {
+  test('a column with only sentinel values has no readings', async () => {
     expect((await read(rows(['-999', '-999']))).columns[1]).toMatchObject({ kind: 'number', missing: 2, sum: null });
   });
 
@@ -212,7 +212,7 @@ describe('numbers', () => {
     expect(reading.decisions.map(english)).toContain('The column "x" is text because of line 4: "about 3".');
   });
 
-  test('asks what 1,234 is if nothing settles it', async () => {
+  test('asks about 1,234 if the decimal mark is ambiguous', async () => {
     const { questions } = await read(rows(['1,234', '2,345']));
     expect(questions.map(({ about }) => english(about))).toContain('Is "1,234" a number with three decimals, or one above a thousand?');
   });
@@ -242,7 +242,7 @@ describe('times', () => {
     expect(reading.questions.filter(({ choices }) => !choices.includes('UTC'))).toEqual([]);
   });
 
-  test('date and time in two columns, hours from 1 to 24, a zone in the name', async () => {
+  test('reads separate date and time columns, hours from 1 to 24, and a zone in the name', async () => {
     expect((await read('Date;Time;x\n30/01/2024;18.00.00;1\n31/01/2024;19.00.00;2\n')).time).toMatchObject({
       columns: ['Date', 'Time'],
       first: '2024-01-30T18:00:00',
@@ -255,12 +255,12 @@ describe('times', () => {
     );
   });
 
-  test('asks for the order of day and month if all dates leave it open', async () => {
+  test('asks for the order of day and month if all dates are ambiguous', async () => {
     const { questions } = await read(rows(['03/04/2024 08:00', '03/04/2024 09:00']));
     expect(questions.map(({ suggested }) => english(suggested))).toEqual(['day first', 'local']);
   });
 
-  test('says that a clock left summer time', async () => {
+  test('reports a possible end of summer time', async () => {
     const { decisions } = await read(rows(['2024-10-27 02:30', '2024-10-27 02:45', '2024-10-27 02:00', '2024-10-27 02:15']));
     expect(decisions.map(english)).toContain('The times go back by up to an hour: 1. Perhaps the clock left summer time.');
   });
@@ -291,6 +291,6 @@ describe('refuses', () => {
   });
 
   test('a folder', async () => {
-    await expect(inspectTable(folder)).rejects.toMatchObject({ text: { what: `${folder} is no file, but a folder, a pipe or a device.` } });
+    await expect(inspectTable(folder)).rejects.toMatchObject({ text: { what: `${folder} is a folder, a pipe or a device, not a file.` } });
   });
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Sketch } from '../../../../../core/dataset/import/sketch.ts';
 
-test('keeps the least and the greatest number of each part, however many rows follow', () => {
+test('keeps the minimum and maximum of each part as rows are added', () => {
   const sketch = new Sketch();
   for (let row = 0; row < 64 * 1000; row++) if (row < 20_000 || row >= 30_000) sketch.add(row, row === 5 ? -7 : row % 10);
   const { ranges } = sketch;
