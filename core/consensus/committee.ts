@@ -1,7 +1,6 @@
 /**
- * Who decides in one epoch: k groups of members, and the quorums that follow from their numbers (paper section 6.10). Members are numbered
- * through all groups, group by group. The machine takes any k and m; that a network has k >= 4 and m >= 3 is checked where
- * members are named (membership.ts).
+ * The members of one epoch in k groups, and their quorum sizes (paper section 6.10). Members are numbered consecutively across the
+ * groups. A committee accepts any k and m. membership.ts enforces k >= 4 and m >= 3 for real networks.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -10,20 +9,19 @@ import type { Members } from './membership.ts';
 
 /** A member's number among all members of the committee. */
 export type MemberId = number;
-/** A group's number. */
 export type GroupId = number;
 
-/** Groups of so many that may be unsafe: F = floor((k - 1) / 3). */
+/** How many groups may be unsafe: F = floor((k - 1) / 3). */
 export function unsafeGroupsOf(groups: number): number {
   return Math.floor((groups - 1) / 3);
 }
 
-/** Groups of so many that make a quorum: Q = floor((k + F) / 2) + 1. */
+/** How many groups form a quorum: Q = floor((k + F) / 2) + 1. */
 export function quorumOf(groups: number): number {
   return Math.floor((groups + unsafeGroupsOf(groups)) / 2) + 1;
 }
 
-/** Members of so many that make a group's majority: q = floor(m / 2) + 1. */
+/** How many members form a group's majority: q = floor(m / 2) + 1. */
 export function majorityOf(members: number): number {
   return Math.floor(members / 2) + 1;
 }
@@ -91,7 +89,7 @@ export class Committee {
     return members;
   }
 
-  /** Whether a number names a member; what comes from outside is asked about first. */
+  /** Whether the member exists. Check untrusted ids with this first. */
   has(member: MemberId): boolean {
     return Number.isInteger(member) && member >= 0 && member < this.size;
   }
@@ -108,14 +106,13 @@ export class Committee {
     return key;
   }
 
-  /** A member's public key as text: how the transport names it, whatever its number in an epoch. */
+  /** The member's public key as text. The transport uses this name, because ids change between epochs. */
   nameOf(member: MemberId): Hex {
     const name = this.#names[member];
     assert(name !== undefined, `member ${member} exists`);
     return name;
   }
 
-  /** The member with a key, if there is one. */
   memberWith(key: Hex): MemberId | undefined {
     return this.#memberOf.get(key);
   }

@@ -1,6 +1,6 @@
 /**
- * Encodings of what both messages and the vote log hold: votes, certificates, statements, proposals, blocks; and of proofs.
- * Layout: docs/formats.md, "Messages of validators and their vote log". What is signed has an encoding of its own beside its type.
+ * Encodings shared by messages and the vote log (docs/formats.md, "Messages of validators and their vote log"). The bytes that members
+ * sign have separate encodings, defined beside their types.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';
 import type { Evidence } from './evidence.ts';

@@ -1,6 +1,6 @@
 /**
- * The encoding of what members say to each other. An envelope that is too large for one encoding is cut into several that mean the same
- * when they are read in their order. Layout: docs/formats.md, "Messages of validators and their vote log".
+ * Encodes the messages between members (docs/formats.md, "Messages of validators and their vote log"). An oversized envelope is split
+ * into several, which must be read in order.
  */
 import { assert } from '../base/assert.ts';
 import { alternatives, bytes, encodeAs, type Format, fields, fixed, flag, hash, list, optional } from '../base/binary-format.ts';
@@ -33,14 +33,14 @@ import type { RaftMessage } from './raft/raft.ts';
 import type { CertifiedBlock, LogEntry, Message, PastBlock, PrePrepare, StateEntry } from './rbft/message.ts';
 import type { Envelope } from './runtime.ts';
 
-/** Bytes of one encoded envelope: the largest block with its certificate and the receipts that its gas allows, and room. */
+/** Maximum size of an encoded envelope. It fits the largest block with its certificate and receipts. */
 export const envelopeBytesMax = 6_291_456;
 /** Messages in one encoded envelope. */
 export const envelopeMessagesMax = 1_024;
 /** Bytes of a transaction in the ledger's encoding. */
 export const spreadTransactionBytesMax = 131_072;
 
-/** Bytes of a certificate of the largest committee, and of a block's receipts: each byte of a log costs 8 gas. */
+/** Maximum sizes of a certificate and of a block's receipts. Gas bounds the receipts, because each byte of a log costs 8 gas. */
 const certificateBytesMax = 524_288;
 const receiptsBytesMax = 4_194_304;
 /** Bytes of a key of the state: its kind, an address and a slot. */
@@ -143,7 +143,7 @@ const message: Format<Message> = alternatives<Message>({
 /** Epoch and number of messages. */
 const envelopeHeadBytes = 10;
 
-/** The encodings of an envelope, in the order in which they are to be sent: one, or as many as its messages need. */
+/** Encodes an envelope as one or more frames, in sending order. */
 export function encodeEnvelope({ epoch, messages }: Envelope): Uint8Array[] {
   const encodings: Uint8Array[] = [];
   let pending: Uint8Array[] = [];
@@ -175,10 +175,10 @@ export function decodeEnvelope(encoding: Uint8Array): Envelope {
   return { epoch, messages };
 }
 
-/** A message goes to many, and is encoded for the first. */
+/** Caches encodings, because one message goes to many peers. */
 const encoded = new WeakMap<Message, readonly Uint8Array[]>();
 
-/** The encodings of a message that fit envelopes: of several if it holds too much for one. */
+/** Encodes a message, and splits it if it does not fit into one envelope. */
 function encodePieces(whole: Message): readonly Uint8Array[] {
   const known = encoded.get(whole);
   if (known !== undefined) return known;
@@ -190,7 +190,7 @@ function encodePieces(whole: Message): readonly Uint8Array[] {
   return pieces;
 }
 
-/** Two messages that together say what a message of several parts says; null if it has no parts. */
+/** Splits a message into two with the same combined meaning. Returns null if it cannot be split. */
 function halve(whole: Message): readonly [Message, Message] | null {
   switch (whole.kind) {
     case 'blocks': {
@@ -216,7 +216,7 @@ function halve(whole: Message): readonly [Message, Message] | null {
       const { previous, entries } = whole.message;
       const [first, second] = halveList(entries);
       if (second.length === 0) return null;
-      // What a leader would have sent had it sent less at a time.
+      // The halves are two ordinary, consecutive appends.
       const middle = previous + first.length;
       return [
         { ...whole, message: { ...whole.message, entries: first } },

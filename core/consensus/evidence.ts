@@ -1,8 +1,6 @@
 /**
- * Proofs of misbehaviour (supervision). Each names one signer, holds nothing but its signatures, and anyone can verify it. There are three:
- * two votes for one key, two proposals for one key, and amnesia: a COMMIT, and later a statement that has forgotten it.
- * Invariant: nothing that an honest member ever signs makes a proof against it, whatever happens to the network or its disk.
- * Not here, because no proof of it could be told from a slander: wrong state roots, silence, certificates that do not verify.
+ * Proofs of misbehaviour: double votes, double proposals and amnesia. Each consists of one member's signatures, so anyone can verify
+ * it. The signatures of an honest member must never form a proof. See docs/consensus.md, "Misbehaviour".
  */
 import type { Committee, MemberId } from './committee.ts';
 import { isProposal, type Proposal } from './proposal.ts';
@@ -11,19 +9,18 @@ import { isViewChangeSigned, type ViewChange } from './view-change.ts';
 import { isMemberVote, type MemberVote } from './vote.ts';
 
 export type Evidence =
-  /** One member's signatures under two hashes for one phase, height and view. */
+  /** One member voted for two hashes in the same phase, height and view. */
   | { readonly kind: 'two-votes'; readonly first: MemberVote; readonly second: MemberVote }
   /** One member's proposals of two hashes for one height and view. */
   | { readonly kind: 'two-proposals'; readonly first: Proposal; readonly second: Proposal }
-  /** A COMMIT in a view below that of a statement by the same member, which should name that block or a later lock. */
+  /** One member signed a COMMIT, and then a VIEW-CHANGE that names neither that block nor a later lock. */
   | { readonly kind: 'amnesia'; readonly commit: MemberVote; readonly viewChange: ViewChange };
 
-/** Whom a proof accuses. */
 export function accusedBy(evidence: Evidence): MemberId {
   return evidence.kind === 'amnesia' ? evidence.commit.member : evidence.first.member;
 }
 
-/** Whether a proof holds. */
+/** Whether the evidence is valid. */
 export function isProof(committee: Committee, verify: Verify, evidence: Evidence): boolean {
   switch (evidence.kind) {
     case 'two-votes': {
@@ -58,7 +55,7 @@ export function isProof(committee: Committee, verify: Verify, evidence: Evidence
   }
 }
 
-/** Whether a statement of a view above that of a COMMIT by the same member forgets the block that was committed to. */
+/** Whether a member's VIEW-CHANGE omits the lock of its own earlier COMMIT. */
 export function forgets(viewChange: ViewChange, commit: MemberVote): boolean {
   const { phase, member, height, view, blockHash } = commit;
   if (phase !== 'commit' || member !== viewChange.member || view >= viewChange.newView) return false;

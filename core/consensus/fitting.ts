@@ -1,6 +1,6 @@
-/** What is sent at a time is bounded by number and by bytes together. */
+/** Limits a batch by count and by total size. */
 
-/** The first values that keep within both bounds; one at least, because a single value is bounded where it is made. */
+/** Returns the longest prefix within both bounds. The first value is always included, because its producer limits its size. */
 export function firstFitting<Value>(
   values: readonly Value[],
   bounds: { readonly count: number; readonly bytes: number },

@@ -1,6 +1,6 @@
 /**
- * Who belongs to which group, and how that may change. A change is a transaction; the block that holds it is the last of its epoch, and
- * the next epoch begins with the new members. Genesis and every change keep k >= 4 and m >= 3: with fewer, nothing is tolerated.
+ * The rules for membership changes. The block that contains a change is the last of its epoch. A network always has at least 4 groups
+ * of 3 members, because a smaller one cannot tolerate both kinds of fault: an unsafe group and a crashed member.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -15,7 +15,7 @@ type MembershipChange =
   | { readonly kind: 'remove'; readonly key: Uint8Array }
   | { readonly kind: 'replace'; readonly key: Uint8Array; readonly by: Uint8Array };
 
-/** Why these members make no network; null if they do. */
+/** Returns why these members cannot form a network, or null if they can. */
 export function membershipFault(members: Members): Sentence | null {
   if (members.length < groupsMin || members.length > groupsMax) return say`a network has ${groupsMin} to ${groupsMax} groups`;
   if (members.some((group) => group.length < groupMembersMin || group.length > groupMembersMax))
@@ -49,7 +49,7 @@ function apply(members: Members, change: MembershipChange): Members | null {
   );
 }
 
-/** Why no single change leads from members to others; null if one does, or they are the same. */
+/** Returns why `next` is not a valid successor of `members`, or null if it is. They may differ by at most one change. */
 export function transitionFault(members: Members, next: Members): Sentence | null {
   const fault = membershipFault(next);
   if (fault !== null) return fault;
@@ -61,7 +61,7 @@ export function transitionFault(members: Members, next: Members): Sentence | nul
   const change = changeOf(leaving[0], coming[0]);
   const reached = change === null ? { members } : changeMembers(members, change);
   if ('fault' in reached) return reached.fault;
-  return isSame(reached.members, next) ? null : say`whoever stays keeps its group and place, and who is added comes last`;
+  return isSame(reached.members, next) ? null : say`remaining members must keep their group and position, and a new member comes last`;
 }
 
 function changeOf(leaving: Uint8Array | undefined, coming: { key: Uint8Array; group: number } | undefined): MembershipChange | null {

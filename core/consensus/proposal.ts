@@ -1,4 +1,4 @@
-/** What a primary asks the others to vote for: a block, and its signature for one height and view. */
+/** A proposed block, and the proposer's signature that binds it to one height and view. */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee } from './committee.ts';
 import type { Members } from './membership.ts';
@@ -7,14 +7,14 @@ import { isValidSlot } from './vote.ts';
 
 const proposalTag = utf8('vouchsafe:rbft:propose:1');
 
-/** A block as the consensus sees it: all fields follow from its bytes, which whoever decodes them has checked. */
+/** A block as the consensus sees it. The receiver must check that all fields match `bytes`. */
 export interface ProposedBlock {
   readonly hash: Hex;
   readonly height: number;
   readonly parentHash: Hex;
-  /** The view in which it was first proposed; its header says so, and keeps saying so when a later view proposes it again. */
+  /** The view of the block's first proposal. It stays the same when a later view proposes the block again. */
   readonly view: number;
-  /** The members of the next epoch, if the block holds a change of them: then it is the last of its epoch. */
+  /** The members of the next epoch, if the block changes the membership and so ends its epoch. */
   readonly nextMembers: Members | null;
   readonly bytes: Uint8Array;
 }
@@ -26,7 +26,7 @@ export interface Proposal extends MemberSignature {
   readonly blockHash: Hex;
 }
 
-/** What a leader signs when it proposes. */
+/** The bytes that a leader signs for a proposal. */
 export function proposalBytes(
   committee: Committee,
   { height, view, blockHash }: Pick<Proposal, 'height' | 'view' | 'blockHash'>,

@@ -1,7 +1,6 @@
 /**
- * What of a vote log is still needed. Blocks that are final and durable in the ledger need none of the votes, locks and bodies that led to
- * them; what says in which view a member is, why, and what it stated, stays, and so does everything of heights that are not settled.
- * Invariant: whoever starts from the records that are left stands where it would stand with all of them.
+ * Compacts a vote log. It drops the votes, locks and bodies of blocks that are durable in the ledger. A member must restore the same
+ * state from the compacted log as from the full log.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { ProposedBlock } from './proposal.ts';
@@ -15,7 +14,7 @@ export function neededRecords(written: readonly DurableRecord[], settledHeight: 
 
 function neededInEpoch(records: readonly DurableRecord[], settledHeight: number): readonly DurableRecord[] {
   const epochAt = records.findLastIndex((record) => record.kind === 'epoch' && record.start.height <= settledHeight);
-  // Nothing before the beginning of an epoch counts in it.
+  // Records from earlier epochs are obsolete.
   const epoch = epochAt === -1 ? records : records.slice(epochAt);
   const finalAt = epoch.findLastIndex((record) => record.kind === 'final' && record.certificate.height <= settledHeight);
   const final = epoch[finalAt];
@@ -28,7 +27,7 @@ function neededInEpoch(records: readonly DurableRecord[], settledHeight: number)
   });
 }
 
-/** The same records, with one at the beginning of every epoch: a crash may have come between it and the block that it follows from. */
+/** Inserts missing epoch records. A crash can happen between an epoch's last block and the next epoch's record. */
 function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
   const whole: DurableRecord[] = [];
   const bodies = new Map<Hex, ProposedBlock>();
@@ -48,7 +47,7 @@ function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
   return whole;
 }
 
-/** Where the view, how it was entered, the newest statement and the Raft term come from, among records of one epoch. */
+/** The indexes of the records that determine the view, how it was entered, the latest VIEW-CHANGE and the Raft term. */
 function viewRecords(records: readonly DurableRecord[]): number[] {
   let view = 0;
   let risenAt = -1;
@@ -63,13 +62,13 @@ function viewRecords(records: readonly DurableRecord[]): number[] {
     risenAt,
     last(({ kind }) => kind === 'view-change'),
     last((record) => record.kind === 'entry' && record.view === view),
-    // A block that is final in the view enters it too.
+    // A member also enters a view through a COMMIT certificate.
     last((record) => record.kind === 'final' && record.certificate.view === view),
     last(({ kind }) => kind === 'raft'),
   ];
 }
 
-/** The view that a record takes its member to, at least. */
+/** The minimum view that a record implies. */
 function viewOf(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':
@@ -92,7 +91,6 @@ function viewOf(record: DurableRecord): number | null {
   }
 }
 
-/** The height that a record is about. */
 function heightOf(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':

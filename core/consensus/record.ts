@@ -1,4 +1,4 @@
-/** What a member writes before anything that follows from it leaves, and reads back when it starts. */
+/** The records of the vote log. Each must be durable before any message that depends on it is sent. */
 import type { Members } from './membership.ts';
 import type { ProposedBlock } from './proposal.ts';
 import type { RaftState } from './raft/raft.ts';
@@ -10,15 +10,15 @@ export type DurableRecord =
   | SignedRecord
   /** The lock, written with the COMMIT vote that it belongs to. */
   | { readonly kind: 'lock'; readonly certificate: Certificate }
-  /** The view that was entered, and why: a NEW-VIEW, or a certificate of that view. */
+  /** The member entered a view. `newView` is null if it entered through a certificate. */
   | { readonly kind: 'entry'; readonly view: number; readonly newView: NewView | null }
   /** A block's body, kept until its height is final. */
   | { readonly kind: 'body'; readonly block: ProposedBlock }
   | { readonly kind: 'final'; readonly certificate: Certificate }
   | { readonly kind: 'raft'; readonly state: RaftState }
-  /** Others were asked for forgotten votes: nothing is signed in views below. */
+  /** The member resumed after recovery. It signs nothing below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
-  /** Others know of a vote that was forgotten: nothing is signed with this key any more, in any epoch. */
+  /** A peer held a signature that this log lacks. The key never signs again, in any epoch. */
   | { readonly kind: 'lost' }
-  /** An epoch began after a block: what follows belongs to it. */
+  /** Starts an epoch. The following records belong to it. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

@@ -1,6 +1,6 @@
 /**
- * What a network can still bear, computed from who is able to vote: whether it makes blocks, how many more of its parts may fail before it
- * makes none, and how many that lie could make it contradict itself. Only what docs/consensus.md claims is said.
+ * Computes how many more failures a network tolerates, and how many Byzantine members could fork it. The formulas follow
+ * docs/consensus.md, "Guarantees".
  */
 import { majorityOf, quorumOf, unsafeGroupsOf } from './committee.ts';
 
@@ -10,16 +10,15 @@ export interface GroupStrength {
   readonly able: number;
 }
 
-/** One group in the judgement. */
 interface GroupResilience {
-  /** Members that its vote needs. */
+  /** Members needed for a group vote. */
   readonly majority: number;
   readonly canVote: boolean;
-  /** Members that may still fail before it cannot vote. */
+  /** How many more members the group can lose and still vote. */
   readonly membersToSpare: number;
 }
 
-/** The judgement. */
+/** The fault tolerance of a network. */
 export interface Resilience {
   readonly makesBlocks: boolean;
   /** Groups that a block needs. */
@@ -27,16 +26,15 @@ export interface Resilience {
   readonly groupsThatVote: number;
   /** Whole groups that may still fail; the others then need their majorities. */
   readonly groupsToSpare: number;
-  /** Members that may still fail wherever they are: one more in the worst places, and no block is made. */
+  /** How many more members may fail, in any groups, without stopping the chain. */
   readonly membersToSpare: number;
   readonly groups: readonly GroupResilience[];
-  /** Groups of which all members may lie, and no two blocks contradict each other. */
+  /** How many groups may be fully Byzantine without causing a fork. */
   readonly lyingGroupsMax: number;
-  /** So many members that lie, in the worst places, can make two blocks final that contradict each other. */
+  /** The smallest number of Byzantine members that can cause a fork. */
   readonly liarsThatFork: number;
 }
 
-/** Judges a network by its groups. */
 export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
   const quorum = quorumOf(strengths.length);
   const lyingGroupsMax = unsafeGroupsOf(strengths.length);
@@ -47,7 +45,7 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
   const voting = groups.filter(({ canVote }) => canVote);
   const groupsToSpare = Math.max(0, voting.length - quorum);
   const makesBlocks = voting.length >= quorum;
-  // The cheapest way to stop it: one group more than can be spared, those that lose their majority first.
+  // In the worst case, the weakest groups fail until the quorum is lost.
   const toStop = sumOfLeast(
     voting.map(({ membersToSpare }) => membersToSpare + 1),
     groupsToSpare + 1,
@@ -60,7 +58,7 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
     membersToSpare: makesBlocks ? toStop - 1 : 0,
     groups,
     lyingGroupsMax,
-    // A group is unsafe once two majorities of it can have nobody honest in common.
+    // A group is unsafe if two of its majorities can overlap in Byzantine members only.
     liarsThatFork: sumOfLeast(
       strengths.map(({ members }) => 2 * majorityOf(members) - members),
       lyingGroupsMax + 1,

@@ -1,8 +1,7 @@
 /**
- * Drives the machine through ports: the same file in a validator and in the simulator. It checks what arrives before the machine sees it,
- * keeps the order of effects (what a step wants written is durable before anything that follows from it leaves or is applied), and
- * goes from epoch to epoch: each has its own machine, and a node that is no member follows the chain until it is one.
- * Callbacks and no promises, so that a simulator decides when each thing happens.
+ * Drives the state machine in both validators and the simulator. It verifies incoming messages and starts a new machine for each epoch.
+ * A node that is not a member follows the chain as an observer. A step's records are durable before its messages and actions go out.
+ * The ports use callbacks instead of promises, so the simulator controls the order of events.
  */
 import type { Hex } from '../base/bytes.ts';
 import { Committee, type MemberId } from './committee.ts';
@@ -19,39 +18,36 @@ import { TransactionSpread } from './transaction-spread.ts';
 import type { EpochStart } from './view-change.ts';
 import type { Certificate } from './vote.ts';
 
-/** The vote log. Appends become durable in their order; `done` is called once this one and all before it are. A failed write is fatal. */
+/** The vote log. Appends become durable in order, and `done` is called after that. A failed write is fatal. */
 export interface VoteLog {
   append(records: readonly DurableRecord[], done: () => void): void;
 }
 
-/** What the consensus asks of the ledger. Calls are carried out in their order. */
+/** The ledger operations that the consensus needs. Calls run in order. */
 export interface ConsensusLedger {
   /** The highest block that is durable in the ledger. */
   readonly height: number;
-  /** Executes a block on the head; the clock is looked at only if it is fresh. */
+  /** Executes a block on the head. The timestamp is checked only if the block is fresh, that is, first proposed in the current view. */
   execute(block: ProposedBlock, isFresh: boolean, done: (isValid: boolean) => void): void;
-  /** Builds a block on the head; null if nothing is to be put into one, or the head is another. */
+  /** Builds a block on the head. The result is null if there are no transactions or the head has changed. */
   build(
     slot: { readonly height: number; readonly view: number; readonly parentHash: Hex; readonly mayBeEmpty: boolean },
     done: (block: ProposedBlock | null) => void,
   ): void;
   commit(block: ProposedBlock, certificate: Certificate, done: () => void): void;
-  /**
-   * Final blocks from a height on, as many as {@link firstFitting} gives of them within `catchUpBlocksMax` and `catchUpBytesMax`, and the epoch
-   * that they all belong to.
-   */
+  /** Reads consecutive final blocks of one epoch, up to `catchUpBlocksMax` and `catchUpBytesMax`. */
   read(fromHeight: number, done: (blocks: readonly CertifiedBlock[], epoch: number) => void): void;
-  /** Takes a transaction of a client or a member; false if it is known, final or refused. */
+  /** Adds a transaction to the mempool. Returns false if it is known, final or refused. */
   accept(transaction: Uint8Array): boolean;
   /** Whether a transaction is neither final nor refused. */
   isPending(transaction: Uint8Array): boolean;
-  /** Whether a transaction waits that could be executed. */
+  /** Whether the mempool has an executable transaction. */
   readonly hasExecutable: boolean;
-  /** Those that wait and could be executed, in the order in which a block should take them. */
+  /** The executable transactions, in block order. */
   executable(): Iterable<Uint8Array>;
 }
 
-/** What goes from one node to another. */
+/** A batch of messages from one node to another. */
 export interface Envelope {
   readonly epoch: number;
   readonly messages: readonly Message[];
@@ -59,32 +55,32 @@ export interface Envelope {
 
 interface RuntimeOptions {
   readonly genesisHash: Hex;
-  /** The members at the beginning: those of the genesis document. */
+  /** The members in the genesis document. */
   readonly members: Members;
-  /** The own public key. */
+  /** This node's public key. */
   readonly key: Hex;
   readonly sign: Sign;
   readonly verify: Verify;
   readonly isWellFormed: (block: ProposedBlock) => boolean;
-  /** Whether a message holds; costly, so that a validator may remember or share answers. */
+  /** Verifies a message. This is expensive, so a caller may supply a caching version. */
   readonly isAuthentic?: typeof isAuthentic;
   /** A number from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
-  /** What was written before the last stop, in its order. */
+  /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether that may not be all that was signed, because the log was cut or restored: then others are asked before anything is signed. */
+  /** Whether the vote log was truncated or restored. If so, the member asks its peers before it signs. */
   readonly needsRecovery: boolean;
-  /** Others were asked and know of nothing that was forgotten: the log may be relied on again. */
+  /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
-  /** Others know of a vote that is not in the log: nothing is signed any more, and a membership transaction must replace the key. */
+  /** Called when a peer holds a vote that the log lacks. The member stops signing, and the operator must replace its key. */
   readonly onVotesLost: () => void;
   readonly log: VoteLog;
   readonly ledger: ConsensusLedger;
-  /** Sends to the node with a public key. */
+  /** `to` is the receiver's public key. */
   readonly send: (to: Hex, envelope: Envelope) => void;
-  /** Told of a message that was dropped because something in it is not what it says. */
+  /** Called for each message that fails verification. */
   readonly onRefused: (from: Hex, kind: Message['kind']) => void;
-  /** Told of proofs of misbehaviour, to have them recorded. */
+  /** Receives proofs of misbehaviour, to be recorded on the chain. */
   readonly onEvidence: (evidence: Evidence, epoch: number) => void;
   /** Receives one log line for each change of role, term, view, epoch or recovery state. */
   readonly onTransition?: (line: string) => void;
@@ -95,9 +91,9 @@ export class Runtime {
   readonly #isAuthentic: typeof isAuthentic;
   readonly #transactions: TransactionSpread;
   #trust: Trust;
-  /** Null while this node is no member. */
+  /** Null while this node is an observer. */
   #machine: RbftMachine | null = null;
-  /** How far a node that is no member has followed the chain. */
+  /** An observer's last final block. */
   #followed: EpochStart;
   #isEpochOver = false;
   #needsRecovery: boolean;
@@ -105,11 +101,11 @@ export class Runtime {
   #isPumping = false;
   #now = 0;
   #polledAt = 0;
-  /** When nodes were last given blocks, the least recent first. */
+  /** The tick at which each node was last sent blocks, oldest first. */
   readonly #servedAt = new Map<Hex, number>();
-  /** Since when transactions wait here, and nothing was proposed. */
+  /** The tick since which transactions have waited without a proposal. */
   #waitingSince = 0;
-  /** From when on blocks are read for others again; never while they are. */
+  /** The earliest tick for the next catch-up read. It is infinite while a read runs. */
   #readsAgainAt = 0;
 
   constructor(options: RuntimeOptions) {
@@ -125,7 +121,7 @@ export class Runtime {
     const bodies = new Map<Hex, ProposedBlock>();
     for (const record of restored) {
       if (record.kind === 'epoch') {
-        // The block before it may have told.
+        // The preceding block may already have started this epoch.
         if (record.epoch === committee.epoch) continue;
         committee = new Committee(genesisHash, record.epoch, record.members);
         start = record.start;
@@ -149,7 +145,7 @@ export class Runtime {
       start = followed;
       records = [];
     }
-    // A crash may have come between the block that ends an epoch and the record of the next one.
+    // A crash can happen between an epoch's last block and the next epoch's record.
     const last = restored.at(-1);
     if (last?.kind === 'final' && start.height === last.certificate.height)
       options.log.append([{ kind: 'epoch', epoch: committee.epoch, start, members: committee.keys }], () => undefined);
@@ -159,22 +155,22 @@ export class Runtime {
     if (this.#hasLostVotes) options.onVotesLost();
   }
 
-  /** Whether nothing is signed, because something may have been, or was, that the log does not hold. */
+  /** Whether signing is disabled because the vote log is, or may be, incomplete. */
   get isMute(): boolean {
     return this.#hasLostVotes || (this.#machine?.status.isMute ?? false);
   }
 
-  /** The members that decide now. */
+  /** The members of the current epoch. */
   get committee(): Committee {
     return this.#trust.committee;
   }
 
-  /** The block that this epoch began after. */
+  /** The last block before this epoch. */
   get epochStart(): EpochStart {
     return this.#trust.epochStart;
   }
 
-  /** The machine of this epoch; null while this node is no member. */
+  /** The state machine of this epoch, or null for an observer. */
   get machine(): RbftMachine | null {
     return this.#machine;
   }
@@ -184,7 +180,7 @@ export class Runtime {
     return this.#machine?.status.final ?? this.#followed;
   }
 
-  /** What the transport brought from the node with a public key. */
+  /** Handles an envelope. `from` is the sender's public key. */
   receive(from: Hex, { epoch, messages }: Envelope): void {
     for (const message of messages) if (message.kind === 'transactions') this.#accept(message.transactions);
     const member = this.committee.memberWith(from);
@@ -193,7 +189,7 @@ export class Runtime {
     if (!isOwnEpoch || member === undefined) this.#answerOutsider(from, epoch, messages);
     if (!isOwnEpoch) return;
     const authentic = messages.filter((message) => {
-      // Blocks prove themselves, whoever brings them.
+      // Blocks carry certificates, so any node may send them.
       if (member === undefined && message.kind !== 'blocks') return false;
       // A validator that refills its ledger runs as an observer. Its group still sends it Raft messages, which it cannot verify.
       if (self === undefined && message.kind === 'raft') return false;
@@ -213,7 +209,7 @@ export class Runtime {
       else if (message.kind === 'poll') this.#serve(from, message.finalHeight + 1);
   }
 
-  /** Whether a message can tell this node anything: whoever repeats what is settled is not to have it checked again and again. */
+  /** Filters out stale messages before verification, so replaying them costs no signature checks. */
   #isRelevant(message: Message): boolean {
     const { height } = this.final;
     switch (message.kind) {
@@ -231,14 +227,14 @@ export class Runtime {
     }
   }
 
-  /** Takes a client's transaction and sees that it gets to those who order, with others at the next tick; false if the ledger refuses it. */
+  /** Adds a client's transaction to the mempool and forwards it. Returns false if the ledger refuses it. */
   submit(transaction: Uint8Array): boolean {
     if (!this.#accept([transaction])) return false;
     this.spread(transaction);
     return true;
   }
 
-  /** Sees that a transaction which the ledger took from a client gets to those who order, with others at the next tick. */
+  /** Queues an accepted transaction for the leaders. The batch goes out at the next tick, or when it is full. */
   spread(transaction: Uint8Array): void {
     this.#transactions.add(transaction, this.#now);
     if (this.#transactions.isBatchFull) this.#sendSubmitted();
@@ -257,7 +253,7 @@ export class Runtime {
     this.#pump();
   }
 
-  /** `tickMs` have passed. After a stall, what arrived is delivered first, and one tick given. */
+  /** Advances time by `tickMs`. After a stall, callers must deliver queued messages first and then tick only once. */
   tick(): void {
     this.#now++;
     this.#sendSubmitted();
@@ -274,8 +270,8 @@ export class Runtime {
   }
 
   /**
-   * What this node waits for the others should know, whoever it is from: else somebody who gives a transaction to some nodes only could have
-   * them leave one view after the other, for leaders that never heard of it.
+   * Forwards waiting transactions, including those from peers. Otherwise a transaction that the leaders never received could cause
+   * endless view changes.
    */
   #spreadWaiting(): void {
     let count = 0;
@@ -303,7 +299,7 @@ export class Runtime {
     return isNew;
   }
 
-  /** Somebody of another epoch, or no member: who is behind is given blocks, and who is ahead is asked for them. */
+  /** Handles an observer or a node in another epoch. Sends blocks if it is behind, and polls for blocks if it is ahead. */
   #answerOutsider(from: Hex, epoch: number, messages: readonly Message[]): void {
     for (const message of messages)
       if (message.kind === 'poll' && epoch <= this.committee.epoch) this.#serve(from, message.finalHeight + 1);
@@ -316,10 +312,10 @@ export class Runtime {
     this.#sendTo(member, [{ kind: 'poll', finalHeight: this.final.height, view: 0, isEntered: true }]);
   }
 
-  /** A final block, for a node that is no member. */
+  /** Applies a final block as an observer. */
   #follow({ block, certificate }: CertifiedBlock): void {
     if (this.#machine !== null || block.height !== this.#followed.height + 1 || certificate.height !== block.height) return;
-    // What comes after the last block of an epoch is for the next committee to certify.
+    // Only the next committee can certify blocks after the end of an epoch.
     if (this.#isEpochOver) return;
     this.#isEpochOver = block.nextMembers !== null;
     this.#followed = { height: block.height, blockHash: block.hash };
@@ -332,7 +328,7 @@ export class Runtime {
     );
   }
 
-  /** Gives final blocks to a node, and not oftener than it may ask. */
+  /** Sends final blocks to a node. Replies are rate-limited per node. */
   #serve(to: Hex, fromHeight: number): void {
     if (fromHeight < 1 || fromHeight > this.final.height) return;
     const interval = (this.committee.memberWith(to) === undefined ? pollMs : pollAnswerMs) / tickMs;
@@ -343,7 +339,7 @@ export class Runtime {
     const begunAt = this.#now;
     this.#readsAgainAt = Number.POSITIVE_INFINITY;
     this.#options.ledger.read(fromHeight, (blocks, epoch) => {
-      // However many ask, the ledger has as much time for its own blocks as it spent on theirs.
+      // Pause for as long as the read took, so catch-up uses at most half of the ledger's time.
       this.#readsAgainAt = 2 * this.#now - begunAt;
       if (blocks.length > 0) this.#options.send(to, { epoch, messages: [{ kind: 'blocks', blocks }] });
     });
@@ -351,7 +347,7 @@ export class Runtime {
 
   #pump(): void {
     for (const line of this.#machine?.takeTransitions() ?? []) this.#options.onTransition?.(line);
-    // A ledger may answer at once, within the effects of a step.
+    // A ledger may call back synchronously, which re-enters this method.
     if (this.#isPumping) return;
     this.#isPumping = true;
     for (let ready = this.#machine?.ready() ?? null; ready !== null; ready = this.#machine?.ready() ?? null) {
@@ -409,9 +405,9 @@ export class Runtime {
     }
   }
 
-  /** A final block is durable in the log. */
+  /** Commits a final block to the ledger, after it is durable in the vote log. */
   #commit(block: ProposedBlock, certificate: Certificate): void {
-    // After a log was cut the ledger may be ahead of it.
+    // The ledger may be ahead of a truncated log.
     if (block.height > this.#options.ledger.height) this.#options.ledger.commit(block, certificate, () => this.notifyExecutable());
     else this.notifyExecutable();
     if (block.nextMembers !== null) this.#beginEpoch(block.nextMembers, { height: block.height, blockHash: block.hash });

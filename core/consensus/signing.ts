@@ -4,16 +4,15 @@ import type { Committee, MemberId } from './committee.ts';
 
 /** Signs with the member's key. */
 export type Sign = (message: Uint8Array) => Uint8Array;
-/** Whether a signature over a message is that key's. */
+/** Whether the signature is valid for the key and message. */
 export type Verify = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
 
-/** A signature and whose it is. */
 export interface MemberSignature {
   readonly member: MemberId;
   readonly signature: Uint8Array;
 }
 
-/** Begins what is signed: a tag for the purpose in UTF-8, the network, the epoch. */
+/** Encodes the prefix of all signed bytes: the purpose tag, the network and the epoch. */
 export function signedIn(committee: Committee, tag: Uint8Array): Encoder {
   return new Encoder().bytes(tag).fixed(committee.genesisBytes, 32).uint(committee.epoch, 8);
 }

@@ -1,6 +1,6 @@
 /**
- * Sees that transactions reach those who order. They are gathered and sent in batches; one that is not final after a while goes to every member
- * (else a silent primary group owes nothing to anyone, and nobody leaves its view), and again ever more rarely until it is final.
+ * Forwards transactions to the leaders in batches. A transaction that stays pending is broadcast to all members, with exponential
+ * backoff. The broadcast starts their view timers, so they replace a silent primary.
  */
 import { firstFitting } from './fitting.ts';
 import { messageTransactionBytesMax, messageTransactionsMax, spreadTransactionsMax, tickMs, transactionSpreadMs } from './limits.ts';
@@ -14,7 +14,7 @@ export class TransactionSpread {
   readonly #isPending: (transaction: Uint8Array) => boolean;
   #submitted: Uint8Array[] = [];
   #submittedBytes = 0;
-  /** As they were given: the ledger hands out the same bytes for the same transaction. */
+  /** Keyed by object identity. The ledger returns the same array for the same transaction. */
   readonly #watched = new Map<Uint8Array, Watched>();
   #dueAt = Number.POSITIVE_INFINITY;
 
@@ -22,12 +22,12 @@ export class TransactionSpread {
     this.#isPending = isPending;
   }
 
-  /** Whether as much was submitted as goes into one message. */
+  /** Whether the queued transactions fill one message. */
   get isBatchFull(): boolean {
     return this.#submitted.length >= messageTransactionsMax || this.#submittedBytes >= messageTransactionBytesMax;
   }
 
-  /** What was submitted since this was asked last, in batches of one message. */
+  /** Returns and clears the queued transactions. Each batch fits into one message. */
   takeSubmitted(): Uint8Array[][] {
     const batches = batchesOf(this.#submitted);
     this.#submitted = [];
@@ -35,7 +35,7 @@ export class TransactionSpread {
     return batches;
   }
 
-  /** Takes a transaction that others should know, and watches it. Beyond the limit it is only ordered, and not watched. */
+  /** Queues a transaction and tracks it until it is final. Beyond `spreadTransactionsMax`, it is sent once and not tracked. */
   add(transaction: Uint8Array, now: number): void {
     if (this.#watched.has(transaction)) return;
     this.#submitted.push(transaction);
@@ -46,14 +46,14 @@ export class TransactionSpread {
     this.#dueAt = Math.min(this.#dueAt, now + interval);
   }
 
-  /** What is to be sent to everybody now, in messages of a bounded size. */
+  /** Returns the batches that are due for a broadcast. */
   due(now: number): Uint8Array[][] {
     if (now < this.#dueAt) return [];
     const due: Uint8Array[] = [];
     this.#dueAt = Number.POSITIVE_INFINITY;
     for (const [transaction, watched] of this.#watched) {
       if (watched.dueAt <= now) {
-        // Only of those that are due is it asked whether they still wait: under load many are watched.
+        // Only due transactions are looked up, because the map is large under load.
         if (!this.#isPending(transaction)) {
           this.#watched.delete(transaction);
           continue;

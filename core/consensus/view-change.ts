@@ -1,6 +1,6 @@
 /**
- * What a view change is made of (rules V1 to V3). A statement says how far a member has come and what it is locked on, and forbids it to
- * vote in lower views; a quorum of groups, each with a majority of statements for one view, makes the NEW-VIEW of that view's primary.
+ * The VIEW-CHANGE and NEW-VIEW messages, and their verification (rules V1 to V3 in docs/consensus.md). A member that has signed a
+ * VIEW-CHANGE never votes in a lower view.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
@@ -15,43 +15,43 @@ export interface LockedBlock {
   readonly blockHash: Hex;
 }
 
-/** What a member says and signs when it leaves its view. */
+/** A member's signed request to move to `newView`. */
 export interface ViewChange extends MemberSignature {
   readonly newView: number;
-  /** The highest block that is final to the member; 0 is the genesis block. */
+  /** The height of the member's last final block. The genesis block has height 0. */
   readonly finalHeight: number;
   readonly finalHash: Hex;
   /** The lock at `finalHeight` + 1. */
   readonly lock: LockedBlock | null;
 }
 
-/** A statement with what proves its fields. */
+/** A VIEW-CHANGE with the certificates that prove its fields. */
 export interface ProvenViewChange {
   readonly viewChange: ViewChange;
-  /** The certificate of the block at `finalHeight`; null for the block that the epoch began with. */
+  /** The certificate of the block at `finalHeight`. Null if this epoch has no final block yet. */
   readonly finalCertificate: Certificate | null;
   /** The PREPARE certificate of the lock, where there is one. */
   readonly lockCertificate: Certificate | null;
 }
 
-/** Why a view may be entered, and what its primary may propose. */
+/** Starts a view, and determines which block its primary may propose. */
 export interface NewView {
   readonly view: number;
-  /** Of a quorum of groups, a majority of members each. */
+  /** From a majority in each of Q groups. */
   readonly viewChanges: readonly ViewChange[];
-  /** Proves the highest final height among the statements; null where that is the block that the epoch began with. */
+  /** Proves the highest final height in `viewChanges`. Null if this epoch has no final block yet. */
   readonly finalCertificate: Certificate | null;
-  /** The lock of the highest view at the height after it; null where no statement has one. */
+  /** Proves the highest lock at the next height. Null if there is no such lock. */
   readonly lockCertificate: Certificate | null;
 }
 
-/** The block that an epoch begins after: final without a certificate of this epoch. */
+/** The last block before an epoch. It is final without a certificate from that epoch. */
 export interface EpochStart {
   readonly height: number;
   readonly blockHash: Hex;
 }
 
-/** What a member signs for a statement. */
+/** The bytes that a member signs for a VIEW-CHANGE. */
 export function viewChangeBytes(committee: Committee, group: GroupId, viewChange: Omit<ViewChange, 'signature'>): Uint8Array {
   const { member, newView, finalHeight, finalHash, lock } = viewChange;
   const encoder = signedIn(committee, viewChangeTag)
@@ -65,7 +65,7 @@ export function viewChangeBytes(committee: Committee, group: GroupId, viewChange
   return encoder.finish();
 }
 
-/** Whether a statement is its member's; its fields may still be lies. */
+/** Checks only the signature. The fields may still be false. */
 export function isViewChangeSigned(committee: Committee, verify: Verify, viewChange: ViewChange): boolean {
   const { member, newView, finalHeight, signature } = viewChange;
   return (
@@ -75,7 +75,7 @@ export function isViewChangeSigned(committee: Committee, verify: Verify, viewCha
   );
 }
 
-/** V1: whether a statement is signed and every field of it proven. One field that is not makes all of it void. */
+/** V1: checks the signature and the proof of every field. One unproven field invalidates the whole message. */
 export function isProvenViewChange(
   committee: Committee,
   verify: Verify,
@@ -105,7 +105,7 @@ function isFinal(
   hash: Hex,
   certificate: Certificate | null,
 ): boolean {
-  // What was final before the epoch began is every member's, and certified by other members.
+  // Every member has the blocks before the epoch. Earlier committees certified them.
   if (height < epochStart.height) return false;
   if (height === epochStart.height) return hash === epochStart.blockHash && certificate === null;
   return (
@@ -117,7 +117,7 @@ function isFinal(
   );
 }
 
-/** The highest final height among statements, the hash there, and the lock of the highest view at the height after it. */
+/** Returns the highest final block in the VIEW-CHANGEs, and the highest lock at the next height. */
 export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: number; finalHash: Hex; lock: LockedBlock | null } | null {
   let highest: ViewChange | undefined;
   for (const viewChange of viewChanges) if (highest === undefined || viewChange.finalHeight > highest.finalHeight) highest = viewChange;
@@ -130,9 +130,8 @@ export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: nu
 }
 
 /**
- * Whether a NEW-VIEW holds: a quorum of distinct groups, each with a majority of distinct members that signed exactly this view; its
- * highest final height is certified; the lock of the highest view at the height after it is certified, and no statement claims
- * another one there of that view or above.
+ * Verifies a NEW-VIEW. Majorities in Q groups must have signed exactly this view. The highest final block and the highest lock after it
+ * must be certified. No VIEW-CHANGE may claim a different lock from the same or a higher view.
  */
 export function isNewView(committee: Committee, verify: Verify, epochStart: EpochStart, newView: NewView): boolean {
   const { view, viewChanges, finalCertificate, lockCertificate } = newView;
@@ -146,7 +145,7 @@ export function isNewView(committee: Committee, verify: Verify, epochStart: Epoc
   if (summary === null) return false;
   const { finalHeight, finalHash, lock } = summary;
   if (!isFinal(committee, verify, epochStart, finalHeight, finalHash, finalCertificate)) return false;
-  // Two hashes at one final height: one of them is a lie, and its author's statement counts for nothing.
+  // Two hashes at the same final height mean that one VIEW-CHANGE is false.
   if (viewChanges.some((viewChange) => viewChange.finalHeight === finalHeight && viewChange.finalHash !== finalHash)) return false;
   if (lock === null) return lockCertificate === null;
   if (

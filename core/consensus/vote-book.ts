@@ -1,8 +1,6 @@
 /**
- * The only place that signs votes, statements and proposals. It knows every one that this member signed in the epoch and that is not settled,
- * and the own view: the highest signed for, voted in or entered. It refuses a second hash for a key, anything of a lower view (which is how
- * a statement forbids PREPARE and COMMIT below it, V2), and anything at a height that is final.
- * What it signs must be durable before it leaves: every call gives the record to write, and a restart reads the records back.
+ * The only code that signs PBFT votes, VIEW-CHANGEs and proposals. It refuses a second hash for a slot, a lower view and a final
+ * height. The caller must make each new signature durable before sending it, and restore the records after a restart.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Committee, MemberId } from './committee.ts';
@@ -12,13 +10,13 @@ import type { Sign } from './signing.ts';
 import { type LockedBlock, type ProvenViewChange, type ViewChange, viewChangeBytes } from './view-change.ts';
 import { type Ballot, type MemberVote, voteBytes } from './vote.ts';
 
-/** What was signed. */
+/** The vote log's record of a signature. */
 export type SignedRecord =
   | { readonly kind: 'vote'; readonly vote: MemberVote }
   | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | { readonly kind: 'proposal'; readonly proposal: Proposal };
 
-/** What came of asking for a signature: a new one, to be written first; the one made before; or none. */
+/** The result of a signing request. A `new` signature must be persisted. A `known` one was made earlier. */
 export type Signed<Value> = { readonly outcome: 'new' | 'known'; readonly value: Value } | { readonly outcome: 'refused' };
 
 const refused = { outcome: 'refused' } as const;
@@ -30,10 +28,10 @@ export class VoteBook {
   readonly #votes = new Map<string, MemberVote>();
   readonly #proposals = new Map<string, Proposal>();
   #viewChange: ViewChange | null = null;
-  /** The lowest height at which may be signed. */
+  /** The lowest height at which this member may sign. */
   #height = 0;
   #view = 0;
-  /** Whether nothing is signed, because something may have been that is not remembered. */
+  /** Signing is disabled during recovery. */
   #isMute: boolean;
 
   constructor(committee: Committee, self: MemberId, sign: Sign, isMute = false) {
@@ -43,7 +41,7 @@ export class VoteBook {
     this.#sign = sign;
   }
 
-  /** Takes back what was written before a restart. */
+  /** Replays one record of the vote log after a restart. */
   restore(record: SignedRecord): void {
     switch (record.kind) {
       case 'vote':
@@ -61,17 +59,17 @@ export class VoteBook {
     }
   }
 
-  /** The own view: it never decreases. */
+  /** The current view. It never decreases. */
   get view(): number {
     return this.#view;
   }
 
-  /** Makes a view the own one, if it is higher: nothing is signed below it from then on. */
+  /** Raises the current view. Lower views get no more signatures. */
   enter(view: number): void {
     this.#view = Math.max(this.#view, view);
   }
 
-  /** The newest statement. */
+  /** This member's latest VIEW-CHANGE. */
   get viewChange(): ViewChange | null {
     return this.#viewChange;
   }
@@ -91,22 +89,22 @@ export class VoteBook {
     return this.#proposals.get(slotKey(height, view));
   }
 
-  /** Others were asked what this member signed. */
+  /** Enables signing after recovery. */
   unmute(): void {
     this.#isMute = false;
   }
 
-  /** Whether a vote of this member, at a height that is not settled, is remembered. */
+  /** Whether the book has this vote. Votes at final heights are not kept. */
   knowsVote(vote: MemberVote): boolean {
     return this.#votes.get(ballotKey(vote))?.blockHash === vote.blockHash;
   }
 
-  /** Whether a proposal of this member, at a height that is not settled, is remembered. */
+  /** Whether the book has this proposal. Proposals at final heights are not kept. */
   knowsProposal({ height, view, blockHash }: Proposal): boolean {
     return this.#proposals.get(slotKey(height, view))?.blockHash === blockHash;
   }
 
-  /** Whether a statement of this member is the newest that is remembered, or an older one. */
+  /** Whether a VIEW-CHANGE equals the latest one in the book, or is older. */
   knowsViewChange({ newView, finalHeight, finalHash, lock }: ViewChange): boolean {
     const own = this.#viewChange;
     if (own === null || newView > own.newView) return false;
@@ -133,7 +131,7 @@ export class VoteBook {
     return { outcome: 'new', value };
   }
 
-  /** Leaves every view below `newView` for good. */
+  /** Signs a VIEW-CHANGE. The member never votes below `newView` again. */
   signViewChange(newView: number, finalHeight: number, finalHash: Hex, lock: LockedBlock | null): Signed<ViewChange> {
     if (this.#isMute || newView <= this.#view) return refused;
     const unsigned = { member: this.#self, newView, finalHeight, finalHash, lock };
@@ -156,7 +154,7 @@ export class VoteBook {
     return { outcome: 'new', value };
   }
 
-  /** Forgets what was signed at heights that are final: nothing is signed there again, because heights never go back. */
+  /** Drops the signatures at final heights. This is safe because the book never signs at those heights again. */
   settle(finalHeight: number): void {
     this.#height = Math.max(this.#height, finalHeight + 1);
     for (const [key, { height }] of this.#votes) if (height <= finalHeight) this.#votes.delete(key);
@@ -169,7 +167,7 @@ export class VoteBook {
   }
 }
 
-/** Forgets one of a view below the own when there are too many: nothing is signed there again, so that it guards nothing any more. */
+/** Evicts one signature of an earlier view if the map is full. This is safe because the book never signs in that view again. */
 function forgetLowest(signed: Map<string, { readonly view: number }>, ownView: number): void {
   if (signed.size <= ownVotesMax) return;
   for (const [key, { view }] of signed) {

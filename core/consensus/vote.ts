@@ -1,8 +1,6 @@
 /**
- * Votes. A member's vote says that its group is for a block; a majority of a group's members makes the group's vote, the only thing
- * that other groups count; a quorum of groups makes a certificate. A COMMIT certificate makes a block final.
- * Invariant: at most one block hash per (genesis, epoch, group, height, view, phase) is signed by an honest member. The term of a leader
- * is not in that key.
+ * Votes and certificates. A majority of a group's members forms a group vote, and a quorum of group votes forms a certificate. An
+ * honest member signs at most one hash per (genesis, epoch, group, height, view, phase). A new Raft term does not permit a second vote.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
@@ -13,7 +11,7 @@ const voteTag = utf8('vouchsafe:rbft:vote:1');
 
 export type Phase = 'prepare' | 'commit';
 
-/** What is voted on. */
+/** The subject of a vote. */
 export interface Ballot {
   readonly phase: Phase;
   readonly height: number;
@@ -21,22 +19,22 @@ export interface Ballot {
   readonly blockHash: Hex;
 }
 
-/** One member's signature under a ballot. */
+/** One member's signature on a ballot. */
 export interface MemberVote extends Ballot, MemberSignature {}
 
 /** A majority of one group. */
 export interface GroupVote extends Ballot {
   readonly group: GroupId;
-  /** Of distinct members, as many as make the majority. */
+  /** Exactly a majority, from distinct members. */
   readonly signatures: readonly MemberSignature[];
 }
 
-/** A quorum of groups. Of phase `commit` it is the block's certificate. */
+/** The votes of a quorum of groups. A COMMIT certificate makes its block final. */
 export interface Certificate extends Ballot {
   readonly groups: readonly { readonly group: GroupId; readonly signatures: readonly MemberSignature[] }[];
 }
 
-/** What a member signs for a ballot. */
+/** The bytes that a member signs for a ballot. */
 export function voteBytes(committee: Committee, group: GroupId, { phase, height, view, blockHash }: Ballot): Uint8Array {
   return signedIn(committee, voteTag)
     .uint(group, 2)
@@ -47,18 +45,18 @@ export function voteBytes(committee: Committee, group: GroupId, { phase, height,
     .finish();
 }
 
-/** Whether a member may count on from a height and view. */
+/** Whether the height and view are within `counterMax`. */
 export function isValidSlot({ height, view }: { readonly height: number; readonly view: number }): boolean {
   return height <= counterMax && view <= counterMax;
 }
 
-/** Whether a vote is what it says. */
+/** Verifies a member's vote. */
 export function isMemberVote(committee: Committee, verify: Verify, vote: MemberVote): boolean {
   if (!committee.has(vote.member) || !isValidSlot(vote)) return false;
   return verify(committee.publicKey(vote.member), voteBytes(committee, committee.groupOf(vote.member), vote), vote.signature);
 }
 
-/** Whether a group's vote holds the majority of distinct members that it needs, each with its signature. */
+/** Whether a group vote has valid signatures from a majority of distinct members. */
 export function isGroupVote(committee: Committee, verify: Verify, vote: GroupVote): boolean {
   const { group, signatures } = vote;
   if (!Number.isInteger(group) || group < 0 || group >= committee.groups || !isValidSlot(vote)) return false;

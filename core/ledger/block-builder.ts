@@ -1,7 +1,4 @@
-/**
- * Executes the transactions of one block and makes its header from what they did. Who proposes a block and who
- * checks it use the same code, so both come to the same bytes.
- */
+/** Executes a block's transactions and computes its header. Proposers and verifiers share this code, so they get the same bytes. */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type BlockHeader, blockHash } from './block.ts';
 import type { BlockContext, BlockExecution, Evm } from './evm.ts';
@@ -11,7 +8,7 @@ import { ethereumReceipt, logsBloom, type Receipt, uniteBlooms } from './receipt
 import { checkSystem, type SystemState } from './system-transactions.ts';
 import type { SignedTransaction } from './transaction.ts';
 
-/** What a block is built on. */
+/** The context for building a block. */
 interface BlockBase {
   readonly chainId: number;
   readonly parentHash: Hex;
@@ -20,7 +17,10 @@ interface BlockBase {
   readonly keccak256: Keccak256;
 }
 
-/** What became of a transaction. `repeated`: an earlier one of this block records the same misbehaviour. Only an executed one is in the block. */
+/**
+ * The result of adding a transaction. Only an executed one enters the block. `repeated` means that the block already records the same
+ * misbehaviour.
+ */
 type Addition =
   | { readonly kind: 'executed'; readonly gasUsed: bigint }
   | { readonly kind: 'repeated' }

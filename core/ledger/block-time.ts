@@ -1,4 +1,4 @@
-/** The time of blocks beside the clock of this machine. */
+/** Compares block timestamps with the local clock. */
 import type { Clock } from '../base/ports.ts';
 import type { BlockHeader } from './block.ts';
 import { clockDriftSecondsMax } from './limits.ts';
@@ -8,7 +8,7 @@ export function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampS
   return timestampSeconds - Math.floor(clock.nowMs() / 1000);
 }
 
-/** What an operator should know if the last final block is ahead of this machine's clock; null if it is not. */
+/** Returns a warning if the last final block is ahead of the local clock, and null otherwise. */
 export function clockComplaint(head: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): string | null {
   const seconds = secondsAhead(head, clock);
   if (seconds <= clockDriftSecondsMax) return null;

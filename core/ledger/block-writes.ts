@@ -1,4 +1,4 @@
-/** What a store holds of a final block beside the state after it: the block, why it is final, what it did, and how to find all that. */
+/** The store entries of a final block: the block, its certificate, its receipts and their indexes. */
 import { encodeAs } from '../base/binary-format.ts';
 import { concatBytes, toBigEndian } from '../base/bytes.ts';
 import { type BlockCertificate, encodeBlock, encodeCertificate } from './block.ts';
@@ -17,7 +17,7 @@ import type { ExecutedBlock } from './ordering.ts';
 import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
-/** The writes of a block after the genesis block. Its transactions wait no more. */
+/** The writes for any block after genesis. They also remove its transactions from the pending journal. */
 export function blockWrites(
   { hash, block, transactions, receipts }: Omit<ExecutedBlock, 'change'>,
   certificate: BlockCertificate,

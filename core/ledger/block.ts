@@ -1,8 +1,6 @@
 /**
- * Blocks: an ordered list of transactions under a header that names the state and the receipts after them.
- * The hash of the header identifies the block. The certificate, which says why a block is final, stands
- * outside the hash: two valid certificates of one block may name different signers.
- * Layout: docs/formats.md, "Blocks".
+ * Blocks and their encoding (docs/formats.md, "Blocks"). The header's hash identifies a block. The hash does not cover the certificate,
+ * because two valid certificates for one block may have different signers.
  */
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
@@ -12,7 +10,7 @@ import type { Keccak256 } from './merkle-patricia-trie.ts';
 const headerTag = 'vouchsafe:block-header:1';
 const certificateBytesMax = 1_048_576;
 
-/** What a block's hash covers. */
+/** The fields that the block hash covers. */
 export interface BlockHeader {
   readonly chainId: number;
   /** 0 is the genesis block. */
@@ -38,7 +36,7 @@ export interface Block {
   readonly transactions: readonly Uint8Array[];
 }
 
-/** Why a block is final: by which protocol, and the votes in that protocol's encoding. */
+/** The proof that a block is final: a protocol name, and votes in that protocol's encoding. */
 export interface BlockCertificate {
   /** `local` (one local proposer, no votes) or the name of an ordering protocol. */
   readonly kind: string;
@@ -79,7 +77,7 @@ function readHeader(decoder: Decoder): BlockHeader {
   };
 }
 
-/** Keccak-256 of the header's encoding: the name of the block. */
+/** Keccak-256 of the encoded header. */
 export function blockHash(header: BlockHeader, keccak256: Keccak256): Hex {
   return toHex(keccak256(encodeHeader(header)));
 }
@@ -90,7 +88,7 @@ export function encodeBlock(block: Block): Uint8Array {
   return encoder.finish();
 }
 
-/** The header of an encoded block, whatever follows it. */
+/** Decodes only the header of an encoded block. */
 export function decodeBlockHeader(bytes: Uint8Array): BlockHeader {
   return takeHeader(new Decoder(bytes));
 }
@@ -102,7 +100,7 @@ function takeHeader(decoder: Decoder): BlockHeader {
   return header;
 }
 
-/** Reads a block from anywhere; {@link DecodeError} on anything that {@link encodeBlock} does not make. */
+/** Decodes an untrusted block. Throws {@link DecodeError} unless the encoding is canonical. */
 export function decodeBlock(bytes: Uint8Array): Block {
   const decoder = new Decoder(bytes);
   const header = takeHeader(decoder);

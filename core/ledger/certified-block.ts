@@ -1,4 +1,4 @@
-/** Whether a block that somebody hands out is final: by its certificate and the members of its epoch alone. */
+/** Verifies that an untrusted block is final, using only its certificate and the members of its epoch. */
 import { decodeAs } from '../base/binary-format.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -9,16 +9,16 @@ import { type Certificate, isCertificate } from '../consensus/vote.ts';
 import { type Block, type BlockCertificate, blockHash, decodeBlock } from './block.ts';
 import { type Keccak256, orderedTrieRoot } from './merkle-patricia-trie.ts';
 
-/** The kind of the ledger's certificates that hold one of RBFT. */
+/** The `kind` of an RBFT certificate in the ledger. */
 export const rbftCertificate = 'rbft';
 
-/** A block as a validator hands it out. */
+/** An encoded block with its certificate. */
 export interface CertifiedBytes {
   readonly block: Uint8Array;
   readonly certificate: BlockCertificate;
 }
 
-/** What the check rests on. */
+/** The trusted context for the check. */
 interface CertifiedPlace {
   readonly chainId: number;
   readonly height: number;
@@ -27,7 +27,7 @@ interface CertifiedPlace {
   readonly keccak256: Keccak256;
 }
 
-/** A final block, or why it is not shown to be one. */
+/** The verified block, or the reason for rejecting it. */
 type CertifiedVerdict =
   | { readonly ok: true; readonly hash: Hex; readonly block: Block; readonly votes: Certificate; readonly committee: Committee }
   | { readonly ok: false; readonly reason: Sentence };

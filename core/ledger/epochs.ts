@@ -1,4 +1,4 @@
-/** Who the members are and were, and what is recorded about them: what system transactions are checked against. */
+/** The current and past members, and their recorded misbehaviour. System transactions are checked against this state. */
 import { decodeAs } from '../base/binary-format.ts';
 import type { Hex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
@@ -14,7 +14,6 @@ import { membersOf } from './validators.ts';
 
 const committeesMax = 16;
 
-/** What the epochs are read from, and what does not change with them. */
 interface EpochsOptions {
   readonly genesisHash: Hex;
   readonly operator: Hex | null;
@@ -29,7 +28,7 @@ export class Epochs implements SystemState {
   readonly verify: Verify;
   readonly #store: StoreView;
   readonly #evm: Evm;
-  /** Of the epochs that were asked for lately. */
+  /** A cache of recently used committees. */
   readonly #committees = new Map<number, Committee>();
   #epoch: LedgerEpoch;
 
@@ -75,7 +74,7 @@ export class Epochs implements SystemState {
 
   readonly isRecorded = (id: Hex): boolean => this.#evm.storage(misbehaviourAddress, recordSlotOf(id)).some((byte) => byte !== 0);
 
-  /** What a transaction has to say to have misbehaviour recorded; null if its proof does not hold, or it is recorded. */
+  /** The call data that records a proof. Null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null {
     const committee = this.committeeOf(misbehaviour.epoch);
     if (committee === undefined || !isProof(committee, this.verify, misbehaviour.evidence)) return null;

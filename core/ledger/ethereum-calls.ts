@@ -1,4 +1,4 @@
-/** Calls and estimates of gas, as the Ethereum methods answer them. */
+/** Implements eth_call and eth_estimateGas. */
 import type { z } from 'zod';
 import { equalBytes, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder } from '../base/codec.ts';
@@ -10,14 +10,14 @@ import { callGasMax, guestCallGasMax, transactionGasMax } from './limits.ts';
 
 type CallFields = z.output<typeof call>;
 
-/** What a call returns. @throws RpcError if it does not return */
+/** Returns the output of a call. @throws RpcError if the call fails or reverts */
 export async function callContract(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<Uint8Array> {
   const outcome = await run(ledger, callRequest(fields, callGasMax, client), client);
   if (outcome.kind !== 'returned') throw callError(outcome);
   return outcome.data;
 }
 
-/** Gas under which a call succeeds. It costs nothing, so an estimate need not be tight. */
+/** Returns enough gas for the call. Gas is free, so the estimate need not be tight. */
 export async function estimateGas(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<bigint> {
   const request = callRequest(fields, transactionGasMax, client);
   const first = await run(ledger, request, client);
@@ -58,7 +58,7 @@ function callError(outcome: Exclude<CallOutcome, { kind: 'returned' }>): RpcErro
   );
 }
 
-/** The text of Solidity's `Error(string)`; null where a contract reverted with anything else. */
+/** The text of Solidity's `Error(string)`, or null for other revert data. */
 function revertReason(data: Uint8Array): string | null {
   try {
     const decoder = new Decoder(data);

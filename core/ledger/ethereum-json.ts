@@ -17,7 +17,7 @@ export function quantity(value: number | bigint): string {
   return `0x${value.toString(16)}`;
 }
 
-/** A block header, with the fields that do not exist here at the values that stand for "none". */
+/** A block header. Ethereum fields that this chain lacks get their empty values. */
 export function headerJson({ hash, block: { header } }: Pick<FinalBlock, 'hash' | 'block'>): Record<string, unknown> {
   return {
     hash,
@@ -56,7 +56,7 @@ export function blockJson(final: FinalBlock, whole: boolean): Record<string, unk
   };
 }
 
-/** A transaction; `place` is null while it waits. */
+/** A transaction. `place` is null while it is pending. */
 export function transactionJson(
   transaction: SignedTransaction,
   place: { final: FinalBlock; index: number } | null,
@@ -107,7 +107,6 @@ export function receiptJson(final: FinalBlock, index: number, logs: readonly Pla
   };
 }
 
-/** A log in its place. */
 export function logJson(placed: PlacedLog): Record<string, unknown> {
   return {
     address: placed.log.address,

@@ -1,7 +1,4 @@
-/**
- * Questions about logs: queries, filters that a client polls, and subscriptions that tell it. Whoever asks from another
- * machine may only query, since a filter takes room here until it is given up.
- */
+/** Log queries, filters and subscriptions. Remote clients may only query, because a filter uses memory until it is removed. */
 import { toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import { headerJson, logJson, quantity } from './ethereum-json.ts';
@@ -25,7 +22,7 @@ export class LogQueries {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #filters = new Map<string, Filter>();
-  /** How to end each subscription of a connection. */
+  /** The unsubscribe functions of each connection. */
   readonly #subscriptions = new WeakMap<RpcSession, Map<string, () => void>>();
 
   constructor(ledger: Ledger, clock: Clock, random: Random) {
@@ -62,7 +59,7 @@ export class LogQueries {
     return this.#filters.delete(id);
   }
 
-  /** What came since the last question: logs, or hashes of blocks. */
+  /** Returns the logs or block hashes since the last poll. */
   async filterChanges(id: string, client: RpcClient): Promise<unknown[]> {
     const filter = this.#filterAt(id);
     const from = filter.height + 1;

@@ -1,8 +1,7 @@
 /**
- * The Ethereum JSON-RPC methods over a ledger. `latest`, `safe`, `finalized` and `pending` are the same
- * block here, because every block is final. State is kept for the latest block only: a question about the
- * state of an earlier one is refused. Calls and estimates run as if in the next block, at the present time,
- * since an idle chain makes no blocks and the time of the last one may be long past.
+ * The Ethereum JSON-RPC methods. Every block is final, so `latest`, `safe`, `finalized` and `pending` are the same block. Only the
+ * latest state is kept, and requests for older state are refused. Calls and estimates run as if in the next block at the current time,
+ * because an idle chain's last block may be old.
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -17,7 +16,6 @@ import type { Ledger } from './ledger.ts';
 import { feeHistoryBlocksMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 
-/** What the methods stand on. */
 interface EthereumMethodsOptions {
   readonly ledger: Ledger;
   readonly clock: Clock;
@@ -101,7 +99,7 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
   };
 }
 
-/** What accounts hold, and calls that change nothing. */
+/** Account state and read-only calls. */
 function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
   const requireLatest = (tag: BlockTag): void => {
     const height = heightOfTag(ledger, tag);

@@ -1,4 +1,4 @@
-/** The parameters of the Ethereum JSON-RPC methods: what is accepted, and what is said of the rest. */
+/** Validates the parameters of the Ethereum JSON-RPC methods. */
 import { z } from 'zod';
 import { fromHex, type Hex } from '../base/bytes.ts';
 import { type RpcClient, RpcError, type RpcMethod, rpcErrorCodes } from './json-rpc.ts';
@@ -52,7 +52,7 @@ export function method<const Items extends Schemas>(schemas: Items, implementati
   return (params) => implementation(...parsed(schemas, params));
 }
 
-/** One for which it matters who asks. */
+/** Defines a method that also receives the client. */
 export function methodOf<const Items extends Schemas>(
   schemas: Items,
   implementation: (client: RpcClient, ...params: Parsed<Items>) => unknown,

@@ -1,7 +1,6 @@
 /**
- * The port through which the ledger executes: an EVM over the committed state. A block is executed in an
- * overlay, one transaction at a time; the overlay reaches the state only through `adopt`, after its writes
- * are durable. Execution is deterministic: it depends on the state, the context and the transactions alone.
+ * The ledger's port to the EVM. A block runs in an overlay, which `adopt` commits after its writes are durable. Execution must be
+ * deterministic: it depends only on the state, the block context and the transactions.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { GenesisAccount } from './genesis.ts';
@@ -17,7 +16,7 @@ export interface BlockContext {
   blockHash(height: number): Hex | undefined;
 }
 
-/** What one transaction did, or why it cannot be part of a block here. */
+/** A transaction's result, or the reason why it cannot be in this block. */
 export type TransactionOutcome =
   | {
       readonly kind: 'executed';
@@ -31,11 +30,11 @@ export type TransactionOutcome =
 /** The state after a block, not yet part of the committed state. */
 export interface StateChange {
   readonly stateRoot: Hex;
-  /** What brings the store there; to be written in one batch with the block. */
+  /** The store updates. They must be written in the same batch as the block. */
   readonly writes: readonly StoreWrite[];
 }
 
-/** A block in execution. At most one is open, and no call runs meanwhile: the ledger sees to it. */
+/** A block being executed. The ledger ensures that no other block or call runs at the same time. */
 export interface BlockExecution {
   run(transaction: SignedTransaction): Promise<TransactionOutcome>;
   /** Ends the execution. */
@@ -52,7 +51,7 @@ export interface CallRequest {
   readonly accessList: readonly AccessListEntry[];
 }
 
-/** What a call returned. `gasUsed` includes the intrinsic gas, before refunds. */
+/** A call's result. `gasUsed` includes the intrinsic gas and ignores refunds. */
 export type CallOutcome =
   | { readonly kind: 'returned'; readonly data: Uint8Array; readonly gasUsed: bigint }
   | { readonly kind: 'reverted'; readonly data: Uint8Array; readonly gasUsed: bigint }
@@ -66,7 +65,7 @@ export interface AccountState {
 
 /** An EVM over the committed state. */
 export interface Evm {
-  /** The state that holds nothing but these coins and contracts; only where the committed state is empty. */
+  /** Builds the genesis state. The committed state must be empty. */
   genesis(accounts: readonly GenesisAccount[]): StateChange;
   begin(context: BlockContext): BlockExecution;
   /** Makes a sealed change the committed state. Its writes must be durable. */

@@ -1,4 +1,4 @@
-/** Reads final blocks, and what they logged, from the store. */
+/** Reads final blocks and their logs from the store. */
 import type { Hex } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
 import { say } from '../base/sentence.ts';
@@ -49,7 +49,7 @@ export class FinalBlocks {
     this.#options = options;
   }
 
-  /** Keeps the newest block at hand. */
+  /** Caches the newest block. */
   remember(final: FinalBlock): void {
     const { height } = final.block.header;
     this.#recent.set(height, final);

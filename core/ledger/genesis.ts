@@ -1,7 +1,6 @@
 /**
- * The genesis document: what all validators of a network agree on before the first block. Its hash is the
- * hash of the genesis block, whose parent hash covers every field of the document.
- * Layout: docs/formats.md, "Genesis document".
+ * The genesis document, which all validators share (docs/formats.md, "Genesis document"). The genesis block's parent hash covers every
+ * field of the document, and the block's hash identifies the network.
  */
 
 import { RLP } from '@ethereumjs/rlp';
@@ -33,7 +32,7 @@ const code = z
   .regex(/^0x([0-9a-f]{2})+$/, "a contract's code in lower-case hexadecimal")
   .max(2 + 2 * codeBytesMax);
 
-/** Highest id of a chain of our own. */
+/** The highest id of an embedded chain. */
 export const chainIdMax = 4_294_967_295;
 
 const schema = z.strictObject({
@@ -45,7 +44,7 @@ const schema = z.strictObject({
   alloc: z.record(address, z.strictObject({ balance: coins, code: code.optional() })),
   /** The account that may change the validators; null where nobody may. */
   operator: address.nullable(),
-  /** The validators by group; none where a single proposer orders, which nothing but tests has. */
+  /** The validators by group. The list is empty only in tests with a single proposer. */
   validators: z
     .array(z.array(listedValidatorSchema).max(groupMembersMax))
     .max(groupsMax)
@@ -56,13 +55,12 @@ const schema = z.strictObject({
 });
 
 /**
- * A genesis document. `timestamp` is in seconds since 1970-01-01 UTC, `alloc` gives accounts (lower-case
- * addresses) their coins in wei as decimal text and, where it is a contract, its code, `development` marks a network whose proving keys come
- * from a single-party set-up.
+ * A genesis document. `timestamp` is in Unix seconds. `alloc` maps lower-case addresses to a decimal balance in wei and optional
+ * contract code. `development` marks a network whose proving keys come from a single-party set-up.
  */
 export type GenesisDocument = z.infer<typeof schema>;
 
-/** Builds a document; the fields are checked as when it is read. */
+/** Builds and validates a document. */
 export function createGenesisDocument(fields: {
   chainId: number;
   timestampSeconds: number;
@@ -73,7 +71,7 @@ export function createGenesisDocument(fields: {
   contracts?: Readonly<Record<Hex, Hex>>;
   /** By group. */
   validators?: ValidatorList;
-  /** The account that may change them. */
+  /** The account that may change the validators. */
   operator?: Hex;
 }): GenesisDocument {
   const alloc: Record<string, { balance: string; code?: Hex }> = {};
@@ -117,7 +115,7 @@ export function parseGenesisDocument(document: unknown): GenesisDocument {
 export interface GenesisAccount {
   readonly address: Uint8Array;
   readonly balance: bigint;
-  /** Nothing where it is no contract. */
+  /** Empty unless the account is a contract. */
   readonly code: Uint8Array;
 }
 

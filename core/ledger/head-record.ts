@@ -55,7 +55,7 @@ function newerVersion(version: number): AppError {
   );
 }
 
-/** The error of a store whose content contradicts itself. */
+/** The error for a damaged or inconsistent store. */
 export function corruptStore(what: Said): AppError {
   return new AppError('LEDGER_STORE_CORRUPT', {
     what,

@@ -1,8 +1,8 @@
-/** JSON-RPC 2.0: reads a request or a batch, calls methods, and words every failure as an error object. Nothing that a client sends makes it throw. */
+/** Dispatches JSON-RPC 2.0 requests and batches. Every failure becomes an error object, so client input never causes a throw. */
 import { z } from 'zod';
 import { answerLengthMax, batchCallsAtOnceMax, batchCallsMax } from './limits.ts';
 
-/** An error that the client is told, with its JSON-RPC code. */
+/** An error that is returned to the client with its JSON-RPC code. */
 export class RpcError extends Error {
   override name = 'RpcError';
   readonly code: number;
@@ -27,38 +27,36 @@ export const rpcErrorCodes = {
   reverted: 3,
 } as const;
 
-/** Who asks. */
 export interface RpcClient {
-  /** Null where it may do what it likes, as on this machine. */
+  /** Null for a local client, which has no time budget. */
   readonly guest: RpcGuest | null;
-  /** Null where it cannot be told of events, as over HTTP. */
+  /** Null if the transport cannot push events, as with HTTP. */
   readonly session: RpcSession | null;
 }
 
-/** A client on another machine, which may take up only so much of this one's time. */
+/** A remote client with a limited budget of processor time. */
 export interface RpcGuest {
-  /** Does a piece of work once the client may take up time again, and counts what it takes before it first waits for something. */
+  /** Waits for budget, runs `piece`, and charges the time of its synchronous part. */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
-  /** Counts time that work took after that. */
+  /** Charges the time of asynchronous work. */
   spend(ms: number): void;
 }
 
-/** A client that can be told of events. */
+/** A connection that can push events. */
 export interface RpcSession {
   notify(message: string): void;
-  /** Called when the client goes. */
+  /** Registers a listener for the disconnect. */
   onClose(listener: () => void): void;
 }
 
-/** A method: takes the parameters as they came, returns a JSON value. */
+/** Takes unvalidated parameters and returns a JSON value. */
 export type RpcMethod = (params: readonly unknown[], client: RpcClient) => unknown;
 
-/** What answers requests. */
 export interface RpcHandler {
   readonly methods: ReadonlyMap<string, RpcMethod>;
-  /** Between parts of a batch: lets the process read, answer others and hear signals. */
+  /** Yields to the event loop between parts of a batch. */
   pause(): Promise<void>;
-  /** Told of an error that is not the client's. */
+  /** Called on an internal error. */
   onFailure(method: string, error: unknown): void;
 }
 
@@ -69,7 +67,7 @@ const requestSchema = z.object({
   params: z.array(z.unknown()).optional(),
 });
 
-/** The answer to the text of a request; null where none is due (only notifications). */
+/** Returns the response text, or null if the request contains only notifications. */
 export async function answerRpc(handler: RpcHandler, text: string, client: RpcClient): Promise<string | null> {
   let body: unknown;
   try {
@@ -102,12 +100,12 @@ export function refuseRpc(code: number, message: string): string {
   return JSON.stringify(failure(null, new RpcError(code, message)));
 }
 
-/** Characters that the results of one request may still have, all together. */
+/** The remaining characters for all results of one request. */
 interface Room {
   length: number;
 }
 
-/** The text of one answer, with an error in place of a result for which there is no room. */
+/** Returns one response. A result that exceeds the remaining room becomes an error. */
 async function answerOne(handler: RpcHandler, body: unknown, client: RpcClient, room: Room): Promise<string | null> {
   const request = requestSchema.safeParse(body);
   if (!request.success) return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.request, 'not a JSON-RPC request')));

@@ -1,8 +1,7 @@
 /**
- * A ledger that is made of what others hand out, without executing its blocks: every block with its receipts and why it is final, then the
- * state after the last one. Nobody who gives something is believed. A block counts by the signatures of its epoch's members, known from the
- * blocks before; receipts and state by the roots that its header names, which are computed here. Until `finish`, the store is none that a
- * ledger would open.
+ * Builds a ledger from an untrusted snapshot without executing its blocks. Each block's certificate is verified against the members
+ * that earlier blocks name. Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger
+ * until `finish`.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { decodeAs } from '../base/binary-format.ts';
@@ -43,7 +42,7 @@ import { epochAfter, type LedgerEpoch, ledgerEpochFormat } from './system-transa
 import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
 import { membersOf } from './validators.ts';
 
-/** Final blocks from a height on, as many as one answer holds. */
+/** Reads consecutive final blocks, up to the size of one reply. */
 export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   const blocks: PastBlock[] = [];
   let bytes = 0;
@@ -57,12 +56,12 @@ export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   return blocks;
 }
 
-/** The entries of a state that follow a key, of one kind and as many as one answer holds; none at its end. */
+/** Reads state entries of one kind after a key, up to the size of one reply. The list is empty at the end. */
 export async function statePart(store: StoreView, after: Uint8Array): Promise<StateEntry[]> {
   return entriesAfter(store, stateRanges, after);
 }
 
-/** The entries of some ranges that follow a key, of the first that has any. */
+/** Reads the entries after a key from the first range that has any. */
 async function entriesAfter(store: StoreView, ranges: readonly KeyRange[], after: Uint8Array): Promise<StateEntry[]> {
   const next = concatBytes(after, Uint8Array.of(0));
   for (const { from, to } of ranges) {
@@ -75,13 +74,13 @@ async function entriesAfter(store: StoreView, ranges: readonly KeyRange[], after
 }
 
 export interface LedgerCopyOptions {
-  /** An empty one. */
+  /** Must be empty. */
   readonly store: LedgerStore;
   readonly genesis: GenesisDocument;
   readonly keccak256: Keccak256;
   readonly decodeTransaction: TransactionDecoder;
   readonly verify: Verify;
-  /** Between blocks: lets the process do something else. */
+  /** Yields to the event loop between blocks. */
   pause(): Promise<void>;
 }
 
@@ -95,10 +94,10 @@ export class LedgerCopy {
   readonly #genesisHash: Hex;
   #head: Head;
   #committee: Committee;
-  /** Bytes that the state after the last block can have: those of the genesis block, and what the gas of the others paid for. */
+  /** An upper bound for the state's size: the genesis state plus the bytes that the blocks' gas could pay for. */
   #stateBytesMax: number;
   #accounts: GrowingTrie;
-  /** Of the account whose slots came last. */
+  /** The storage trie of the account whose slots are arriving. */
   #slots: { readonly address: Uint8Array; readonly trie: GrowingTrie } | null = null;
   #lastKey: Hex = '0x';
   #stateBytes = 0;
@@ -113,7 +112,7 @@ export class LedgerCopy {
     this.#accounts = this.#accountTrie();
   }
 
-  /** Begins with the blocks of an own ledger, the genesis block at least; null if it is not wanted any more. */
+  /** Starts from the blocks of the local ledger. Returns null if cancelled. */
   static async begin(options: LedgerCopyOptions, own: StoreView, isWanted: () => boolean): Promise<LedgerCopy | null> {
     let gasUsed = 0n;
     for (let last: Uint8Array | undefined = noBytes; last !== undefined; ) {
@@ -130,12 +129,12 @@ export class LedgerCopy {
     return new LedgerCopy(options, genesisHash, { header, hash }, decodeAs(ledgerEpochFormat, epoch), gasUsed);
   }
 
-  /** The last block that is here. */
+  /** The height of the last copied block. */
   get height(): number {
     return this.#head.header.height;
   }
 
-  /** Takes the next blocks; false if one of them is not what it must be: then those before it are here. */
+  /** Verifies and adds blocks. Returns false at the first invalid block, and keeps the earlier ones. */
   async addBlocks(blocks: readonly PastBlock[]): Promise<boolean> {
     const writes: StoreWrite[] = [];
     let holds = true;
@@ -185,7 +184,7 @@ export class LedgerCopy {
     }
   }
 
-  /** Forgets what is here of a state, to take one from its beginning. */
+  /** Discards any partly copied state. */
   async beginState(): Promise<void> {
     const { store } = this.#options;
     for (const range of [...stateRanges, ...trieRanges])
@@ -200,10 +199,7 @@ export class LedgerCopy {
     this.#stateBytes = 0;
   }
 
-  /**
-   * Takes the next entries of the state after the last block: accounts, code and slots, in the order of their keys, of one kind at a time.
-   * False if that cannot be.
-   */
+  /** Adds state entries in key order. One call takes only accounts, only code or only slots. Returns false if they are invalid. */
   async addState(entries: readonly StateEntry[]): Promise<boolean> {
     const writes: StoreWrite[] = [];
     for (const { key, value } of entries) {
@@ -228,7 +224,7 @@ export class LedgerCopy {
       this.#accounts.set(name, value);
       return true;
     }
-    // What follows the accounts belongs to them: they must be right first.
+    // Code and slots are checked against the accounts, so those must be verified first.
     if (!this.#hasAccounts) return false;
     if (kind === 'c') return equalBytes(keccak256(value), name);
     if (kind !== 's' || name.length !== 52 || value.length > 32 || value[0] === 0) return false;
@@ -242,7 +238,7 @@ export class LedgerCopy {
     return true;
   }
 
-  /** Whether the accounts are those after the last block. */
+  /** Whether the accounts match the last block's state root. */
   get #hasAccounts(): boolean {
     return toHex(this.#accounts.root) === this.#head.header.stateRoot;
   }
@@ -251,14 +247,14 @@ export class LedgerCopy {
     return new GrowingTrie(this.#options.store, this.#options.keccak256, nodeKey);
   }
 
-  /** Whether the state is the one that the last block names, and whole. */
+  /** Whether the state is complete and matches the last block. */
   async isWhole(): Promise<boolean> {
     const { store, keccak256 } = this.#options;
     if (!this.#hasAccounts) return false;
     for (let { from } = accountRange; ; ) {
       const entries = await store.scan({ from, to: accountRange.to, limit: stateEntriesMax });
       for (const [key, value] of entries) {
-        // These bytes are under the state root: they are an account's.
+        // The state root covers these bytes, so they are a valid account.
         const [, , storageRoot, codeHash] = RLP.decode(value) as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
         const root = store.get(storageNodeKey(key.subarray(1), noBytes));
         if (!equalBytes(root === undefined ? emptyTrieRoot : keccak256(root), storageRoot)) return false;
@@ -270,7 +266,7 @@ export class LedgerCopy {
     }
   }
 
-  /** Makes it a ledger: with this write, which also brings what waits for a block, it is one. */
+  /** Writes the head record and the pending transactions, which completes the ledger. */
   async finish(waiting: readonly StoreWrite[]): Promise<void> {
     const record = { genesisHash: this.#genesisHash, height: this.height, blockHash: this.#head.hash };
     await this.#options.store.write([...waiting, { key: headKey, value: encodeHeadRecord(record) }]);
@@ -279,7 +275,7 @@ export class LedgerCopy {
 
 const noBytes = new Uint8Array(0);
 
-/** A trie that grows by more than memory holds: its nodes are in the store, and some of them beside it. */
+/** A trie that may outgrow memory. Its nodes are in the store, and only some are cached. */
 class GrowingTrie {
   readonly #store: LedgerStore;
   readonly #keccak256: Keccak256;
@@ -303,7 +299,7 @@ class GrowingTrie {
     this.#trie.set(this.#keccak256(name), value);
   }
 
-  /** What brings the store there. It must be written before anything more is set. */
+  /** Returns the store updates. The caller must write them before the next `set`. */
   commit(): StoreWrite[] {
     const { root, writes } = this.#trie.commit();
     this.#root = root;
@@ -317,7 +313,7 @@ class GrowingTrie {
   }
 }
 
-/** The receipts of a block as its execution would have given them; null if their root is another. Errors: DecodeError. */
+/** Returns a block's verified receipts, or null if their root does not match. Errors: DecodeError. */
 function checkedReceipts(
   encoded: Uint8Array,
   { transactions, root, keccak256 }: { transactions: readonly SignedTransaction[]; root: Hex; keccak256: Keccak256 },
@@ -326,7 +322,7 @@ function checkedReceipts(
   if (given.length !== transactions.length) return null;
   const receipts = given.map((receipt, index): Receipt => {
     const { type, to, sender, nonce } = transactions[index] as SignedTransaction;
-    // The root covers neither what follows from the transaction nor what from the receipt before.
+    // The root does not cover derived fields, so compute them from the transaction and the previous receipt.
     const gasBefore = given[index - 1]?.cumulativeGasUsed ?? 0n;
     const created = to === null ? toHex(keccak256(RLP.encode([fromHex(sender), nonce])).slice(12)) : null;
     return { ...receipt, type, gasUsed: receipt.cumulativeGasUsed - gasBefore, contractAddress: created };

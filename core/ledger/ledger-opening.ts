@@ -1,4 +1,4 @@
-/** Opens the chain in a store, or begins it there. What the store says about itself is checked before anything relies on it. */
+/** Opens the chain in a store and checks its consistency. An empty store gets the genesis block. */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { encodeAs } from '../base/binary-format.ts';
@@ -15,7 +15,6 @@ import { emptyTrieRoot, type Keccak256 } from './merkle-patricia-trie.ts';
 import { encodeReceipts } from './receipt.ts';
 import { ledgerEpochFormat } from './system-transactions.ts';
 
-/** Where a chain is kept, and how it begins. */
 export interface ChainOptions {
   readonly genesis: GenesisDocument;
   readonly store: LedgerStore;
@@ -24,10 +23,9 @@ export interface ChainOptions {
   createEvm(stateRoot: Uint8Array): Promise<Evm>;
 }
 
-/** A chain as its store holds it. */
 interface OpenedChain {
   readonly genesisHash: Hex;
-  /** Of the last final block. */
+  /** The header of the last final block. */
   readonly header: BlockHeader;
   /** Hashes of the latest blocks, by height. */
   readonly blockHashes: Map<number, Hex>;

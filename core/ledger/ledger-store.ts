@@ -1,7 +1,6 @@
 /**
- * The port to durable storage and the layout of its keys. A write is one atomic batch that is synced to the
- * disk before it resolves; the ledger writes exactly one batch a block, so a crash leaves a block whole or
- * absent, never in part.
+ * The port to durable storage, and the layout of its keys. The ledger writes each block as one atomic, synced batch, so a crash never
+ * leaves a partial block.
  */
 import { concatBytes, fromHex, type Hex, toBigEndian, utf8 } from '../base/bytes.ts';
 
@@ -11,16 +10,16 @@ export interface StoreWrite {
   readonly value: Uint8Array | null;
 }
 
-/** Keys from `from` on, below `to`. */
+/** Includes `from` and excludes `to`. */
 export interface KeyRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
 }
 
-/** What can be read of a store. */
+/** Read access to a store. */
 export interface StoreView {
   get(key: Uint8Array): Uint8Array | undefined;
-  /** Up to `limit` entries of a range, in order of the keys' bytes; with `bytesMax`, no more after those that reach it. */
+  /** Returns up to `limit` entries in key order. It stops after the entry that reaches `bytesMax`. */
   scan(range: KeyRange & { limit: number; bytesMax?: number }): Promise<(readonly [key: Uint8Array, value: Uint8Array])[]>;
   close(): Promise<void>;
 }
@@ -29,7 +28,7 @@ export interface StoreView {
 export interface LedgerStore extends StoreView {
   /** Atomic and durable when it resolves. A rejection means that the disk failed: the caller must stop. */
   write(writes: readonly StoreWrite[]): Promise<void>;
-  /** The store as it is now, whatever is written later. To be closed, and before the store. */
+  /** Returns a snapshot that ignores later writes. Close it before closing the store. */
   freeze(): StoreView;
 }
 
@@ -72,7 +71,7 @@ export const certificateKey = (height: number): Uint8Array => key('certificate',
 export const heightKey = (hash: Hex): Uint8Array => key('height', fromHex(hash));
 /** The height (8 bytes) and index (2 bytes) of a transaction by hash. */
 export const transactionKey = (hash: Hex): Uint8Array => key('transaction', fromHex(hash));
-/** Present where a contract logged in a block; ordered by height. */
+/** Marks that a contract emitted a log in a block. Keys sort by address, then height. */
 export const logKey = (address: Hex, height: number): Uint8Array => key('log', fromHex(address), toBigEndian(BigInt(height), 8));
 /** An epoch, by its number. */
 export const epochKey = (number: number): Uint8Array => key('epoch', toBigEndian(BigInt(number), 8));
@@ -92,9 +91,9 @@ export const nodeKey = (path: Uint8Array): Uint8Array => key('node', path);
 export const storageNodeKey = (address: Uint8Array, path: Uint8Array): Uint8Array => key('storageNode', address, path);
 /** All accounts. */
 export const accountRange = range('account');
-/** All that a state is, in the order of its keys. */
+/** The ranges of the state, in key order. */
 export const stateRanges = [accountRange, range('code'), range('slot')];
-/** What follows from it: the nodes of its tries. */
+/** The trie nodes, which are derived from the state. */
 export const trieRanges = [range('node'), range('storageNode')];
-/** All that is known of final blocks, in the order of its keys. */
+/** The ranges of final blocks and their indexes, in key order. */
 export const historyRanges = (['block', 'epoch', 'certificate', 'height', 'log', 'receipts', 'transaction'] as const).map(range);

@@ -1,8 +1,7 @@
 /**
- * The ledger: the chain of final blocks, the state after them, and the transactions that wait. Blocks come
- * from the ordering (ordering.ts); what a block does is decided by the Evm port; everything that must
- * survive goes to the store before anyone is told. Invariants: the store holds exactly the state after its
- * head block; a transaction that was acknowledged is in the pending journal or in a final block.
+ * The ledger: final blocks, the latest state and pending transactions. Every change is durable before it is acknowledged. The store
+ * always holds exactly the state after its head block. An acknowledged transaction stays in the pending journal until it is final or
+ * dropped.
  */
 import { assert } from '../base/assert.ts';
 import { equalBytes, type Hex } from '../base/bytes.ts';
@@ -34,17 +33,16 @@ import type { SignedTransaction } from './transaction.ts';
 import { type WaitingOptions, WaitingTransactions } from './waiting-transactions.ts';
 import { WorkQueue } from './work-queue.ts';
 
-/** What the ledger stands on. */
 interface LedgerOptions extends ChainOptions, WaitingOptions {
   readonly clock: Clock;
-  /** Checks validators' signatures in proofs of misbehaviour: of all validators the same, for the same bytes. */
+  /** Verifies signatures in proofs of misbehaviour. It must give the same result on every validator. */
   readonly verify: Verify;
 }
 
 export class Ledger implements OrderedLedger {
   readonly genesisHash: Hex;
   readonly chainId: number;
-  /** What clients ask about the blocks that are final. */
+  /** Read access to final blocks. */
   readonly blocks: FinalBlocks;
   readonly #options: LedgerOptions;
   readonly #evm: Evm;
@@ -52,7 +50,7 @@ export class Ledger implements OrderedLedger {
   readonly #waiting: WaitingTransactions;
   readonly #leftOutListeners: (() => void)[] = [];
   readonly #blockListeners = new Set<(block: FinalBlock) => void>();
-  /** Hashes of the latest blocks, which contracts ask for at 20 gas each: never looked up in the store. */
+  /** Recent block hashes. BLOCKHASH costs only 20 gas, so it must not read the store. */
   readonly #blockHashes: Map<number, Hex>;
   readonly #work = new WorkQueue();
   #head: { readonly header: BlockHeader; readonly hash: Hex };
@@ -71,8 +69,8 @@ export class Ledger implements OrderedLedger {
   }
 
   /**
-   * Opens the ledger in a store, or begins it there, and takes up the transactions that waited.
-   * Errors: LEDGER_STORE_CORRUPT, LEDGER_STORE_VERSION, LEDGER_OTHER_NETWORK.
+   * Opens or creates the ledger, and restores its pending transactions. Errors: LEDGER_STORE_CORRUPT, LEDGER_STORE_VERSION,
+   * LEDGER_OTHER_NETWORK.
    */
   static async open(options: LedgerOptions): Promise<Ledger> {
     const ledger = new Ledger(options, await openChain(options));
@@ -108,7 +106,7 @@ export class Ledger implements OrderedLedger {
     this.#waiting.onExecutable(listener);
   }
 
-  /** Calls back after each final block; returns how to stop that. */
+  /** Calls `listener` after each final block. Returns a function that unsubscribes. */
   onBlock(listener: (block: FinalBlock) => void): () => void {
     this.#blockListeners.add(listener);
     return () => this.#blockListeners.delete(listener);
@@ -122,7 +120,7 @@ export class Ledger implements OrderedLedger {
     this.#waiting.onSubmitted(listener);
   }
 
-  /** Takes a signed transaction. An accepted one is durable when this resolves. Repeating one is no error. */
+  /** Submits a signed transaction. If accepted, it is durable when this resolves. Submitting it again is harmless. */
   submit(raw: Uint8Array): Promise<SubmitVerdict> {
     return this.#waiting.submit(raw);
   }
@@ -151,7 +149,7 @@ export class Ledger implements OrderedLedger {
     });
   }
 
-  /** Executes what waits, as much as a block has room and a proposal has time for. */
+  /** Executes pending transactions until the block is full or the time limit is reached. */
   async #fill(builder: BlockBuilder): Promise<void> {
     const { clock } = this.#options;
     const startedMs = clock.nowMs();
@@ -163,13 +161,13 @@ export class Ledger implements OrderedLedger {
       const { hash, sender, raw } = transaction;
       if (builder.size >= blockTransactionsMax) break;
       if (bytes + raw.length > blockBytesMax || builder.gasUsed + transaction.gasLimit > blockGasMax) {
-        skipped.add(sender); // there may be room for a smaller one of another account
+        skipped.add(sender); // a smaller transaction from another account may fit
         continue;
       }
       const addition = await builder.add(transaction);
       if (addition.kind !== 'executed') {
         skipped.add(sender);
-        if (addition.kind === 'repeated') continue; // it is impossible once the block is final, and goes then
+        if (addition.kind === 'repeated') continue; // it is dropped once this block is final
         this.#waiting.drop(hash, addition.reason);
         dropped.push(hash);
         continue;
@@ -186,19 +184,20 @@ export class Ledger implements OrderedLedger {
       const fault = this.#placeFault(block.header, options.checkClock);
       if (fault !== null) return invalid(fault);
       if (options.known === undefined) return this.#execute(block);
-      assert(options.known.block === block, 'an execution is known of the same block');
+      assert(options.known.block === block, 'the cached execution belongs to the same block');
       return { ok: true, executed: options.known };
     });
   }
 
-  /** Why a block cannot follow the head, whatever it holds. */
+  /** Returns why a header cannot follow the head, or null if it can. */
   #placeFault(header: BlockHeader, checkClock: boolean): string | null {
     const parent = this.#head;
     if (header.height !== parent.header.height + 1 || header.parentHash !== parent.hash) return 'block does not follow the head';
     if (header.epoch !== this.epoch.number) return 'block is of another epoch';
     if (header.timestampSeconds < parent.header.timestampSeconds) return 'timestamp is before that of the parent';
     const aheadSeconds = secondsAhead(header, this.#options.clock);
-    // A block may always keep its parent's time. The chain goes on after its clocks were set back, and no leader can push time ahead.
+    // A block may always reuse its parent's timestamp. The chain then survives clocks being set back, and no leader can push time
+    // ahead.
     return checkClock && aheadSeconds > clockDriftSecondsMax && header.timestampSeconds > parent.header.timestampSeconds
       ? `timestamp is in the future: ${aheadSeconds} seconds ahead of this validator's clock`
       : null;
@@ -210,7 +209,7 @@ export class Ledger implements OrderedLedger {
     if (block.transactions.reduce((total, raw) => total + raw.length, 0) > blockBytesMax) return invalid('too many bytes');
     const transactions: SignedTransaction[] = [];
     for (const raw of block.transactions) {
-      // One that waits here was decoded when it came: its signature need not be looked at again.
+      // A pending transaction was verified on arrival, so its signature needs no second check.
       const waiting = this.#waiting.ofEncoding(raw);
       const decoded = waiting === undefined ? this.#options.decodeTransaction(raw) : { ok: true as const, transaction: waiting };
       if (!decoded.ok) return invalid(decoded.reason);
@@ -260,7 +259,7 @@ export class Ledger implements OrderedLedger {
     return this.#waiting.get(hash);
   }
 
-  /** The nonce for the account's next transaction, after those that wait. */
+  /** The account's next nonce, counting pending transactions. */
   nextNonce(address: Hex): number {
     return this.#waiting.nextNonce(address);
   }
@@ -277,7 +276,7 @@ export class Ledger implements OrderedLedger {
     return this.#evm.storage(address, slot);
   }
 
-  /** Runs a call on the committed state as if in the next block: its height, and the time that it would have now. */
+  /** Runs a call on the committed state, with the height and timestamp that the next block would have. */
   async call(request: CallRequest, onTook: (ms: number) => void = () => undefined): Promise<CallOutcome> {
     if (this.#work.waitingCalls >= callsWaitingMax) return { kind: 'failed', reason: 'too many calls wait for this node: try again later' };
     return this.#work.call(async () => {

@@ -1,16 +1,16 @@
-/** Every bound of the ledger, in one place. Changing one of the first group changes which blocks are valid: all validators of a network share them. */
+/** The ledger's limits. The first group defines which blocks are valid, so all validators of a network must share it. */
 
 /** Transactions in one block. */
 export const blockTransactionsMax = 200;
 /** Gas that the transactions of one block may use together. */
 export const blockGasMax = 30_000_000n;
-/** Gas limit of one transaction (the bound of EIP-7825), so that no single one can hold a block for long. */
+/** Gas limit of one transaction (EIP-7825). It stops a single transaction from delaying a block for long. */
 export const transactionGasMax = 16_777_216n;
 /** Encoded bytes of one transaction. */
 export const transactionBytesMax = 131_072;
 /** Encoded bytes of all transactions of one block. */
 export const blockBytesMax = 4_194_304;
-/** Seconds by which the timestamp of a proposed block may be ahead of a validator's clock, unless it is its parent's. */
+/** How far a proposal's timestamp may be ahead of the local clock. The parent's timestamp is always allowed. */
 export const clockDriftSecondsMax = 5;
 
 /** Milliseconds after which a proposer puts no further transaction into a block. */
@@ -20,35 +20,35 @@ export const proposalMsMax = 250;
 export const mempoolTransactionsMax = 16_384;
 /** Encoded bytes of the transactions that wait for a block. */
 export const mempoolBytesMax = 67_108_864;
-/** Transactions that the ledgers of one process remember to have read, and their encoded bytes together. */
+/** Count and total size of the decoded transactions that a process caches. */
 export const readTransactionsMax = 8_192;
 export const readTransactionBytesMax = 16_777_216;
 /** Transactions of one account that wait for a block. */
 export const accountTransactionsMax = 1_024;
 /** Gas limits of the waiting transactions of one funded account, all together. */
 export const accountWaitingGasMax = 200_000_000n;
-/** Wei from which on an account is funded (0.01 coin). Coins come from an operator, accounts from nowhere: only the first can be rationed. */
+/** The minimum balance of a funded account (0.01 coin). Quotas depend on coins, because anyone can create accounts. */
 export const fundedWeiMin = 10n ** 16n;
-/** Gas limit of a transaction from an account that is not funded: several times an enrolment, a fraction of a second of execution. */
+/** Gas limit of an unfunded account's transaction. It is several times the cost of an enrolment, and runs in under a second. */
 export const unfundedTransactionGasMax = 2_000_000n;
-/** Gas that accounts which are not funded may use of one block together: anybody has any number of them. A proposer's rule, too. */
+/** Gas per block for all unfunded accounts together. Only proposers apply this limit. */
 export const unfundedBlockGasMax = unfundedTransactionGasMax;
-/** Gas of one block that a funded account may use before all others had their turn. A proposer's rule: blocks that break it are valid. */
+/** Gas per block for one funded account, until all others have had a turn. Only proposers apply this limit. */
 export const accountBlockGasMax = transactionGasMax;
-/** How far the nonce of a waiting transaction may be ahead of those that its account can execute. */
+/** The largest nonce gap before a pending transaction. */
 export const nonceGapMax = 64;
 
 /** Bytes of one JSON-RPC request over HTTP or one WebSocket message. */
 export const requestBytesMax = 2_097_152;
 /** Calls in one JSON-RPC batch. */
 export const batchCallsMax = 500;
-/** Calls of a batch that are answered at once, so that one client's batch leaves room between for those of others. */
+/** Calls of a batch that run before the server yields to other clients. */
 export const batchCallsAtOnceMax = 16;
 /** Characters of all results of one JSON-RPC request. */
 export const answerLengthMax = 33_554_432;
 /** Gas of one eth_call; no more than a block may use. */
 export const callGasMax = blockGasMax;
-/** The same for clients on other machines: more than any step of the protocols uses, and a third of a second or so in which nothing else is done. */
+/** Gas of one eth_call from a remote client. It covers every protocol step, and blocks the process for about a third of a second. */
 export const guestCallGasMax = 6_000_000n;
 /** Calls of all clients that wait for the EVM. */
 export const callsWaitingMax = 256;
@@ -81,9 +81,9 @@ export const cachedEntriesMax = 400_000;
 export const cachedCodeBytesMax = 67_108_864;
 /** Latest blocks whose chain of hashes is checked when a store is opened. */
 export const checkedBlocksMax = 1_024;
-/** Blocks whose pace a validator remembers at least, once it has made so many; it keeps up to twice as many. */
+/** Recent blocks kept for throughput statistics. The history is trimmed when it reaches twice this size. */
 export const paceBlocksMax = 2_048;
-/** Bytes of an account in the state, with its key and more: its nonce, coins and two hashes. */
+/** An upper bound for one stored account: its key, nonce, balance and two hashes. */
 export const accountBytesMax = 256;
-/** Gas that each byte of the state has cost at least, whether it is an account's, a slot's or a contract's. */
+/** The minimum gas cost of one byte of state. */
 export const stateByteGasMin = 100n;

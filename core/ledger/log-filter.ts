@@ -3,22 +3,21 @@ import type { Hex } from '../base/bytes.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { type Log, logsBloom } from './receipt.ts';
 
-/** Addresses of which one must match (none: any), and by position the topics of which one must match (null: any). */
+/** A log must match one address, and one topic at each position. An empty address list or a null position matches everything. */
 export interface LogFilter {
   readonly addresses: readonly Hex[];
   readonly topics: readonly (readonly Hex[] | null)[];
 }
 
-/** Whether a log matches. */
 export function matchesLog(filter: LogFilter, log: Log): boolean {
   if (filter.addresses.length > 0 && !filter.addresses.includes(log.address)) return false;
   if (filter.topics.length > log.topics.length) return false;
   return filter.topics.every((alternatives, position) => alternatives === null || alternatives.includes(log.topics[position] as Hex));
 }
 
-/** Tells whether a block with a given bloom filter may hold a log that matches; false is certain. The filter is hashed once for all blocks. */
+/** Returns a test for whether a block's Bloom filter may contain a match. It has no false negatives. The query is hashed only once. */
 export function bloomMatcher(filter: LogFilter, keccak256: Keccak256): (bloom: Uint8Array) => boolean {
-  // A topic is entered into a bloom filter as an address is: by its hash alone.
+  // Topics and addresses enter a Bloom filter in the same way, by their hash.
   const bitsOf = (entry: Hex): number[] => {
     const bits: number[] = [];
     for (const [index, byte] of logsBloom([{ address: entry, topics: [], data: noData }], keccak256).entries())

@@ -1,8 +1,7 @@
 /**
- * Transactions that wait for a block, and the quotas that take the place of fees: accounts are free, so those
- * without coins get little room and come after those with coins (docs/decisions/quotas-instead-of-fees.md).
- * One that a funded account can execute (its nonce follows without a gap, its coins suffice for all that
- * wait) is never given up; one behind a gap or of an account without coins makes room when the pool is full.
+ * The pool of pending transactions. Quotas replace fees: unfunded accounts get little room and low priority (docs/consensus.md, "Quotas
+ * instead of fees"). A full pool evicts only transactions behind a nonce gap or from unfunded accounts. It never evicts an executable
+ * transaction of a funded account.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { AccountState } from './evm.ts';
@@ -19,21 +18,20 @@ import {
 } from './limits.ts';
 import type { SignedTransaction } from './transaction.ts';
 
-/** A transaction that was given up for another, and why. */
 interface Eviction {
   readonly hash: Hex;
   readonly reason: string;
 }
 
-/** Whether a transaction was taken; `evicted` are those that made room for it. `quota`: it may be taken later or from a funded account. */
+/** The result of adding a transaction. After a `quota` refusal, it may be accepted later or once the account is funded. */
 type MempoolVerdict =
   | { readonly kind: 'added'; readonly evicted: readonly Eviction[] }
   | { readonly kind: 'known' }
   | { readonly kind: 'refused'; readonly reason: string; readonly quota: boolean };
 
-/** What the block in the making has taken up so far; the proposer keeps it current while it goes through {@link Mempool.executable}. */
+/** The usage of the block being built. The proposer updates it while iterating over {@link Mempool.executable}. */
 export interface BlockShares {
-  /** Accounts of which no more is wanted. */
+  /** Accounts to skip for the rest of the block. */
   readonly skipped: ReadonlySet<Hex>;
   /** Gas that each account has used. */
   readonly gasUsed: ReadonlyMap<Hex, bigint>;
@@ -43,11 +41,11 @@ export class Mempool {
   readonly #accountOf: (address: Hex) => AccountState;
   /** In order of arrival. */
   readonly #byHash = new Map<Hex, SignedTransaction>();
-  /** How many blocks were final here when a transaction came. */
+  /** The block count at which each transaction arrived. */
   readonly #cameAt = new Map<Hex, number>();
   #blocks = 0;
   readonly #bySender = new Map<Hex, Map<number, SignedTransaction>>();
-  /** Accounts whose next nonce waits here, in the order of their turns: one that was served goes to the end. */
+  /** Accounts with an executable transaction, in round-robin order. */
   readonly #ready = new Set<Hex>();
   #bytes = 0;
 
@@ -64,7 +62,7 @@ export class Mempool {
     return this.#byHash.get(hash);
   }
 
-  /** All that wait, in order of arrival. */
+  /** All pending transactions, in order of arrival. */
   transactions(): Iterable<SignedTransaction> {
     return this.#byHash.values();
   }
@@ -86,7 +84,10 @@ export class Mempool {
     return this.#add(transaction, (account) => this.#quotaRefusal(transaction, account));
   }
 
-  /** Takes up a transaction that was acknowledged before a restart. Its account may have spent its coins since; quotas no longer matter. */
+  /**
+   * Restores a transaction that was acknowledged before a restart. Quotas do not apply, because the account may have spent its coins
+   * since.
+   */
   restore(transaction: SignedTransaction): MempoolVerdict {
     return this.#add(transaction, () => null);
   }
@@ -143,8 +144,8 @@ export class Mempool {
   }
 
   /**
-   * What a block that is now final passed over: transactions of accounts with coins that could have been executed, whose accounts have none in
-   * it, while it has one that came here at least a block later. Asked before the block's own are removed.
+   * Returns the executable transactions of funded accounts that a final block skipped. A skip counts if the block has nothing from that
+   * account, but includes a transaction that arrived at least one block later. Call this before removing the block's transactions.
    */
   passedOver(included: readonly SignedTransaction[]): Hex[] {
     this.#blocks++;
@@ -160,7 +161,7 @@ export class Mempool {
     return passed;
   }
 
-  /** Brings the pool up to the state after a block by these senders; returns what can no longer be executed. */
+  /** Updates the pool after a block from these senders. Returns the transactions that became obsolete. */
   advance(senders: ReadonlySet<Hex>): Hex[] {
     const stale: Hex[] = [];
     for (const sender of senders) {
@@ -176,10 +177,11 @@ export class Mempool {
   }
 
   /**
-   * Executable transactions in the order in which a block should take them: funded accounts first, each up to its
-   * share of the block's gas; then the others, up to a share that they have together; then again funded ones with
-   * more, whatever their share, and what the others sent while they had coins. Within each of these, accounts take
-   * turns, those first that have waited longest for a block. `shares` is read before each transaction.
+   * Yields executable transactions in block order. `shares` is read before each one. Within each step, accounts take turns.
+   * 1. Funded accounts, each up to its share of gas.
+   * 2. Unfunded accounts, up to their common share.
+   * 3. The remaining transactions of funded accounts.
+   * 4. Large transactions of accounts that were funded when they sent them.
    */
   *executable(shares: BlockShares): Generator<SignedTransaction> {
     const nonces = new Map<Hex, number>();
@@ -196,7 +198,7 @@ export class Mempool {
       [funded, ({ sender, gasLimit }) => gasOf(sender) + gasLimit <= accountBlockGasMax],
       [unfunded, ({ gasLimit }) => gasOfUnfunded() + gasLimit <= unfundedBlockGasMax],
       [funded, () => true],
-      // Sent while the account had coins: it would never fit into the share.
+      // These were sent while the account was funded, and would never fit into the unfunded share.
       [unfunded, ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
     ];
     for (const [senders, fits] of passes) {
@@ -221,7 +223,7 @@ export class Mempool {
     else this.#ready.delete(sender);
   }
 
-  /** Why the quotas of its account forbid a transaction, in three sentences: what, what it means, what to do. */
+  /** Returns the refusal message if a transaction exceeds its account's quota. */
   #quotaRefusal({ sender, nonce, gasLimit }: SignedTransaction, account: AccountState): string | null {
     const waiting = this.#bySender.get(sender);
     if (!isFunded(account)) {
@@ -243,9 +245,10 @@ export class Mempool {
   }
 
   /**
-   * What makes room for a transaction that can be executed, first to go first: of accounts without coins what is
-   * behind a gap, then the latest that can be executed (an account's last nonce before those below it, so that no
-   * gap opens); then, of funded accounts, the oldest behind a gap. For an account without coins only the first.
+   * Yields eviction candidates in this order. An unfunded sender may evict only the first kind.
+   * 1. Unfunded transactions behind a nonce gap.
+   * 2. Executable unfunded transactions, newest and highest nonce first, so no gap opens.
+   * 3. Funded transactions behind a gap, oldest first.
    */
   *#evictable(forFunded: boolean): Generator<{ victim: SignedTransaction; reason: string }> {
     const senders = new Map<Hex, { funded: boolean; next: number }>();

@@ -1,9 +1,7 @@
 /**
- * Merkle-Patricia trie (Ethereum yellow paper, appendix D) that hashes a node only when the root is asked
- * for. Nodes are immutable once linked, so that a fork of the trie is a pointer: a block that is never
- * committed leaves nothing behind. Nodes are stored under their path, so a store holds exactly the latest
- * trie and does not grow with history; each is checked against its hash when it is read.
- * Keys are prefix-free (hashes, or RLP of an index), so a branch never carries a value.
+ * A Merkle-Patricia trie with lazy hashing (Ethereum yellow paper, appendix D). Linked nodes are immutable, so forks are cheap. Nodes
+ * are stored by path, so the store holds only the latest trie. Each is checked against its hash when read. Keys must be prefix-free,
+ * because branches carry no values.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { assert } from '../base/assert.ts';
@@ -11,13 +9,12 @@ import { equalBytes, fromHex, toHex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
 import { corruptStore } from './head-record.ts';
 
-/** Keccak-256 of some bytes. */
 export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 
 /** Root of the empty trie. */
 export const emptyTrieRoot = fromHex('0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421');
 
-/** What a parent holds of a node: its hash, or its fields where their encoding is shorter than a hash. */
+/** A parent's reference to a node: its hash, or its fields if their encoding is shorter than a hash. */
 type Reference = Uint8Array | Raw[];
 type Raw = Uint8Array | Raw[];
 
@@ -46,7 +43,7 @@ interface Stored {
 type Loaded = Leaf | Extension | Branch;
 type Node = Loaded | Stored;
 
-/** A node to store under its path (one byte a nibble), or to remove from it. */
+/** Stores or deletes the node at a path. The path has one byte per nibble. */
 interface NodeWrite {
   readonly path: Uint8Array;
   readonly node: Uint8Array | null;
@@ -69,7 +66,7 @@ export class MerklePatriciaTrie {
     this.#root = equalBytes(options.root, emptyTrieRoot) ? null : { kind: 'stored', hash: options.root };
   }
 
-  /** A trie with the same content whose changes do not reach this one. `read` finds the nodes in another store that holds the same trie. */
+  /** Returns an independent copy. Pass `read` to load nodes from another store with the same trie. */
   fork(read: NodeReader = this.#read): MerklePatriciaTrie {
     const copy = new MerklePatriciaTrie({ keccak256: this.#keccak256, read, root: emptyTrieRoot });
     copy.#root = this.#root;
@@ -82,18 +79,17 @@ export class MerklePatriciaTrie {
     return this.#loadedCount;
   }
 
-  /** Sets the value of a key. */
   set(key: Uint8Array, value: Uint8Array): void {
     assert(value.length > 0, 'a trie value has bytes');
     this.#root = this.#insert(this.#root, nibbles(key), 0, value);
   }
 
-  /** Removes a key; one that is absent is left absent. */
+  /** Removes a key if it exists. */
   delete(key: Uint8Array): void {
     this.#root = this.#remove(this.#root, nibbles(key), 0);
   }
 
-  /** Hashes what changed since the last call: the root, and the writes that bring a store there. */
+  /** Hashes the changes since the last call. Returns the root and the store updates. */
   commit(): { root: Uint8Array; writes: NodeWrite[] } {
     const writes: NodeWrite[] = [];
     const root = this.#commitRoot(writes);
@@ -147,7 +143,7 @@ export class MerklePatriciaTrie {
     return raw;
   }
 
-  /** The node itself; `key` up to `depth` is its path. */
+  /** Loads the node at `path` from the store, unless it is in memory. */
   #load(node: Node, path: Uint8Array): Loaded {
     if (node.kind !== 'stored') return node;
     const encoded = this.#read(path);
@@ -256,7 +252,7 @@ export class MerklePatriciaTrie {
     return this.#prefix(Uint8Array.of(only), this.#load(children[only] as Node, onlyPath), onlyPath);
   }
 
-  /** `node`, which stood at `nodePath`, with `path` before it. */
+  /** Prepends `path` to the node that was at `nodePath`. */
   #prefix(path: Uint8Array, node: Loaded, nodePath: Uint8Array): Loaded {
     if (node.kind === 'branch') return this.#created({ kind: 'extension', path, child: node, reference: null });
     this.#supersede(node, nodePath);

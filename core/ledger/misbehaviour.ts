@@ -1,7 +1,6 @@
 /**
- * Proofs of misbehaviour in transactions. The call of the contract that keeps the record (contracts/MisbehaviourRecords.sol) carries the
- * proof and what follows from it; validators check the one and compare the other, because contracts have no Ed25519.
- * Layout: docs/formats.md, "Proofs of misbehaviour".
+ * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats.md, "Proofs of misbehaviour"). A call carries a proof and
+ * the values derived from it. Validators verify both, because contracts cannot verify Ed25519 signatures.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { decodeAs, encodeAs, fields, uint } from '../base/binary-format.ts';
@@ -12,12 +11,12 @@ import { evidence as evidenceFormat } from '../consensus/encoded-parts.ts';
 import { accusedBy, type Evidence, isProof } from '../consensus/evidence.ts';
 import type { Verify } from '../consensus/signing.ts';
 
-/** Where the contract is, from the first block on. */
+/** The contract's address, fixed at genesis. */
 export const misbehaviourAddress: Hex = '0x0000000000000000000000000000766f75636802';
-/** Gas that a transaction must bring, so that none which is in a block fails for lack of it. */
+/** The minimum gas limit of a report. It ensures that an included report cannot run out of gas. */
 export const recordGasMin = 500_000n;
 
-/** A proof, and the epoch whose members it is about. */
+/** A proof, and the epoch of its signatures. */
 export interface Misbehaviour {
   readonly epoch: number;
   readonly evidence: Evidence;
@@ -32,10 +31,10 @@ const proofFormat = fields<Misbehaviour & { readonly version: number }>({
 });
 const selector = keccak_256(utf8('record(bytes32,uint8,uint64,uint64,uint64,bytes)')).slice(0, 4);
 const wordBytes = 32;
-/** Words before the proof: five values, where the proof begins, and its length. */
+/** Seven ABI words precede the proof: five values, its offset and its length. */
 const proofAt = selector.length + 7 * wordBytes;
 
-/** The data of the transaction that has a proof recorded; the proof must hold. */
+/** The call data that records a proof. The proof must be valid. */
 export function encodeRecordCall(committee: Committee, misbehaviour: Misbehaviour): Uint8Array {
   const proof = encodeAs(proofFormat, { version, ...misbehaviour });
   const padding = new Uint8Array((wordBytes - (proof.length % wordBytes)) % wordBytes);
@@ -43,17 +42,17 @@ export function encodeRecordCall(committee: Committee, misbehaviour: Misbehaviou
   return concatBytes(selector, ...words, proof, padding);
 }
 
-/** What the contract takes for the same misbehaviour: the same key, kind and place. */
+/** The contract's record id. Proofs with the same key, kind, epoch, height and view share one id. */
 export function recordIdOf(committee: Committee, misbehaviour: Misbehaviour): Hex {
   return toHex(keccak_256(concatBytes(...namedWords(committee, misbehaviour))));
 }
 
-/** The slot of the contract's state that is not 0 once misbehaviour is recorded: its first variable maps ids to numbers. */
+/** The storage slot that is nonzero once a proof is recorded. The contract's first variable maps ids to numbers. */
 export function recordSlotOf(id: Hex): Uint8Array {
   return keccak_256(concatBytes(fromHex(id), word(0n)));
 }
 
-/** What a call says; null if it is not the one that its proof leads to, or the proof does not hold. `committeeOf` gives those of an epoch. */
+/** Decodes a call. Returns null if the proof is invalid or does not match the other arguments. */
 export function decodeRecordCall(
   data: Uint8Array,
   verify: Verify,

@@ -1,8 +1,6 @@
 /**
- * The port to whatever orders blocks (RBFT, or the one local proposer). The ordering decides which block
- * comes next and why it is final; the ledger builds proposals from its mempool, executes, and makes final
- * blocks durable. Executing commits nothing: several proposals of one height may be executed, one is
- * committed.
+ * The interface between the ledger and the consensus. The consensus picks the next block, and the ledger builds, executes and stores
+ * it. Execution commits nothing, so several proposals for one height may be executed.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Sentence } from '../base/sentence.ts';
@@ -22,20 +20,20 @@ export interface ExecutedBlock {
   readonly change: StateChange;
 }
 
-/** A verdict on a proposal of someone else. */
+/** The result of verifying a proposal. */
 export type BlockVerdict = { readonly ok: true; readonly executed: ExecutedBlock } | { readonly ok: false; readonly reason: string };
 
-/** Whether a transaction was acknowledged. `quota`: nothing is wrong with it, but its account or the pool has no room for it now. */
+/** The result of submitting a transaction. `quota` means that it is valid, but its account or the pool has no room now. */
 export type SubmitVerdict =
   | { readonly ok: true; readonly hash: Hex }
   | { readonly ok: false; readonly reason: string; readonly quota: boolean; readonly membershipFault?: Sentence };
 
-/** Where in the protocol a proposal is made; its epoch follows from the chain. */
+/** The view of a proposal. The chain determines its epoch. */
 export interface ProposalPlace {
   readonly view: number;
 }
 
-/** What the ledger offers to the ordering. */
+/** The ledger operations that the ordering uses. */
 export interface OrderedLedger {
   readonly genesisHash: Hex;
   head(): { readonly header: BlockHeader; readonly hash: Hex };
@@ -43,19 +41,18 @@ export interface OrderedLedger {
   readonly epoch: LedgerEpoch;
   /** An epoch that has begun. */
   epochAt(number: number): LedgerEpoch | undefined;
-  /** Whether a transaction waits that its account could execute now. */
+  /** Whether the mempool has an executable transaction. */
   hasExecutable(): boolean;
   /** Calls back whenever {@link hasExecutable} may have changed. */
   onExecutable(listener: () => void): void;
   /** Builds and executes the next block from the mempool; it may be empty. */
   propose(place: ProposalPlace): Promise<ExecutedBlock>;
   /**
-   * Executes a proposal on the head and compares the roots. `checkClock` is false only for a block that a
-   * new view proposes again byte for byte. `known` is what another ledger of this network, in this process, got from
-   * executing the same block: it is taken over, since parent and block alone decide it.
+   * Executes a proposal on the head and compares the roots. `checkClock` is false for a block that is proposed again or already final.
+   * `known` is another ledger's result for the same block in this process. It is reused, because execution is deterministic.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
-  /** Makes an executed block final: durable with its certificate, and only then visible. */
+  /** Commits an executed block with its certificate. Clients see it only after it is durable. */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
   /** A final block with its certificate; the genesis block has none. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;
@@ -65,26 +62,26 @@ export interface OrderedLedger {
   onLeftOut(listener: () => void): void;
   /** The transactions that wait, in their signed encoding. */
   waitingTransactions(): Iterable<Uint8Array>;
-  /** Those of them that could be executed now, in the order in which a block should take them. */
+  /** The executable transactions, in block order. */
   executableTransactions(): Iterable<Uint8Array>;
   readonly chainId: number;
   account(address: Hex): AccountState;
-  /** Takes a transaction of this node's own as one of a client. */
+  /** Submits this node's own transaction in the same way as a client's. */
   submit(raw: Uint8Array): Promise<SubmitVerdict>;
-  /** What a transaction has to say to have misbehaviour recorded; null if its proof does not hold, or it is recorded. */
+  /** The call data that records a proof. Null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null;
-  /** Takes a transaction that another validator passed on: that one keeps it. False if it is known, final or refused. */
+  /** Adds a forwarded transaction, which its sender keeps durable. Returns false if it is known, final or refused. */
   take(raw: Uint8Array): boolean;
   /** Whether a transaction waits here. */
   isWaiting(raw: Uint8Array): boolean;
 }
 
-/** Something that orders the blocks of a ledger. */
+/** A running consensus for one ledger. */
 export interface Ordering {
-  /** Whether the ledger lost blocks and only fetches them again. Clients must not see it meanwhile. */
+  /** Whether the ledger is fetching lost blocks. It must not serve clients meanwhile. */
   readonly isRefilling?: boolean;
-  /** Where it stands, as a JSON value for operators. */
+  /** A JSON status for operators. */
   status(): unknown;
-  /** Ends after the block in progress. */
+  /** Stops after the current block. */
   stop(): Promise<void>;
 }

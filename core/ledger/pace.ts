@@ -1,13 +1,10 @@
-/**
- * How fast blocks become final: what a validator remembers of its latest blocks, and the figures over time that follow. In memory only and
- * bounded, so a history begins with its process.
- */
+/** Throughput and latency statistics for recent blocks. The history is bounded and lives in memory, so a restart clears it. */
 import type { Hex } from '../base/bytes.ts';
 import type { Clock } from '../base/ports.ts';
 import type { FinalBlock } from './final-blocks.ts';
 import { mempoolTransactionsMax, paceBlocksMax } from './limits.ts';
 
-/** How long transactions took, from when they were handed in until they were final. */
+/** Transaction latencies, from submission to finality. */
 interface Waits {
   readonly count: number;
   readonly totalMs: number;
@@ -15,36 +12,36 @@ interface Waits {
   readonly greatestMs: number;
 }
 
-/** What is remembered of a block. */
+/** The statistics of one block. */
 export interface BlockPace {
   readonly height: number;
   /** When it became final here, in Unix milliseconds. */
   readonly atMs: number;
   readonly transactions: number;
   readonly gasUsed: number;
-  /** Of those of its transactions that clients handed in here; null if none was. */
+  /** Covers only transactions submitted to this validator. Null if there were none. */
   readonly waits: Waits | null;
 }
 
-/** A validator's memory of its latest blocks. */
+/** The statistics of a validator's recent blocks. */
 export interface Pace {
-  /** Since when nothing is missing, in Unix milliseconds. */
+  /** The history is complete from this time, in Unix milliseconds. */
   readonly sinceMs: number;
   readonly blocks: readonly BlockPace[];
 }
 
-/** What of the ledger is followed. */
+/** The ledger events that the history needs. */
 export interface FollowedLedger {
   onSubmitted(listener: (raw: Uint8Array) => void): void;
   onBlock(listener: (block: FinalBlock) => void): unknown;
 }
 
-/** Follows a ledger, and remembers. */
+/** Records statistics as blocks become final. */
 export class PaceHistory {
   readonly #clock: Clock;
   #sinceMs: number;
   #blocks: BlockPace[] = [];
-  /** When each transaction was handed in, the oldest first; one that never becomes final gives way in the end. */
+  /** Submission times, oldest first. Transactions that never become final are eventually evicted. */
   readonly #handedInMs = new Map<Hex, number>();
 
   constructor(ledger: FollowedLedger, clock: Clock, hashOf: (raw: Uint8Array) => Hex) {
@@ -70,7 +67,7 @@ export class PaceHistory {
       const handedInMs = this.#handedInMs.get(hash);
       if (handedInMs === undefined) continue;
       this.#handedInMs.delete(hash);
-      // A clock that was set back says nothing of how long it took.
+      // The clock may have been set back.
       const waitMs = Math.max(0, atMs - handedInMs);
       waits = joinedWaits(waits, { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs });
     }
@@ -81,7 +78,7 @@ export class PaceHistory {
   }
 }
 
-/** What several validators remember of one chain: each block once, final when the first had it, with the waits of all. */
+/** Merges the histories of several validators. Each block gets its earliest finality time and the latencies from all of them. */
 export function joinedPace(paces: readonly Pace[]): Pace | null {
   if (paces.length === 0) return null;
   const blocks = new Map<number, BlockPace>();
@@ -98,23 +95,23 @@ export function joinedPace(paces: readonly Pace[]): Pace | null {
   };
 }
 
-/** Figures over time, a place for each part of it. */
+/** A time series with one array element per interval. */
 interface PaceSeries {
-  /** The middle of each part, in Unix milliseconds. */
+  /** The middle of each interval, in Unix milliseconds. */
   readonly at: readonly number[];
-  /** Final transactions a second; null where nothing is remembered. */
+  /** Final transactions per second, or null outside the history. */
   readonly perSecond: readonly (number | null)[];
-  /** The shortest and the longest wait in milliseconds; null where no transaction became final whose beginning is known. */
+  /** Minimum and maximum latency in milliseconds, or null without a measurement. */
   readonly leastMs: readonly (number | null)[];
   readonly greatestMs: readonly (number | null)[];
-  /** Of the whole time. */
+  /** Totals for the whole period. */
   readonly blocks: number;
   readonly transactions: number;
   readonly gasUsed: number;
   readonly waits: Waits | null;
 }
 
-/** The figures of a time in `parts` equal parts. */
+/** Splits a period into `parts` equal intervals. */
 export function paceSeries({ sinceMs, blocks }: Pace, time: { fromMs: number; toMs: number; parts: number }): PaceSeries {
   const { fromMs, toMs, parts } = time;
   const partMs = (toMs - fromMs) / parts;

@@ -1,4 +1,4 @@
-/** What a transaction did: status, gas and logs. The receipt root of a block commits to the Ethereum encoding of its receipts (EIP-2718, EIP-658). */
+/** Transaction receipts: status, gas and logs. A block's receipt root covers their Ethereum encoding (EIP-2718, EIP-658). */
 import { RLP } from '@ethereumjs/rlp';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { type Decoder, Encoder } from '../base/codec.ts';
@@ -41,7 +41,7 @@ export function logsBloom(logs: readonly Log[], keccak256: Keccak256): Uint8Arra
   return bloom;
 }
 
-/** The union of two bloom filters. */
+/** The union of Bloom filters. */
 export function uniteBlooms(blooms: readonly Uint8Array[]): Uint8Array {
   const united = new Uint8Array(bloomBytes);
   for (const bloom of blooms)

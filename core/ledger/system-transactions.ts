@@ -1,8 +1,7 @@
 /**
- * Transactions to reserved addresses mean something to the validators themselves. A change of the members goes to one of them: it carries
- * the whole new list, and the block that holds it is its epoch's last; to the EVM it is a call of an account without code. Proofs of
- * misbehaviour go to the other, which is a contract's. Whether one may be in a block is checked here, in the ledger, when a block is built
- * and when it is verified. What a contract calls is no transaction. Layout: docs/formats.md, "Changes of the members".
+ * System transactions go to two reserved addresses: one for membership changes and one for proofs of misbehaviour. The ledger checks
+ * them when it builds or verifies a block. Calls from contracts never count as system transactions. A membership change carries the
+ * whole new list and ends its epoch (docs/formats.md, "Changes of the members").
  */
 import { RLP } from '@ethereumjs/rlp';
 import { decodeAs, encodeAs, type Format, fields, hash, uint } from '../base/binary-format.ts';
@@ -16,23 +15,23 @@ import { decodeRecordCall, misbehaviourAddress, recordGasMin, recordIdOf } from 
 import type { SignedTransaction } from './transaction.ts';
 import { type ValidatorList, validatorChangeFault, validatorListFormat } from './validators.ts';
 
-/** Where changes of the members go. */
+/** The address for membership changes. To the EVM it is an account without code. */
 export const membershipAddress: Hex = '0x0000000000000000000000000000766f75636801';
 
-/** What stands of an epoch in the ledger. */
+/** An epoch as the ledger stores it. */
 export interface LedgerEpoch {
   readonly number: number;
-  /** Height of the block that it began after. */
+  /** The height of the last block before the epoch. */
   readonly startHeight: number;
   readonly validators: ValidatorList;
 }
 
 export const ledgerEpochFormat = fields<LedgerEpoch>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat });
 
-/** What a change of the members says. */
+/** The content of a membership change. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
-  /** The epoch that it ends: an order that comes too late changes nothing. */
+  /** The epoch to end. The order is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
 }
@@ -50,7 +49,7 @@ export function encodeMembershipOrder(order: MembershipOrder): Uint8Array {
   return encodeAs(membershipOrderFormat, { version, ...order });
 }
 
-/** Reads the data of a transaction; null if it is no order of this version. */
+/** Decodes transaction data. Returns null unless it is an order of this version. */
 export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null {
   const order = decodedOrNull(membershipOrderFormat, data);
   if (order?.version !== version) return null;
@@ -58,30 +57,29 @@ export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null 
   return { genesisHash, epoch, validators };
 }
 
-/** The order that ends its epoch, if a block holds one: it can only be the last transaction. */
+/** A block's membership order, if any. Only the last transaction can be one. */
 export function membershipOrderIn(transactions: readonly Uint8Array[]): MembershipOrder | null {
   const last = transactions.at(-1);
   const called = last === undefined ? null : callOf(last);
   return called === null || toHex(called.to) !== membershipAddress ? null : decodeMembershipOrder(called.data);
 }
 
-/** The epoch that begins after a final block; null if that is not the last of its own. */
+/** The epoch that starts after a final block, or null if the epoch continues. */
 export function epochAfter({ header, transactions }: Block): LedgerEpoch | null {
   const order = membershipOrderIn(transactions);
   return order === null ? null : { number: header.epoch + 1, startHeight: header.height, validators: order.validators };
 }
 
-/** Whether a transaction means something to the validators themselves. */
 export function isSystemTransaction({ to }: SignedTransaction): boolean {
   return to === membershipAddress || to === misbehaviourAddress;
 }
 
-/** Whether nothing may follow a transaction in its block. */
+/** Whether a transaction must be the last in its block. */
 export function endsEpoch({ to }: SignedTransaction): boolean {
   return to === membershipAddress;
 }
 
-/** What the checks of system transactions ask of the ledger, which stands after some block. */
+/** The ledger state that system transactions are checked against. */
 export interface SystemState {
   readonly genesisHash: Hex;
   /** The account that may change the members; null where nobody may. */
@@ -95,13 +93,13 @@ export interface SystemState {
   readonly isRecorded: (id: Hex) => boolean;
 }
 
-/** What a transaction means to the validators: why the next block may not hold it, or else what it has recorded. */
+/** The reason for refusing a transaction, or the misbehaviour that it records. */
 export type SystemVerdict =
   | { readonly ok: true; readonly recordId: Hex | null }
-  /** `membershipFault` says it of a change of the members, for its operator. */
+  /** `membershipFault` explains a refused membership change to the operator. */
   | { readonly ok: false; readonly reason: string; readonly membershipFault?: Sentence };
 
-/** Whether the next block may hold a transaction, as far as what it means to the validators goes. */
+/** Checks the rules for system transactions in the next block. */
 export function checkSystem(transaction: SignedTransaction, state: SystemState): SystemVerdict {
   if (transaction.to === membershipAddress) {
     const fault = membershipFaultOf(transaction, state);
@@ -141,7 +139,7 @@ function decodedOrNull<T>(format: Format<T>, data: Uint8Array): T | null {
   }
 }
 
-/** Whom a signed transaction of one of the types 0, 1 and 2 calls, and with what; null if it is none. Its signature is not looked at. */
+/** Extracts the recipient and data of a transaction of type 0, 1 or 2, without checking its signature. Returns null for other input. */
 function callOf(raw: Uint8Array): { readonly to: Uint8Array; readonly data: Uint8Array } | null {
   const kind = raw[0] ?? 0;
   const isTyped = kind === 1 || kind === 2;
@@ -149,7 +147,7 @@ function callOf(raw: Uint8Array): { readonly to: Uint8Array; readonly data: Uint
   try {
     decoded = RLP.decode(isTyped ? raw.subarray(1) : raw);
   } catch {
-    return null; // what cannot be decoded is no transaction, and is refused as such where it is executed
+    return null; // execution refuses undecodable transactions later
   }
   if (!Array.isArray(decoded)) return null;
   const toAt = kind === 2 ? 5 : kind === 1 ? 4 : 3;

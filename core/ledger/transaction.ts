@@ -1,7 +1,6 @@
 /**
- * Signed transactions: the Ethereum types 0 (with the chain identifier of EIP-155), 1 (EIP-2930) and 2
- * (EIP-1559). Their fee fields are signed but charged to nobody: on this network gas costs nothing, so a
- * client that always offers a fee works unchanged. Types 3 and 4 are refused.
+ * Signed Ethereum transactions of type 0 (EIP-155), 1 (EIP-2930) and 2 (EIP-1559). Types 3 and 4 are refused. Fee fields are accepted
+ * but never charged, so standard clients work unchanged.
  */
 import { type Common, createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common';
 import { createTxFromRLP, paramsTx, type TypedTransaction } from '@ethereumjs/tx';
@@ -9,7 +8,7 @@ import { type Hex, toHex } from '../base/bytes.ts';
 import { readTransactionBytesMax, readTransactionsMax, transactionBytesMax, transactionGasMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 
-/** The primitives that transactions need; an adapter fills them. */
+/** The cryptographic primitives that an adapter provides. */
 export interface TransactionCrypto {
   readonly keccak256: Keccak256;
   /** The 64 bytes of the public key that made a secp256k1 signature; throws if there is none. */
@@ -44,7 +43,7 @@ export interface SignedTransaction {
   readonly signature: { readonly r: bigint; readonly s: bigint; readonly v: bigint };
 }
 
-/** A verdict on bytes that should be a transaction. */
+/** The result of decoding a transaction. */
 export type TransactionVerdict =
   { readonly ok: true; readonly transaction: SignedTransaction } | { readonly ok: false; readonly reason: string };
 
@@ -52,9 +51,8 @@ export type TransactionVerdict =
 export type TransactionDecoder = (raw: Uint8Array) => TransactionVerdict;
 
 /**
- * Rules of the EVM that this ledger runs: Cancun, with the given primitives in place of the stock ones, and
- * with the bounds and prices that Osaka gives to modular exponentiation, without which a single transaction
- * could hold a block for a quarter of a minute.
+ * The ledger's EVM rules: Cancun with the given primitives, plus Osaka's limits and prices for modular exponentiation. Without those,
+ * one transaction could delay a block by 15 seconds.
  */
 export function ledgerCommon(chainId: number, crypto: TransactionCrypto): Common {
   return createCustomCommon({ chainId, name: 'vouchsafe' }, Mainnet, {
@@ -95,8 +93,8 @@ function refuseBlob(): never {
 }
 
 /**
- * Loads the parameters of transactions into `common` and keeps them. Each transaction would otherwise load
- * them anew into a copy of its own, which takes most of the time of a transfer.
+ * Loads the transaction parameters into `common` once. Otherwise each transaction loads its own copy, which dominates the time of a
+ * transfer.
  */
 export function fixParameters(common: Common): void {
   common.updateParams(paramsTx);
@@ -154,7 +152,7 @@ export function transactionDecoder(rules: Common): TransactionDecoder {
   };
 }
 
-/** Remembers the transactions that were read last: ledgers that share a process are all given the same ones. */
+/** Caches recently decoded transactions, because all ledgers in a process receive the same ones. */
 export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak256): TransactionDecoder {
   const read = new Map<Hex, Extract<TransactionVerdict, { readonly ok: true }>>();
   let bytes = 0;
@@ -162,7 +160,7 @@ export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak
     if (raw.length > transactionBytesMax) return decode(raw);
     const hash = toHex(keccak256(raw));
     const known = read.get(hash);
-    // Whoever spreads a transaction knows by its bytes whether it was handed in anew.
+    // Keep the caller's array, because TransactionSpread detects a resubmission by object identity.
     if (known !== undefined) return { ok: true, transaction: { ...known.transaction, raw } };
     const verdict = decode(raw);
     if (!verdict.ok) return verdict;

@@ -1,6 +1,6 @@
 /**
- * The list of validators: who votes, by group, with the keys of their connections and where they listen. The first list is in the genesis
- * document; after that a transaction brings a whole new one (system-transactions.ts).
+ * The list of validators by group, with their keys and addresses. The genesis document has the first list, and each membership change
+ * replaces it (system-transactions.ts).
  */
 import { z } from 'zod';
 import { type Format, fields, hash, list, uint } from '../base/binary-format.ts';
@@ -11,12 +11,11 @@ import { groupMembersMax, groupsMax } from '../consensus/limits.ts';
 import { type Members, membershipFault, transitionFault } from '../consensus/membership.ts';
 
 const hostLengthMax = 255;
-/** A name or an address as a socket takes it: nothing that could be read in two ways. */
+/** A host name or IP address, without characters that could be ambiguous. */
 const hostPattern = /^[0-9A-Za-z.:_-]+$/;
 
 const publicKey = z.string().regex(/^0x[0-9a-f]{64}$/, 'Ed25519 key of 32 bytes in lower-case hexadecimal');
 
-/** What is said of a validator, in JSON. */
 export const listedValidatorSchema = z.strictObject({
   key: publicKey,
   transportKey: publicKey,
@@ -24,10 +23,10 @@ export const listedValidatorSchema = z.strictObject({
   port: z.int().min(1).max(65_535),
 });
 
-/** A validator as the network's members know it: what its votes and its connections are checked against, and where it listens for the others. */
+/** A validator's public consensus key, transport key and peer address. */
 export type ListedValidator = z.infer<typeof listedValidatorSchema>;
 
-/** All of a network, by group. */
+/** All validators of a network, by group. */
 export type ValidatorList = readonly (readonly ListedValidator[])[];
 
 const host: Format<string> = {
@@ -48,18 +47,17 @@ const port: Format<number> = {
   },
 };
 
-/** The list in bytes. */
 export const validatorListFormat: Format<ValidatorList> = list(
   list(fields<ListedValidator>({ key: hash as Format<string>, transportKey: hash as Format<string>, host, port }), groupMembersMax),
   groupsMax,
 );
 
-/** The keys that vote. */
+/** The consensus keys, by group. */
 export function membersOf(validators: ValidatorList): Members {
   return validators.map((group) => group.map(({ key }) => fromHex(key)));
 }
 
-/** Why this is no list of a network's validators; null if it is one. */
+/** Returns why a validator list is invalid, or null if it is valid. */
 export function validatorListFault(validators: ValidatorList): Sentence | null {
   const fault = membershipFault(membersOf(validators));
   if (fault !== null) return fault;
@@ -68,8 +66,8 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
 }
 
 /**
- * Why a list may not follow another; null if it may. One validator differs: it was added, removed, replaced, or has other connections.
- * More are refused, so that nobody who was shown a false list and adds a change to it puts the rest of that list into force.
+ * Returns why a change is invalid, or null if it is valid. Exactly one validator must differ. Otherwise an operator who edited a forged
+ * list would confirm all of it.
  */
 export function validatorChangeFault(present: ValidatorList, next: ValidatorList): Sentence | null {
   const fault = validatorListFault(next) ?? transitionFault(membersOf(present), membersOf(next));

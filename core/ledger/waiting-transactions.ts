@@ -1,6 +1,6 @@
 /**
- * The transactions that wait for a block. One that was acknowledged is in the pending journal of the store until a
- * block holds it or it is given up, so no restart loses it. The mempool decides which are taken and in which order.
+ * Makes the mempool durable. An acknowledged transaction stays in the store's pending journal until it is final or dropped, so it
+ * survives a restart.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { blocksLeftOutMax } from '../consensus/limits.ts';
@@ -13,12 +13,11 @@ import type { SubmitVerdict } from './ordering.ts';
 import { checkSystem, isSystemTransaction, type SystemState, type SystemVerdict } from './system-transactions.ts';
 import type { SignedTransaction, TransactionDecoder, TransactionVerdict } from './transaction.ts';
 
-/** What decides about the transactions that wait. */
 export interface WaitingOptions {
   readonly store: LedgerStore;
   readonly keccak256: Keccak256;
   readonly decodeTransaction: TransactionDecoder;
-  /** Told of a waiting transaction that was given up, and why. */
+  /** Called when a pending transaction is dropped. */
   onDropped(hash: Hex, reason: string): void;
 }
 
@@ -28,7 +27,7 @@ export class WaitingTransactions {
   readonly #mempool: Mempool;
   readonly #executableListeners: (() => void)[] = [];
   readonly #submittedListeners: ((raw: Uint8Array) => void)[] = [];
-  /** Those that mean something to validators: with every block they may have become impossible. */
+  /** Pending system transactions. Any block can invalidate them. */
   readonly #systemHashes = new Set<Hex>();
   /** How many blocks passed over each transaction. */
   #passedOver = new Map<Hex, number>();
@@ -96,7 +95,7 @@ export class WaitingTransactions {
     return { ok: true, hash };
   }
 
-  /** Takes a transaction that another validator passed on: that one keeps it. False if it is known, final or refused. */
+  /** Adds a forwarded transaction, which its sender keeps durable. Returns false if it is known, final or refused. */
   take(raw: Uint8Array): boolean {
     const hash = this.#hashOf(raw);
     if (this.#mempool.get(hash) !== undefined || this.#isFinal(hash)) return false;
@@ -107,11 +106,11 @@ export class WaitingTransactions {
     this.#watchSystem(decoded.transaction);
     for (const evicted of verdict.evicted) this.#options.onDropped(evicted.hash, evicted.reason);
     const writes = verdict.evicted.map((evicted) => removalOf(evicted.hash));
-    if (writes.length > 0) this.#write(writes).catch(() => undefined); // a disk that fails here fails the next block, and that is told
+    if (writes.length > 0) this.#write(writes).catch(() => undefined); // the next block reports a disk failure
     return true;
   }
 
-  /** Gives up a transaction; {@link forget} makes that durable. */
+  /** Drops a transaction from memory. {@link forget} removes it from the journal. */
   drop(hash: Hex, reason: string): void {
     this.#mempool.remove(hash);
     this.#options.onDropped(hash, reason);
@@ -124,12 +123,12 @@ export class WaitingTransactions {
     for (const listener of this.#executableListeners) listener();
   }
 
-  /** Resolves when the journal holds all that was acknowledged; rejects if the disk failed. */
+  /** Resolves when all journal writes are durable. Rejects if the disk failed. */
   durable(): Promise<void> {
     return this.#journaling;
   }
 
-  /** Follows a block that became final. Returns whether it is the last of `blocksLeftOutMax` that passed over the same transaction. */
+  /** Updates the pool after a final block. Returns whether a transaction has now been skipped `blocksLeftOutMax` times. */
   async settle(included: readonly SignedTransaction[]): Promise<boolean> {
     const isLeftOut = this.#countPassedOver(included);
     for (const { hash } of included) this.#mempool.remove(hash);
@@ -140,7 +139,7 @@ export class WaitingTransactions {
     return isLeftOut;
   }
 
-  /** Takes up the transactions that waited when this node stopped. */
+  /** Restores the pending transactions from the journal. */
   async restore(): Promise<void> {
     const entries = await this.#options.store.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
     const dropped: StoreWrite[] = [];
@@ -178,7 +177,7 @@ export class WaitingTransactions {
     if (isSystemTransaction(transaction)) this.#systemHashes.add(transaction.hash);
   }
 
-  /** Takes out what the last block made impossible, so that nobody waits for it: the others do the same. */
+  /** Drops system transactions that the last block invalidated. Every validator does this, so none waits for them. */
   #giveUpImpossible(): Hex[] {
     const gone: Hex[] = [];
     for (const hash of this.#systemHashes) {
@@ -193,7 +192,7 @@ export class WaitingTransactions {
     return gone;
   }
 
-  /** A transaction of somebody that the next block could hold, but for the state of its account. */
+  /** Runs the checks that do not depend on the sender's account. */
   #admissible(raw: Uint8Array): TransactionVerdict | Extract<SystemVerdict, { ok: false }> {
     const decoded = this.#options.decodeTransaction(raw);
     if (!decoded.ok) return decoded;

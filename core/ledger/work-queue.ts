@@ -1,9 +1,5 @@
-/**
- * Who may use the EVM and the state: one piece of work at a time, blocks before calls. However many calls
- * wait, a block waits for no more than the one that runs.
- */
+/** Serializes access to the EVM and the state. Blocks have priority, so a block waits for at most one call. */
 
-/** Runs pieces of work one after another. */
 export class WorkQueue {
   readonly #blocks: (() => Promise<void>)[] = [];
   readonly #calls: (() => Promise<void>)[] = [];
@@ -14,12 +10,12 @@ export class WorkQueue {
     return this.#calls.length;
   }
 
-  /** Runs work on a block alone, before all calls that wait. */
+  /** Queues work on a block ahead of all waiting calls. */
   block<Result>(work: () => Promise<Result>): Promise<Result> {
     return this.#take(this.#blocks, work);
   }
 
-  /** Runs a call alone, after the blocks and calls that wait. */
+  /** Queues a call behind all waiting work. */
   call<Result>(work: () => Promise<Result>): Promise<Result> {
     return this.#take(this.#calls, work);
   }

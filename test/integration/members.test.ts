@@ -167,7 +167,7 @@ describe('an invalid membership order', () => {
     expect(await send(order([others, ...rest]))).toContain('a group has 3 to 64 members');
     expect(await send(order(rest))).toContain('a network has 4 to 64 groups');
     expect(await send(order([[comer, comer, ...others], ...rest]))).toContain('every key is named once');
-    expect(await send(order([[...others, comer], ...rest]))).toContain('whoever stays keeps its group and place');
+    expect(await send(order([[...others, comer], ...rest]))).toContain('remaining members must keep their group and position');
     expect(await send(order([[comer, { ...(others[0] as ListedValidator), port: 1 }, ...others.slice(1)], ...rest]))).toContain(
       'one validator is changed at a time',
     );

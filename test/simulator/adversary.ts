@@ -1,7 +1,6 @@
 /**
- * Byzantine members. Each runs an honest machine, whose messages pass through here: withheld, sent to some, changed. Beside it the adversary
- * signs with the members' keys whatever serves: votes for every block it sees, statements that hide locks and heights, NEW-VIEWs made
- * of the statements that suit it, proposals of two blocks for one place, elections. All Byzantine members act as one and share their keys.
+ * The Byzantine members, which collude and share their keys. Each runs an honest machine whose messages the adversary withholds or
+ * changes. The adversary also signs conflicting votes and proposals, hides locks in view changes, and disrupts elections.
  */
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
@@ -22,9 +21,9 @@ const keptMax = 60;
 interface AdversaryOptions {
   /** Keys that Byzantine nodes have, by name. */
   readonly keyOf: ReadonlyMap<Hex, number>;
-  /** Those that stand for election, and then do nothing but keep their group from electing another. */
+  /** Members that campaign, and then send only heartbeats. */
   readonly idleLeaders: ReadonlySet<Hex>;
-  /** Those that do for their own group whatever a leader owes it, and tell the other groups nothing. */
+  /** Leaders that serve their own group but send nothing to other groups. */
   readonly selfishLeaders: ReadonlySet<Hex>;
   readonly keys: Keys;
   readonly random: Seeded;
@@ -38,7 +37,7 @@ export class Adversary {
   readonly #coverage: Coverage;
   #committee: Committee;
   #foreign: Committee;
-  /** Its members in the present epoch. */
+  /** The Byzantine members of the current epoch. */
   #members: MemberId[] = [];
   #blocks: { readonly block: ProposedBlock; readonly view: number }[] = [];
   #viewChanges: ProvenViewChange[] = [];
@@ -48,13 +47,13 @@ export class Adversary {
   #votes = new Map<string, MemberVote[]>();
   readonly #old: Envelope[] = [];
   readonly #seen = new WeakSet<object>();
-  /** What it made up for views of which it is the primary: NEW-VIEWs and blocks. */
+  /** Forged NEW-VIEWs and blocks, for views in which the adversary is primary. */
   #crafted = new Map<number, NewView>();
   #rivals = new Map<number, ProposedBlock>();
   readonly #idleLeaders: Set<Hex>;
   readonly #lying: boolean;
   #term = 0;
-  /** Each as likely as it is often here. */
+  /** The attacks. Repeating an entry makes it more likely. */
   readonly #acts: readonly ((from: MemberId) => void)[] = [
     (from) => this.#voteForEverything(from),
     (from) => this.#voteForEverything(from),
@@ -81,7 +80,7 @@ export class Adversary {
     this.onEpoch(committee);
   }
 
-  /** The members changed: what was learnt is only good for replays. */
+  /** Starts a new epoch. Earlier messages are useful only for replays. */
   onEpoch(committee: Committee): void {
     if (this.#groupVotes.length > 0)
       this.#old.push({ epoch: this.#committee.epoch, messages: this.#groupVotes.map((vote) => ({ kind: 'group-vote', vote })) });
@@ -102,7 +101,7 @@ export class Adversary {
     this.#rivals = new Map();
   }
 
-  /** From now on a member does nothing but keep its group from electing another leader. */
+  /** Makes a member send only heartbeats and election messages. */
   beIdle(name: Hex): void {
     this.#idleLeaders.add(name);
   }
@@ -111,7 +110,7 @@ export class Adversary {
     return this.#members.length > 0;
   }
 
-  /** A message that somebody sent: whoever listens learns from it. */
+  /** Records an overheard message. */
   onSeen(message: Message): void {
     if (!this.isActive || this.#seen.has(message)) return;
     this.#seen.add(message);
@@ -146,7 +145,7 @@ export class Adversary {
     }
   }
 
-  /** What the honest machine of a Byzantine member would send. */
+  /** Intercepts the output of a Byzantine member's honest machine. */
   onSend(from: Hex, to: Hex, envelope: Envelope): void {
     if (this.#options.selfishLeaders.has(from) && !this.#idleLeaders.has(from)) {
       if (this.#areNeighbours(from, to)) this.#options.transmit(from, to, envelope);
@@ -171,7 +170,7 @@ export class Adversary {
     if (changed.length > 0) this.#options.transmit(from, to, { epoch: envelope.epoch, messages: changed });
   }
 
-  /** Does one thing that no honest member would. */
+  /** Runs one random attack. */
   act(): void {
     if (!this.isActive) return;
     const from = this.#random.pick(this.#members);
@@ -194,7 +193,7 @@ export class Adversary {
         return rival ?? entry;
       });
       if (this.#random.chance(0.05)) {
-        // As if its log were as long as may be: what it sends next counts for nothing.
+        // Claims the highest log index, so followers ignore later entries.
         this.#coverage.farPlaces++;
         return [{ kind: 'raft', message: { ...message.message, previous: counterMax, fresh: true, entries } }];
       }
@@ -207,7 +206,7 @@ export class Adversary {
     return [message];
   }
 
-  /** What a primary that lies sends in the place of what its honest machine would: a NEW-VIEW that hides, and a block of its own. */
+  /** Replaces a primary's honest message with a forged NEW-VIEW or a conflicting block. */
   #rivalOf(
     from: MemberId,
     entry: Extract<LogEntry, { kind: 'new-view' | 'pre-prepare' }>,
@@ -226,7 +225,7 @@ export class Adversary {
     return [this.#prePrepare(from, rival, view)];
   }
 
-  /** Says again what it lied about the newest view of its group, now perhaps with its group's votes. */
+  /** Resends the forgeries for the group's latest view, with the group's vote if available. */
   #press(from: MemberId): void {
     const [view, newView] = [...this.#crafted].at(-1) ?? [];
     if (view === undefined || newView === undefined || this.#committee.primaryOf(view) !== this.#committee.groupOf(from)) return;
@@ -257,7 +256,7 @@ export class Adversary {
       }
   }
 
-  /** A statement that hides the lock, or how far the member has come; every field of it is proven. */
+  /** A valid VIEW-CHANGE that hides the member's lock or final height. */
   #viewChange(from: MemberId, newView: number): ProvenViewChange {
     const finals = this.#certificates.filter(({ phase }) => phase === 'commit');
     const finalCertificate = this.#random.pick([null, ...finals, finals.at(-1) ?? null]);
@@ -276,7 +275,7 @@ export class Adversary {
       finalHash: finalCertificate?.blockHash ?? start?.finalHash ?? genesisHash,
       lock: lockCertificate === null ? null : { view: lockCertificate.view, blockHash: lockCertificate.blockHash },
     };
-    // Now and then one that cannot be proven.
+    // Sometimes add a claim without a proof.
     const claimed = this.#random.chance(0.05) ? { ...unsigned, finalHeight: finalHeight + 1 } : unsigned;
     const signature = this.#signerOf(from)(viewChangeBytes(this.#committee, this.#committee.groupOf(from), claimed));
     return { viewChange: { ...claimed, signature }, finalCertificate, lockCertificate };
@@ -285,7 +284,7 @@ export class Adversary {
   #lie(from: MemberId): void {
     const views = this.#viewChanges.map(({ viewChange }) => viewChange.newView);
     const newView = (views.length > 0 ? this.#recent(views) : 0) + this.#random.below(2) + (views.length > 0 ? 0 : 1);
-    // Half of the time all of them leave together, so that others must follow if they are enough.
+    // Half of the time all Byzantine members request the view, which can force the others to join.
     for (const member of this.#random.chance(0.5) ? [from] : this.#members) {
       const proven = this.#viewChange(member, newView);
       keep(this.#viewChanges, proven);
@@ -304,7 +303,7 @@ export class Adversary {
     if (this.#random.chance(0.7)) this.#proposeIn(from, view, receivers);
   }
 
-  /** A NEW-VIEW of the statements that suit: whichever it may hold is tried, lies and fields left out included. */
+  /** Builds a NEW-VIEW from selected VIEW-CHANGEs, possibly with false or missing fields. */
   #craftNewView(view: number): NewView | null {
     const viewChanges: ViewChange[] = [];
     let groups = 0;
@@ -319,7 +318,7 @@ export class Adversary {
       for (const member of this.#members)
         if (this.#committee.groupOf(member) === group && this.#random.chance(0.7))
           own.set(member, this.#viewChange(member, view).viewChange);
-      // Its own members first: they say what it wants. Now and then one of them twice.
+      // Prefer Byzantine members, and sometimes include one twice.
       const sorted = [...own.values()].sort(
         (left, right) => Number(this.#members.includes(right.member)) - Number(this.#members.includes(left.member)),
       );
@@ -333,7 +332,7 @@ export class Adversary {
     if (groups < this.#committee.quorum || summary === null) return null;
     this.#coverage.craftedNewViews++;
     const { finalHeight } = summary;
-    // The lock that the statements give, or none, or one that it likes better.
+    // Pick the correct lock, no lock or another lock.
     const lock = this.#random.pick([summary.lock, null]);
     const locks = this.#certificates.filter(({ phase, height }) => phase === 'prepare' && height === finalHeight + 1);
     return {
@@ -344,7 +343,7 @@ export class Adversary {
     };
   }
 
-  /** Signs a block for a place of its group, perhaps a second one, and shows each to some. */
+  /** Proposes one or two blocks for a slot, each to some of the members. */
   #propose(from: MemberId): void {
     if (this.#blocks.length > 0) this.#proposeIn(from, this.#recent(this.#blocks).view, this.#someMembers());
   }
@@ -356,7 +355,7 @@ export class Adversary {
     keep(this.#blocks, { block, view });
     this.#coverage.doubleProposals++;
     this.#send(from, receivers, [this.#prePrepare(from, block, view)]);
-    // Another block to the others.
+    // Send a conflicting block to the others.
     const others = Array.from({ length: this.#committee.size }, (_, member) => member).filter((member) => !receivers.includes(member));
     if (this.#random.chance(0.5)) this.#send(from, others, [this.#prePrepare(from, this.#variant(known, view), view)]);
   }
@@ -369,7 +368,7 @@ export class Adversary {
       case 1:
         return withOtherTime(movedTo(block, { view }), 1);
       case 2:
-        // Dates the block back to a lower view, so that its clock would not be looked at.
+        // Backdates the block to a lower view, to evade the timestamp check.
         this.#coverage.backdated++;
         return withOtherTime(movedTo(block, { view: Math.max(0, view - 1) }), 100_000);
       case 3:
@@ -388,7 +387,7 @@ export class Adversary {
     return { kind: 'pre-prepare', prePrepare: { proposal, block, groupVote: this.#groupVoteOf(group, ballot) } };
   }
 
-  /** Old messages, to whoever was not meant: of this epoch, of the one before, or under another epoch's number. */
+  /** Replays old messages to other recipients, sometimes across epochs. */
   #replay(from: MemberId): void {
     const messages: Message[] = [];
     if (this.#certificates.length > 0) messages.push({ kind: 'certificate', certificate: this.#random.pick(this.#certificates) });
@@ -419,7 +418,7 @@ export class Adversary {
     }
   }
 
-  /** Votes and certificates that are none: one signer twice, signatures under another ballot, a group twice. */
+  /** Sends invalid votes and certificates, with a repeated signer, a repeated group or signatures for another ballot. */
   #forge(from: MemberId): void {
     if (this.#groupVotes.length === 0 || this.#blocks.length === 0) return;
     const vote = this.#recent(this.#groupVotes);
@@ -447,7 +446,7 @@ export class Adversary {
     ]);
   }
 
-  /** Stands for election without a reason, or in a term far ahead; votes for everybody who stands. */
+  /** Campaigns without cause or in a far higher term, and votes for every candidate. */
   #campaign(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const term = this.#term + (this.#random.chance(0.3) ? 1 + this.#random.below(1_000_000) : 1);
@@ -474,7 +473,7 @@ export class Adversary {
       );
   }
 
-  /** Completes group votes with its own signatures and shows them to some. */
+  /** Completes group votes with Byzantine signatures and sends them to some members. */
   #joinVotes(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const ballots = [...this.#votes.values()].flatMap(([first]) =>
@@ -517,7 +516,7 @@ export class Adversary {
     return this.#options.keys.signerOf(key);
   }
 
-  /** Mostly what came last: it is what matters at the present height and view. */
+  /** Picks a value, preferring recent ones because they concern the current height and view. */
   #recent<Value>(values: readonly Value[]): Value {
     return this.#random.chance(0.8) ? this.#random.pick(values.slice(-6)) : this.#random.pick(values);
   }
@@ -529,7 +528,7 @@ export class Adversary {
   }
 }
 
-/** What keeps a group quiet: elections, and appends without entries. */
+/** Keeps only election messages and empty appends. */
 function heartbeatOf(message: Message): Message[] {
   if (message.kind !== 'raft') return [];
   if (message.message.kind !== 'append') return [message];

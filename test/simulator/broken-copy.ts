@@ -1,4 +1,4 @@
-/** Copies of the sources that the simulator runs, with edits. */
+/** Creates patched copies of the sources for the canaries. */
 import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import type { Edit } from './canaries.ts';
 
 const projectRoot = path.resolve(import.meta.dirname, '../..');
 
-/** Makes a copy in a folder of its own and edits it; each text must be there, once. */
+/** Copies the sources to a temporary folder and applies the edits. Each pattern must match exactly once. */
 export function makeBrokenCopy(edits: readonly Edit[]): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'vouchsafe-canary-'));
   writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }\n');

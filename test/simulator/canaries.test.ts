@@ -1,16 +1,16 @@
-/** The simulator catches broken variants of the machine within their number of seeds; a simulator that catches none proves nothing. */
+/** Checks that the simulator catches each broken variant within its number of seeds. */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { makeBrokenCopy } from './broken-copy.ts';
 import { canaries } from './canaries.ts';
 import { quickSeedsMax, violationIn } from './canary-run.ts';
 
-test('there are enough canaries, with names of their own', () => {
+test('has at least twelve canaries with unique names', () => {
   expect(canaries.length).toBeGreaterThanOrEqual(12);
   expect(new Set(canaries.map(({ name }) => name)).size).toBe(canaries.length);
 });
 
-test('the edits of every canary fit the sources', () => {
+test("every canary's patterns match the sources", () => {
   for (const { edits } of canaries) rmSync(makeBrokenCopy(edits), { recursive: true });
 });
 

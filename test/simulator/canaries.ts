@@ -1,10 +1,9 @@
 /**
- * Canaries: broken variants of the product's sources. Each leaves out one rule, or reads it loosely, and the simulator must catch it within
- * a stated number of seeds. A variant is an edit of a copy of the sources, so that the product carries no seam for it; an
- * edit whose text is no longer there fails, so that a canary cannot rot.
+ * Canaries are variants of the consensus that each break one rule. The simulator must catch each within a set number of seeds. They
+ * patch a copy of the sources, so the product needs no test hooks. A pattern that does not match fails the test.
  */
 
-/** A text of a source file, which occurs once, and what takes its place. */
+/** A text replacement. `find` must occur exactly once in the file. */
 export interface Edit {
   readonly file: string;
   readonly find: string;
@@ -12,12 +11,12 @@ export interface Edit {
 }
 
 export interface Canary {
-  /** What is broken. */
+  /** Describes the fault. */
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** What is expected to be violated, as the report begins. */
+  /** Matches the start of the expected violation. */
   readonly caughtAs: RegExp;
-  /** Within so many seeds, from seed 1 on. */
+  /** The number of seeds to try, starting at 1. */
   readonly seedsMax: number;
   /** Only seeds with these numbers of groups and members. */
   readonly network?: string;
@@ -38,7 +37,7 @@ const runtime = 'core/consensus/runtime.ts';
 
 export const canaries: readonly Canary[] = [
   {
-    name: 'V1 is left out: whatever a NEW-VIEW says of locks and heights is taken',
+    name: 'V1 is left out: the locks and heights in a NEW-VIEW are not checked',
     edits: [
       {
         file: viewChange,
@@ -62,7 +61,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'V1: VIEW-CHANGEs forget how far their members have come',
+    name: 'V1: VIEW-CHANGEs omit the final height',
     edits: [
       {
         file: replica,
@@ -117,7 +116,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 300,
   },
   {
-    name: 'a vote leaves before it is durable',
+    name: 'a vote is sent before it is durable',
     edits: [
       {
         file: runtime,
@@ -199,7 +198,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 300,
   },
   {
-    name: "a leader's word counts for its group",
+    name: 'one signature counts as a group vote',
     edits: [
       {
         file: vote,
@@ -310,7 +309,7 @@ export const canaries: readonly Canary[] = [
     network: '4x4',
   },
   {
-    name: 'a leader is not to blame for views that came to nothing',
+    name: 'a leader is not suspected after failed views',
     edits: [{ file: machine, find: '(isLate || isIdle || hasFailedViews)', replace: '(isLate || isIdle || (hasFailedViews && isLate))' }],
     caughtAs: /^not live/,
     seedsMax: 100,

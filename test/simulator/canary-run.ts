@@ -1,14 +1,14 @@
-/** Has the simulator search a broken variant of the sources. */
+/** Runs the simulator on a canary. */
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { makeBrokenCopy } from './broken-copy.ts';
 import type { Canary } from './canaries.ts';
 
-/** Canaries that are caught within so many seeds are quick; the others are in canaries.long.test.ts. */
+/** Canaries that need more seeds run in canaries.long.test.ts. */
 export const quickSeedsMax = 50;
 
-/** The first violation that the simulator finds within the canary's number of seeds, or what it printed if it finds none. */
+/** Returns the first violation, or the simulator's output if it finds none. */
 export function violationIn({ edits, seedsMax, network }: Canary): string {
   const folder = makeBrokenCopy(edits);
   try {

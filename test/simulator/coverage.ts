@@ -1,7 +1,7 @@
-/** How often things took place: a run in which nothing happened proves nothing. */
+/** Event counters. Tests use them to check that every fault and protocol step occurred. */
 
 const names = [
-  // What the protocol did.
+  // Protocol steps.
   'blocks',
   'transactions',
   'viewChanges',
@@ -15,7 +15,7 @@ const names = [
   'leftOut',
   'rejoined',
   'votesLost',
-  // What the network, the disks and the clocks did.
+  // Network, disk and clock events.
   'messages',
   'lost',
   'hidden',
@@ -31,7 +31,7 @@ const names = [
   'tornTails',
   'diskErrors',
   'logsCut',
-  // What Byzantine members did.
+  // Byzantine attacks.
   'withheld',
   'sentToSome',
   'heartbeatsOnly',
@@ -54,7 +54,7 @@ const names = [
   'falseComplaints',
   'censored',
   'twins',
-  // How seeds were set up.
+  // Seed configurations.
   'byzantineSeeds',
   'wholeGroupsByzantine',
   'manyUnsafeGroups',

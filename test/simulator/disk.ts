@@ -1,6 +1,6 @@
 /**
- * A disk with one log: appends become durable together at the next sync; a crash loses what was not synced, except for a first part, which
- * may end in the middle of a record. A record that is cut is what a checksum finds: recovery drops it.
+ * A simulated disk with one log. Appends become durable at the next sync. A crash keeps only a prefix of the unsynced records, and
+ * drops a torn record as the real log does.
  */
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import type { VoteLog } from '../../core/consensus/runtime.ts';
@@ -11,14 +11,14 @@ interface Batch {
 }
 
 export class VirtualDisk implements VoteLog {
-  /** What survives a crash. */
+  /** The records that survive a crash. */
   readonly durable: DurableRecord[] = [];
-  /** The signatures in it: what may leave. */
+  /** The durable signatures. Only these may be sent. */
   readonly #signatures = new WeakSet<Uint8Array>();
   #unsynced: Batch[] = [];
   readonly #scheduleSync: () => void;
 
-  /** `scheduleSync` sees that {@link sync} is called some time later. */
+  /** `scheduleSync` must arrange a later call of {@link sync}. */
   constructor(scheduleSync: () => void) {
     this.#scheduleSync = scheduleSync;
   }
@@ -36,7 +36,7 @@ export class VirtualDisk implements VoteLog {
     return this.#unsynced.length > 0;
   }
 
-  /** Group commit: one sync for all that waits. */
+  /** Group commit: makes all pending appends durable. */
   sync(): void {
     const batches = this.#unsynced;
     this.#unsynced = [];
@@ -44,7 +44,7 @@ export class VirtualDisk implements VoteLog {
     for (const { done } of batches) done();
   }
 
-  /** Loses what was not synced, but for the first `kept` records. How many were lost. */
+  /** Drops the unsynced records after the first `kept`. Returns the number lost. */
   crash(kept: (count: number) => number): number {
     const records = this.#unsynced.flatMap((batch) => batch.records);
     this.#unsynced = [];
@@ -53,12 +53,12 @@ export class VirtualDisk implements VoteLog {
     return records.length - count;
   }
 
-  /** Loses what had been durable, but for the first records: damage, or an old copy in the place of the log. */
+  /** Drops the durable records after the first `kept`, as damage or an old backup would. */
   cut(kept: number): void {
     this.durable.length = Math.min(this.durable.length, kept);
   }
 
-  /** Whether a signature of this node may leave. */
+  /** Whether a signature is durable. */
   has(signature: Uint8Array): boolean {
     return this.#signatures.has(signature);
   }

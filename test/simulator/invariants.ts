@@ -1,19 +1,6 @@
 /**
- * What must hold at every step, whatever the network, the disks and the Byzantine members do. The quorums are computed here again, so that
- * a mistake in the product's cannot hide itself.
- *
- * S1  no two COMMIT certificates that could be formed of all signatures ever emitted (and any that Byzantine members may add) conflict at a
- *     height, nor two PREPARE certificates at a height and view
- * S2  honest chains are prefixes of one another, and never roll back over a restart
- * S3  every transaction is applied once, in nonce order
- * S4  state roots are equal
- * S5  a certificate has Q distinct groups of q distinct members of its epoch
- * S6  an honest member signs one hash a key, across crashes, and what it signs is durable before it is sent
- * S7  if a COMMIT certificate for B at (h, v) could be formed, no PREPARE certificate for another block at h in a view above v could
- * S8  Raft: one leader a term, and logs match where the term's leader is honest
- * S9  (epoch, view) of an honest member never decreases, nor its height
- * S10 a proof never names an honest member
- * S11 what a client was told is final survives power loss
+ * Checks the safety invariants S1 to S11 at every step. They are listed in docs/consensus.md, "Testing". Quorums are computed
+ * independently here, so an error in the product's formulas cannot hide itself.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { accusedBy, type Evidence, forgets } from '../../core/consensus/evidence.ts';
@@ -27,7 +14,6 @@ export class Violation extends Error {
   override name = 'Violation';
 }
 
-/** What is known of one epoch. */
 interface Epoch {
   readonly groupOf: readonly number[];
   /** By group. */
@@ -43,14 +29,14 @@ interface Count {
   readonly honestIn: number[];
 }
 
-/** The log of one honest member, as far as it is kept. */
+/** The retained Raft log of an honest member. */
 interface GroupLog {
   readonly term: number;
   readonly base: number;
   readonly entries: readonly LogEntry[];
 }
 
-/** Watches everything that leaves members. Nodes are named by their number, members by their number in an epoch. */
+/** Observes all outgoing messages. Node ids are fixed, while member ids belong to an epoch. */
 export class Invariants {
   readonly #epochs: Epoch[] = [];
   /** By epoch, phase, height and view, then by hash. */
@@ -59,7 +45,7 @@ export class Invariants {
   readonly #viewChanges = new Map<string, ViewChange[]>();
   /** Hashes of PREPARE certificates that could be formed, by epoch and height, then by view. */
   readonly #prepared = new Map<string, Map<number, Hex>>();
-  /** By height: the block that could be final, and the lowest view in which. */
+  /** By height: the block that could be final, and the lowest view that could certify it. */
   readonly #committed = new Map<number, { readonly hash: Hex; readonly views: Map<string, number> }>();
   readonly #chain: { readonly hash: Hex; readonly stateRoot: string }[] = [];
   readonly #applied = new Set<string>();
@@ -68,10 +54,10 @@ export class Invariants {
   readonly #shownViews = new Map<string, number>();
   readonly #leaders = new Map<string, number>();
   readonly #seen = new WeakSet<Uint8Array>();
-  /** Members, by their keys, whose log lost what was durable. */
+  /** The keys of members that lost durable records. */
   readonly #forgetful = new Set<Hex>();
 
-  /** An epoch began; `isByzantine` by member. */
+  /** Registers an epoch. `byzantine` is indexed by member. */
   addEpoch(members: Members, byzantine: readonly boolean[]): void {
     const groups = members.length;
     const groupOf = members.flatMap((group, index) => group.map(() => index));
@@ -94,7 +80,7 @@ export class Invariants {
     return this.#chain.length;
   }
 
-  /** A vote was shown to somebody. */
+  /** Records a sent vote. */
   onVote(epochNumber: number, vote: MemberVote): void {
     if (this.#seen.has(vote.signature)) return;
     this.#seen.add(vote.signature);
@@ -132,7 +118,7 @@ export class Invariants {
     if (groups >= epoch.quorum) this.#onFormable(epochNumber, phase, height, view, blockHash);
   }
 
-  /** A statement was shown to somebody; whether it is an honest member's, and was not seen before. */
+  /** Records a sent VIEW-CHANGE. Returns whether it is new and from an honest member. */
   onViewChange(epochNumber: number, viewChange: ViewChange): boolean {
     if (this.#seen.has(viewChange.signature)) return false;
     this.#seen.add(viewChange.signature);
@@ -149,12 +135,12 @@ export class Invariants {
     return true;
   }
 
-  /** A signature of an honest node left it; `isDurable` says whether its disk has it. */
+  /** Checks that an honest node's outgoing signature is durable. */
   onLeaves(node: number, isDurable: boolean, what: string): void {
     if (!isDurable) throw new Violation(`S6: node ${node} sent a ${what} that was not durable`);
   }
 
-  /** A block became final in an honest node's ledger, and clients are told. */
+  /** Records a block that an honest node committed and reported to clients. */
   onFinal(
     node: number,
     height: number,
@@ -186,7 +172,7 @@ export class Invariants {
     this.#told.set(node, Math.max(last, height));
   }
 
-  /** How an honest node stands after a step. */
+  /** Checks an honest node's position after a step. */
   onSlot(node: number, epoch: number, view: number, height: number): void {
     const last = this.#places.get(node);
     if (last !== undefined && last.epoch === epoch && last.view === view && last.height === height) return;
@@ -197,22 +183,22 @@ export class Invariants {
     this.#places.set(node, { epoch, view, height });
   }
 
-  /** An honest node started again from what was durable. */
+  /** Checks an honest node's position after a restart. */
   onRestart(node: number, epoch: number, member: number | undefined, view: number, height: number): void {
     if (height < (this.#told.get(node) ?? 0)) throw new Violation(`S11: node ${node} lost final blocks in a restart`);
-    // A view that was entered and never shown to anybody may be lost; one that was signed for may not.
+    // A restart may lose a view only if the member sent no signature for it.
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and restarted in view ${view}`);
     this.#places.set(node, { epoch, view, height });
   }
 
-  /** The log of a node lost what was durable: until it rejoins it may stand anywhere, and it may forget what it COMMITted to. */
+  /** Records that a node lost durable records. Until it rejoins, its position may go back and it may forget a COMMIT. */
   onForgotten(node: number, name: Hex): void {
     this.#forgetful.add(name);
     this.#places.delete(node);
   }
 
-  /** A node whose log was cut signs again: nothing in views that it may have signed in. */
+  /** Checks that a recovered node resumes above the views that it may have signed in. */
   onRejoined(node: number, epoch: number, member: number | undefined, view: number): void {
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and rejoined in view ${view}`);
@@ -229,11 +215,11 @@ export class Invariants {
     this.#leaders.set(key, member);
   }
 
-  /** Two honest members of a group show their logs. */
+  /** Compares the Raft logs of two honest members. */
   onLogs(epochNumber: number, group: number, left: GroupLog, right: GroupLog): void {
     const epoch = this.#epoch(epochNumber);
     if (!this.#isSafe(epoch, epoch.groupOf.indexOf(group))) return;
-    // A leader who lies may send different entries for one place.
+    // A Byzantine leader may send different entries for one index.
     if (left.term !== right.term || !this.#leaders.has(`${epochNumber} ${group} ${left.term}`)) return;
     const first = Math.max(left.base, right.base);
     const last = Math.min(left.base + left.entries.length, right.base + right.entries.length);
@@ -242,7 +228,7 @@ export class Invariants {
         throw new Violation(`S8: the logs of group ${group} differ at index ${index + 1}`);
   }
 
-  /** An honest member reported somebody. */
+  /** Checks a proof that an honest member reported. */
   onEvidence(epochNumber: number, evidence: Evidence, holds: boolean): void {
     if (!holds) throw new Violation('S10: a proof does not hold');
     const epoch = this.#epoch(epochNumber);
@@ -257,14 +243,14 @@ export class Invariants {
     return epoch;
   }
 
-  /** Whether a COMMIT of a member may be forgotten by everybody: it could not be part of a certificate (S7 and S1 say so). */
+  /** Whether a member may have forgotten a COMMIT. S1 and S7 check that this does no harm. */
   #mayForget(epoch: Epoch, member: number): boolean {
     return this.#forgetful.has(epoch.names[member] ?? '0x');
   }
 
   #isSafe(epoch: Epoch, member: number): boolean {
     const group = epoch.groupOf[member] ?? 0;
-    // Whom it voted for is not asked about: no safety hangs on it.
+    // Recovery does not restore Raft votes, because block safety does not depend on them.
     if (epoch.names.some((name, other) => epoch.groupOf[other] === group && this.#forgetful.has(name))) return false;
     const size = epoch.groupOf.filter((other) => other === group).length;
     return (epoch.byzantineIn[group] ?? 0) < 2 * (epoch.majorities[group] ?? 0) - size;

@@ -1,6 +1,6 @@
 /**
- * The signatures of the simulator. Most seeds use keyed fingerprints instead of Ed25519, because they are a hundred times as quick and the
- * machine cannot tell them apart: only the holder of a key is handed its `sign`, so that nobody forges. Some seeds use real Ed25519.
+ * The simulator's signatures. Most seeds use keyed fingerprints, which are a hundred times faster than Ed25519. They cannot be forged
+ * here, because only a key's owner gets its `sign` function. Some seeds use real Ed25519.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign as signEd25519, verify as verifyEd25519 } from 'node:crypto';
 import type { Sign, Verify } from '../../core/consensus/signing.ts';
@@ -12,7 +12,7 @@ export interface Keys {
   readonly verify: Verify;
 }
 
-/** Keyed fingerprints: no cryptography, see above. */
+/** Keyed fingerprints, which are not cryptographically secure. */
 export const quickKeys: Keys = {
   publicKey(node) {
     const key = new Uint8Array(32);
@@ -49,7 +49,7 @@ function privateKey(node: number): KeyObject {
   return key;
 }
 
-/** Ed25519 (RFC 8032) of node:crypto, what validators use. */
+/** Ed25519 (RFC 8032) from node:crypto, as in real validators. */
 export const ed25519Keys: Keys = {
   publicKey: (node) =>
     new Uint8Array(createPublicKey(privateKey(node)).export({ format: 'der', type: 'spki' }).subarray(spkiPrefix.length)),

@@ -1,4 +1,4 @@
-/** `npm run simulate -- --seeds N --from S`: runs seeds and sums up; `--seed X --trace` replays one and shows what happened. */
+/** `npm run simulate -- --seeds N --from S` runs seeds and prints a summary. `--seed X --trace` replays one seed with its trace. */
 import { parseArgs } from 'node:util';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';
 import { runSeed, setUpOf } from './run.ts';
@@ -9,7 +9,7 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     seed: { type: 'string' },
     trace: { type: 'boolean', default: false },
-    /** Stops after so many failures. */
+    /** Stops after this many failures. */
     failures: { type: 'string', default: '10' },
     /** Only seeds whose set-up has these numbers of groups and members, as `5x3`. */
     network: { type: 'string' },

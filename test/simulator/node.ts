@@ -13,7 +13,7 @@ import type { Keys } from './keys.ts';
 import { Seeded } from './seeded.ts';
 import { genesisHash, isWellFormed, ToyLedger, type ToyTransaction, transactionsOf } from './toy-ledger.ts';
 
-/** What a node is put into. */
+/** The simulated environment of a node. */
 export interface Surroundings {
   readonly keys: Keys;
   readonly members: Members;
@@ -23,7 +23,7 @@ export interface Surroundings {
   readonly coverage: Coverage;
   readonly isAuthentic: typeof isAuthentic;
   now(): number;
-  /** Has something happen some ticks later. */
+  /** Schedules an event after `delay` ticks. */
   in(delay: number, event: () => void): void;
   send(from: SimulatedNode, to: Hex, envelope: Envelope): void;
   note(node: string, what: string): void;
@@ -42,24 +42,24 @@ export class SimulatedNode {
   runtime!: Runtime;
   ledger!: ToyLedger;
   isUp = false;
-  /** Whether it never comes back. */
+  /** Whether the node has failed permanently. */
   isGone = false;
   pausedUntil = 0;
   /** How far its clock is off, in ticks. */
   clockOffset = 0;
   /** Whether its election timeouts are always the shortest. */
   campaignsFirst = false;
-  /** A leader that leaves these transactions out. */
+  /** Selects the transactions that this node censors as leader. */
   censors: (transaction: ToyTransaction) => boolean = () => false;
-  /** Whether its log was cut or restored, and others were not asked yet. */
+  /** Whether its log was truncated or restored, and recovery is not complete. */
   needsRecovery = false;
-  /** Whether its log lost what had been durable. */
+  /** Whether its log has lost durable records. */
   isForgetful = false;
   readonly #around: Surroundings;
-  /** Blocks that its ledger has, whatever its log does. */
+  /** Blocks that stay in the ledger even if the log is truncated. */
   #settled: readonly CertifiedBlock[] = [];
   #wasMute = false;
-  /** Tells what was scheduled before a restart. */
+  /** Counts restarts, so events from an earlier run can be ignored. */
   #life = 0;
   #ledgerWork: (() => void)[] = [];
   #isLedgerBusy = false;
@@ -114,14 +114,14 @@ export class SimulatedNode {
     this.check();
   }
 
-  /** Power loss: what was not synced is lost, but for a first part. How many records were lost. */
+  /** Simulates a power failure. Returns the number of unsynced records lost. */
   crash(kept: (count: number) => number): number {
     this.isUp = false;
     this.#life++;
     return this.disk.crash(kept);
   }
 
-  /** While it is down its log is cut, or an old copy put in its place; its ledger is on another disk. */
+  /** Truncates the log of a stopped node. Its ledger is not affected. */
   forget(records: number): void {
     this.isForgetful = true;
     this.needsRecovery = true;
@@ -141,7 +141,7 @@ export class SimulatedNode {
 
   tick(): void {
     if (!this.isUp || this.pausedUntil > this.#around.now()) return;
-    // After a stall what arrived comes before the tick, and the stall counts as one.
+    // After a stall, queued messages come first, followed by a single tick.
     const inbox = this.#inbox;
     this.#inbox = [];
     for (const deliver of inbox) deliver();
@@ -247,7 +247,7 @@ export class SimulatedNode {
     };
   }
 
-  /** The ledger does one thing after another, and takes its time. */
+  /** Runs ledger operations in order, with a delay. */
   #work(work: () => void): void {
     if (this.#isBooting) {
       work();
@@ -274,7 +274,7 @@ export class SimulatedNode {
   #onEvidence(evidence: Evidence, epoch: number): void {
     if (!this.isHonest) return;
     this.#around.coverage.proofs++;
-    // The proof is shown to somebody who knows nothing but the members.
+    // The proof must be verifiable with the member list alone.
     const { committee } = this.runtime;
     const holds = committee.epoch !== epoch || isProof(committee, this.#around.keys.verify, evidence);
     this.#around.invariants.onEvidence(epoch, evidence, holds);

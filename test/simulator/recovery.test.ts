@@ -1,4 +1,4 @@
-/** How long nothing is final when the leader of the group that proposes is gone, in virtual time: the same on every machine. */
+/** Measures the pause after the primary's leader crashes. Time is virtual, so the result is the same on every machine. */
 import { expect, test } from 'vitest';
 import { tickMs } from '../../core/consensus/limits.ts';
 import { quickKeys } from './keys.ts';
@@ -12,7 +12,7 @@ test.each([
   ['half a second', 20],
   ['two seconds', 80],
   ['five seconds', 200],
-])('a leader that is gone is missed for less than two seconds, with %s between', { timeout: 600_000 }, (_, ticksBetween) => {
+])('finalizes a block within two seconds of a leader crash, with %s between crashes', { timeout: 600_000 }, (_, ticksBetween) => {
   const slow: string[] = [];
   for (let seed = 1; seed <= 20; seed++) {
     const world = network(seed);
@@ -28,7 +28,7 @@ test.each([
   expect(slow).toEqual([]);
 });
 
-/** Twelve honest members on a network that is as quick as the simulator can be. */
+/** Twelve honest members with minimal network delay. */
 function network(seed: number): World {
   const nobody = { byzantine: [], twins: [], idleLeaders: [], selfishLeaders: [] };
   const world = new World({ seed, groups: 4, members: 3, ...nobody, spares: 0, keys: quickKeys });

@@ -1,4 +1,4 @@
-/** One seed from set-up to verdict: the size of the network, who is Byzantine and everything that happens follow from the seed. */
+/** Runs one seed. The seed determines the network's size, its Byzantine members and every event. */
 import type { Hex } from '../../core/base/bytes.ts';
 import { type Coverage, noCoverage } from './coverage.ts';
 import { Violation } from './invariants.ts';
@@ -14,7 +14,7 @@ interface Outcome {
   readonly traceHash: string;
 }
 
-/** What a seed stands for. */
+/** The configuration derived from a seed. */
 interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   /** Ticks with faults; afterwards the network heals. */
   readonly faultTicks: number;
@@ -22,22 +22,21 @@ interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   readonly deadGroups: readonly number[];
   /** Whether a membership transaction is submitted. */
   readonly changesMembers: boolean;
-  /** Whether the log of an honest member loses what had been durable. */
+  /** Whether an honest member loses durable records. */
   readonly forgets: boolean;
 }
 
-/** Within this virtual time after healing everything must be final: two minutes, four of the longest view timers. */
+/** All transactions must be final within two virtual minutes after healing. That is four maximum view timeouts. */
 const healedTicksMax = 4_800;
 /** An idle chain must stay quiet for this long: three seconds, three of the longest election timeouts. */
 const idleTicks = 120;
-/** A view change that is under way may come to its end first. */
+/** Allows a running view change to finish first. */
 const idleWindowsMax = 20;
-/** Within this time most of those that stand for election first are elected: three seconds. */
+/** Most members that campaign first are elected within these three seconds. */
 const electedTicks = 120;
 /** Under load a leader that does nothing must be deposed within this time: thirty seconds. */
 const deposedTicksMax = 1_200;
 
-/** The set-up that a seed stands for. */
 export function setUpOf(seed: number): SeedOptions {
   const random = new Seeded(seed * 7_919);
   const [groups = 4, members = 3] = random.pick([
@@ -61,7 +60,7 @@ export function setUpOf(seed: number): SeedOptions {
   const shuffled = random.shuffled(Array.from({ length: groups }, (_, group) => group));
   const membersOf = (group: number) => random.shuffled(Array.from({ length: members }, (_, member) => group * members + member));
   const byzantine = shuffled.slice(0, unsafe).flatMap((group) => membersOf(group).slice(0, 1 + random.below(members)));
-  // In groups of four, one Byzantine member each leaves the group safe, and then all others are needed.
+  // A group of four stays safe with one Byzantine member, but then needs all three honest members.
   const areOthersNeeded = members === 4 && random.chance(0.5);
   if (areOthersNeeded) for (const group of shuffled.slice(unsafe)) byzantine.push(...membersOf(group).slice(0, 1));
   const areSelfish = new Seeded(seed * 15_485_863).chance(members === 4 ? 0.5 : 0.1);
@@ -76,14 +75,14 @@ export function setUpOf(seed: number): SeedOptions {
     spares: members >= 3 && groups >= 4 ? 1 : 0,
     keys: random.chance(0.02) ? ed25519Keys : quickKeys,
     faultTicks: 200 + random.below(300),
-    // A group that is gone counts as one that may be unsafe.
+    // A permanently failed group counts towards F.
     deadGroups: unsafe < unsafeMax && random.chance(0.5) ? shuffled.slice(unsafe, unsafeMax) : [],
     changesMembers: random.chance(0.3),
     forgets: members >= 3 && !areOthersNeeded && new Seeded(seed * 104_729).chance(0.3),
   };
 }
 
-/** Runs a seed. What is no violation is a bug of the simulator, and thrown. */
+/** Runs a seed. Any error other than a violation is a simulator bug and is rethrown. */
 export function runSeed(seed: number, onTrace?: (line: string) => void, changes: Partial<SeedOptions> = {}): Outcome {
   const options = { ...setUpOf(seed), ...changes };
   const run = new Run(options, onTrace);
@@ -110,7 +109,7 @@ class Run {
     return { coverage: this.#world?.coverage ?? noCoverage(), traceHash: this.#world?.traceHash ?? '' };
   }
 
-  /** From faults to healing; throws a {@link Violation} at the first invariant that does not hold. */
+  /** Injects faults and then heals the network. Throws a {@link Violation} if an invariant fails. */
   go(): void {
     const { faultTicks, byzantine, members, deadGroups, selfishLeaders, keys } = this.#options;
     const world = new World({ ...this.#options, ...(this.#onTrace === undefined ? {} : { onTrace: this.#onTrace }) });
@@ -140,11 +139,11 @@ class Run {
       if (byzantine.length > 0 && random.chance(0.35)) world.adversary.act();
       world.turn();
     }
-    // A group of one whose member must ask what it signed is one that is gone, until the others have answered: all of them are needed.
+    // A one-member group in recovery counts as failed, and needs replies from all other groups.
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
-    // Those who stand first are elected once more.
+    // Lets the members that campaign first win another election.
     if (selfishLeaders.length > 0)
       for (const node of world.honest.filter(({ isUp }) => isUp)) {
         world.crash(node);
@@ -167,7 +166,7 @@ class Run {
     throw new Violation(`not live ${healedTicksMax} ticks after healing:\n${world.describe()}`);
   }
 
-  /** Nothing is owed to anyone: before long no view is left any more, and no leader either. */
+  /** Checks that view changes and elections stop when no work is pending. */
   #idle(world: World): void {
     const { coverage } = world;
     for (let window = 0; window < idleWindowsMax; window++) {
@@ -180,10 +179,10 @@ class Run {
     throw new Violation(`an idle chain is not quiet:\n${world.describe()}`);
   }
 
-  /** Under load, leaders that send nothing but heartbeats are replaced, where enough honest members are. */
+  /** Checks that idle leaders are replaced under load, in groups with enough honest members. */
   #depose(world: World): void {
     const { coverage } = world;
-    // One of each group, whatever it did before.
+    // Pick one member per group, regardless of its earlier behaviour.
     const idle = new Set<Hex>();
     const idleGroups = new Set<number>();
     const { committee } = world;
@@ -205,7 +204,7 @@ class Run {
           isUp && member !== undefined && committee.groupOf(member) === group && runtime.machine !== null && !runtime.isMute,
       ),
     ).filter((members, group) => idleGroups.has(group) && members.length >= committee.majority(group));
-    // Members that restart have forgotten whom they deposed, and idle leaders stand first.
+    // A restart clears the cooldowns, and idle leaders campaign first.
     for (const node of groups.flat()) {
       world.crash(node);
       world.restart(node);
@@ -222,7 +221,7 @@ class Run {
   }
 }
 
-/** Another network for a while. */
+/** Picks new network conditions. */
 function changeWeather(world: World): void {
   const { random, nodes, coverage } = world;
   world.loss = random.pick([0, 0, 0.02, 0.1, 0.3]);
@@ -239,7 +238,7 @@ function changeWeather(world: World): void {
       coverage.partitions++;
     }
   } else if (random.chance(0.2)) {
-    // Partial: some links are gone, in no order.
+    // A partial partition cuts random links.
     coverage.partitions++;
     for (const node of nodes)
       world.disconnect(
@@ -249,16 +248,16 @@ function changeWeather(world: World): void {
   }
 }
 
-/** The network sides with the adversary: blocks are prepared, or committed to, and few get to know. */
+/** Helps the adversary by hiding PREPARE or COMMIT certificates from most members. */
 function chooseWhatToHide(world: World): void {
   const { random } = world;
   world.hides = random.chance(0.5) ? { phase: random.pick(['prepare', 'commit', 'commit']), chance: random.pick([0.7, 0.9, 1]) } : null;
 }
 
-/** Something happens to one node. */
+/** Injects a fault into a node. */
 function disturb(world: World): void {
   const { random, coverage } = world;
-  // Half of the time where something is being written: that is when a crash loses it.
+  // Half of the time, pick a node with unsynced writes, which a crash can lose.
   const writing = world.nodes.filter(({ isUp, disk }) => isUp && disk.isDirty);
   const node = random.pick(writing.length > 0 && random.chance(0.5) ? writing : world.nodes);
   switch (random.below(8)) {
@@ -272,7 +271,7 @@ function disturb(world: World): void {
       node.jump(random.below(30));
       return;
     case 2:
-      // An fsync error is fatal: the node stops, and what it wrote may or may not be there.
+      // An fsync error stops the node. Its last writes may or may not be durable.
       if (node.disk.isDirty) coverage.diskErrors++;
       crashFor(world, node);
       return;
@@ -301,7 +300,7 @@ function crashFor(world: World, node: SimulatedNode): void {
   world.in(1 + world.random.below(120), () => world.restart(node));
 }
 
-/** An honest member's log is cut, or put back to an old copy, while no other of its group waits for answers. Whether there was one. */
+/** Truncates the log of an honest member whose group has no other member in recovery. Returns whether it found one. */
 function forget(world: World): boolean {
   const { random } = world;
   const members = world.honest.filter(
@@ -315,7 +314,7 @@ function forget(world: World): boolean {
   return true;
 }
 
-/** A node that is no member takes the place of one that is. */
+/** Replaces a member with a spare node. */
 function replaceMember(world: World): void {
   const spare = world.nodes.find(({ member }) => member === undefined);
   if (spare === undefined) return;

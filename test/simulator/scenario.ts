@@ -1,7 +1,6 @@
 /**
- * Scenarios: a story told to the simulator, with what happens. A scenario is a Markdown file; each line `> command` in an indented block is
- * carried out, and the lines below it are the transcript, which a test compares. Times are in milliseconds of virtual time.
- * What several nodes did is one line: when the first did it, when the last, and who.
+ * Plays a scenario from a Markdown file. Each indented `> command` line is run, and the lines below it are its transcript. An event on
+ * several nodes takes one line, with its first and last time in virtual milliseconds.
  */
 import { tickMs } from '../../core/consensus/limits.ts';
 import { Violation } from './invariants.ts';
@@ -11,7 +10,7 @@ import { World } from './world.ts';
 
 const untilTicksMax = 4_800;
 
-/** The scenario with its transcripts made anew. */
+/** Returns the scenario with regenerated transcripts. */
 export function playScenario(text: string): string {
   const player = new Player();
   const lines: string[] = [];

@@ -1,4 +1,4 @@
-/** The scenarios say what happens: each is played, and must be told as it is written. `SCENARIOS=write` writes what happened instead. */
+/** Plays each scenario and compares it with its transcript. `SCENARIOS=write` updates the transcripts instead. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ const folder = path.join(import.meta.dirname, 'scenarios');
 const files = readdirSync(folder).sort();
 
 describe('scenarios', () => {
-  test('there are some, each a Markdown file', () => {
+  test('finds at least eight, all in Markdown', () => {
     expect(files.length).toBeGreaterThanOrEqual(8);
     expect(files.filter((file) => !file.endsWith('.md'))).toEqual([]);
   });

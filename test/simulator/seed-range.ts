@@ -2,7 +2,7 @@
 import type { Coverage } from './coverage.ts';
 import { runSeed } from './run.ts';
 
-/** The violations in these seeds, each with the command that replays it; `onCoverage` hears what took place in each seed. */
+/** Returns the violations, each with its replay command. `onCoverage` receives each seed's counters. */
 export function violationsOf(seeds: readonly number[], onCoverage: (coverage: Coverage) => void): string[] {
   return seeds.flatMap((seed) => {
     const { violation, coverage } = runSeed(seed);

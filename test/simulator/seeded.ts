@@ -1,4 +1,4 @@
-/** Randomness of the simulator: all of a run follows from one number. */
+/** Seeded randomness, which makes every run reproducible. */
 
 /** A generator of numbers from a seed (mulberry32). */
 export class Seeded {
@@ -42,7 +42,7 @@ export class Seeded {
   }
 }
 
-/** 64 bits over bytes, in two halves: enough to tell things apart, and no cryptography. */
+/** A non-cryptographic 64-bit hash, kept in two halves. */
 export class Fingerprint {
   high = 0x811c9dc5;
   low = 0x01000193;

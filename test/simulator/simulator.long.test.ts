@@ -2,11 +2,14 @@
 import { expect, test } from 'vitest';
 import { violationsOf } from './seed-range.ts';
 
-/** In parts, so that a failure tells which. */
+/** Split into parts, so a failure names its range of seeds. */
 const parts = 8;
 const seedsPerPart = 250;
 
-test.each(Array.from({ length: parts }, (_, part) => 1 + part * seedsPerPart))(`${seedsPerPart} seeds from %i on hold`, (from) => {
-  const seeds = Array.from({ length: seedsPerPart }, (_, index) => from + index);
-  expect(violationsOf(seeds, () => undefined)).toEqual([]);
-});
+test.each(Array.from({ length: parts }, (_, part) => 1 + part * seedsPerPart))(
+  `keeps all invariants in ${seedsPerPart} seeds from %i`,
+  (from) => {
+    const seeds = Array.from({ length: seedsPerPart }, (_, index) => from + index);
+    expect(violationsOf(seeds, () => undefined)).toEqual([]);
+  },
+);

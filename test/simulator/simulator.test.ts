@@ -1,4 +1,4 @@
-/** Seeds, each a network with faults and liars, keep every invariant; and every kind of fault and step takes place in them. */
+/** Runs a sample of seeds, and checks their invariants, coverage and reproducibility. */
 import { describe, expect, test } from 'vitest';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';
 import { ed25519Keys } from './keys.ts';
@@ -9,7 +9,7 @@ describe('seeds', () => {
   // In seed 251 primaries leave a transaction out of many blocks. That is rare.
   const seeds = [...Array.from({ length: 200 }, (_, index) => 1 + index), 251];
 
-  test('all hold, and no fault and no step of the protocol is missing', { timeout: 600_000 }, () => {
+  test('keep all invariants and cover every fault and protocol step', { timeout: 600_000 }, () => {
     const total = noCoverage();
     expect(violationsOf(seeds, (coverage) => addCoverage(total, coverage))).toEqual([]);
     expect(coverageNames.filter((name) => total[name] === 0)).toEqual([]);
@@ -26,7 +26,7 @@ describe('replay', () => {
     expect(runSeed(12).traceHash).not.toBe(first.traceHash);
   });
 
-  test.each([3, 7])('with real signatures seed %i goes exactly as with the quick ones', (seed) => {
+  test.each([3, 7])('seed %i has the same trace with real and simulated signatures', (seed) => {
     const real = runSeed(seed, undefined, { keys: ed25519Keys });
     expect(real.violation).toBeNull();
     expect(real.coverage.ed25519Seeds).toBe(1);

@@ -1,7 +1,4 @@
-/**
- * A ledger without an EVM: accounts that count up, so that each transaction is applied once and in its order, and transactions that change
- * the members. What is valid depends on the state, roots can be wrong, and clocks are looked at, as in the real one.
- */
+/** A ledger without an EVM. It has account nonces and membership changes, and checks state roots and timestamps like the real ledger. */
 import { fromHex, type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { firstFitting } from '../../core/consensus/fitting.ts';
 import { blocksLeftOutMax, catchUpBlocksMax, catchUpBytesMax } from '../../core/consensus/limits.ts';
@@ -29,7 +26,7 @@ interface ToyContent {
 
 export const genesisHash = hashOf('genesis');
 const blockTransactionsMax = 20;
-/** How far ahead of the own clock a fresh block's may be, in ticks. */
+/** How far a fresh block's timestamp may be ahead of the local clock, in ticks. */
 const clockToleranceTicks = 120;
 
 const contents = new WeakMap<ProposedBlock, ToyContent | null>();
@@ -55,7 +52,7 @@ function makeBlock(content: ToyContent): ProposedBlock {
   return block;
 }
 
-/** What a block's bytes say; null if the block says something else. */
+/** Decodes a block. Returns null if its fields do not match its bytes. */
 function contentOf(block: ProposedBlock): ToyContent | null {
   const known = contents.get(block);
   if (known !== undefined) return known;
@@ -71,7 +68,7 @@ function contentOf(block: ProposedBlock): ToyContent | null {
   return matches ? content : null;
 }
 
-/** Whether a block's fields are those of its bytes. */
+/** Whether a block's fields match its bytes. */
 export function isWellFormed(block: ProposedBlock): boolean {
   return contentOf(block) !== null;
 }
@@ -119,7 +116,7 @@ export class ToyLedger {
   readonly chain: (CertifiedBlock & { readonly epoch: number })[] = [];
   readonly #next: number[];
   readonly #pool = new Map<string, ToyTransaction>();
-  /** As they came, by their text. */
+  /** The original byte arrays, keyed by their text. */
   readonly #bytes = new Map<string, Uint8Array>();
   readonly #leftOut = new Map<string, number>();
   #members: Members;
@@ -148,7 +145,7 @@ export class ToyLedger {
     return `${this.#epoch} ${this.#next.join(' ')}`;
   }
 
-  /** Whether a transaction can have no effect any more. */
+  /** Whether a transaction is applied or obsolete. */
   isSettled(transaction: ToyTransaction): boolean {
     if ('account' in transaction) return (this.#next[transaction.account] ?? 0) > transaction.nonce;
     return this.#changed(transaction) === null;
@@ -181,7 +178,7 @@ export class ToyLedger {
     return false;
   }
 
-  /** The next block; null if there is nothing to put into one. `isLeftOut` is for members that censor. */
+  /** Builds the next block, or returns null if there are no transactions. `isLeftOut` simulates censorship. */
   build(
     { height, view, mayBeEmpty }: { readonly height: number; readonly view: number; readonly mayBeEmpty: boolean },
     clock: number,
@@ -219,7 +216,7 @@ export class ToyLedger {
     });
   }
 
-  /** Whether a block follows from the head: its transactions in order, its state root right, and its time if `clock` is given. */
+  /** Checks a block's parent, transaction order and state root. With `clock`, it also checks the timestamp. */
   isValid(block: ProposedBlock, clock: number | null): boolean {
     const content = contentOf(block);
     if (content === null || content.height !== this.height + 1 || content.parentHash !== this.headHash) return false;
@@ -262,7 +259,7 @@ export class ToyLedger {
     return true;
   }
 
-  /** Whether a transaction was left out of too many blocks that had room. Told once. */
+  /** Returns and clears the flag that too many blocks have left out a transaction. */
   takeLeftOut(): boolean {
     for (const [text, count] of this.#leftOut)
       if (count >= blocksLeftOutMax) {

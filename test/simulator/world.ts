@@ -1,6 +1,6 @@
 /**
- * A network of nodes under a virtual clock, with virtual links and disks, all from one seed. The nodes run the machine and the runtime
- * that validators run. Time passes in ticks; messages and disks take some; nothing else happens than what the seed, or a scenario, says.
+ * A simulated network with a virtual clock, links and disks. Its nodes run the real consensus runtime. Time advances in ticks, and only
+ * the seed or a scenario decides what happens.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { Committee } from '../../core/consensus/committee.ts';
@@ -24,17 +24,17 @@ export interface NetworkOptions {
   readonly members: number;
   /** Nodes that are Byzantine. */
   readonly byzantine: readonly number[];
-  /** Byzantine nodes of which there are two copies. */
+  /** Byzantine nodes that run twice with the same key. */
   readonly twins: readonly number[];
   /** Byzantine nodes that send heartbeats when they lead, and nothing else. */
   readonly idleLeaders: readonly number[];
-  /** Byzantine nodes that serve their own group and keep from the others what it votes. */
+  /** Byzantine nodes that serve their group but withhold its votes from other groups. */
   readonly selfishLeaders: readonly number[];
-  /** Nodes that are no members at first. */
+  /** Nodes that start as observers. */
   readonly spares: number;
   readonly keys: Keys;
   readonly onTrace?: (line: string) => void;
-  /** Told what a node did; of the whole network where the name is empty. */
+  /** Receives each event. `node` is empty for events of the whole network. */
   readonly onNote?: (node: string, what: string) => void;
 }
 
@@ -48,11 +48,11 @@ export class World {
   readonly invariants = new Invariants();
   readonly submitted: { readonly transaction: ToyTransaction; readonly bytes: Uint8Array }[] = [];
   now = 0;
-  /** The weather: chances of loss and of a second copy, and the longest delay. */
+  /** Network conditions: the chances of loss and duplication, and the maximum delay. */
   loss = 0;
   duplication = 0;
   delayTicks = 2;
-  /** The network may also choose: what it hides from everybody, and how often. */
+  /** The phase whose votes the network drops, and how often. */
   hides: { readonly phase: Phase; readonly chance: number } | null = null;
   /** One-way: messages from the first to the second node are lost. */
   readonly cut = new Set<number>();
@@ -122,7 +122,7 @@ export class World {
     return this.#trace.text;
   }
 
-  /** The members' names in the newest epoch. */
+  /** The committee of the latest epoch. */
   get committee(): Committee {
     return this.#committees[this.#committees.length - 1] as Committee;
   }
@@ -136,14 +136,14 @@ export class World {
     return membershipFault(this.committee.keys) === null;
   }
 
-  /** One tick: what is due happens, then every node's clock moves. */
+  /** Runs the due events, and then ticks every node. */
   turn(): void {
     this.now++;
     const due = this.#events.get(this.now);
     if (due !== undefined) {
       this.#isHappening = true;
       this.#events.delete(this.now);
-      // What an event schedules for this very tick comes in the same turn.
+      // An event may schedule more events for the same tick.
       for (let index = 0; index < due.length; index++) {
         due[index]?.();
         const more = this.#events.get(this.now);
@@ -158,7 +158,7 @@ export class World {
   }
 
   in(delay: number, event: () => void): void {
-    // Events of this very tick are over when the nodes' clocks move.
+    // Once the nodes tick, new events go to the next tick at the earliest.
     const at = this.now + (this.#isHappening ? delay : Math.max(1, delay));
     const due = this.#events.get(at);
     if (due === undefined) this.#events.set(at, [event]);
@@ -172,7 +172,7 @@ export class World {
     this.give({ account, nonce }, to);
   }
 
-  /** A client gives a transaction to a node, any that runs if none is named. */
+  /** Submits a transaction to the given node, or to a random running one. */
   give(transaction: ToyTransaction, to?: SimulatedNode): void {
     const bytes = encodeTransaction(transaction);
     this.submitted.push({ transaction, bytes });
@@ -203,11 +203,11 @@ export class World {
     this.note(node.label, 'CRASH');
   }
 
-  /** Whether all others of a node's group can say what it signed: a member that must ask counts as one that crashed, and no more than a minority may. */
+  /** Whether the rest of a node's group can answer its recovery. A recovering member counts as crashed, and only a minority may crash. */
   isAnswered(node: SimulatedNode): boolean {
     const { member } = node;
     if (member === undefined) return true;
-    // With liars in more groups than may be unsafe, all the others are needed.
+    // If more than F groups have Byzantine members, every honest member is needed.
     const { byzantine, members } = this.#options;
     if (new Set(byzantine.map((key) => Math.floor(key / members))).size > this.committee.unsafeGroupsMax) return false;
     const group = this.committee.members(this.committee.groupOf(member));
@@ -217,7 +217,7 @@ export class World {
     );
   }
 
-  /** A node crashes, and its log keeps only its first records, although all had been durable. */
+  /** Crashes a node and truncates its durable log. */
   forget(node: SimulatedNode, records: number): void {
     this.crash(node);
     node.forget(records);
@@ -237,7 +237,7 @@ export class World {
     for (const left of from) for (const right of to) if (left !== right) this.cut.add(this.#link(left, right));
   }
 
-  /** The network is timely, and everybody runs, but for those that are gone for good. */
+  /** Ends all network faults and restarts every node except those in `gone`. */
   heal(gone: readonly SimulatedNode[] = []): void {
     this.loss = 0;
     this.duplication = 0;
@@ -254,7 +254,7 @@ export class World {
     this.note('', 'HEALED');
   }
 
-  /** Whether every transaction is settled at every honest node that runs, and all stand at one height. */
+  /** Whether all running honest nodes have settled every transaction and have the same height. */
   isSettled(): boolean {
     const running = this.honest.filter(({ isUp }) => isUp);
     const height = this.invariants.finalHeight;
@@ -264,7 +264,7 @@ export class World {
     );
   }
 
-  /** Where everybody stands. */
+  /** Describes each node's position. */
   describe(): string {
     return this.nodes
       .map(({ label, isUp, isHonest, epoch, runtime, ledger }) => {
@@ -321,7 +321,7 @@ export class World {
     for (const receiver of this.#byName.get(to) ?? []) this.#carry(sender, receiver, envelope);
   }
 
-  /** One link: it may lose, delay, reorder and repeat. */
+  /** Sends over a link that may lose, delay, reorder or duplicate envelopes. */
   #carry(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): void {
     this.coverage.messages++;
     this.#trace.add(from.id * 64 + to.id).add(envelope.messages.length);
@@ -340,7 +340,7 @@ export class World {
     }
   }
 
-  /** What is left of an envelope when certificates of a phase, and what they are made of, are kept from other groups. */
+  /** Removes the hidden phase's certificates and group votes from an envelope. */
   #shown(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): Envelope {
     const { hides } = this;
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
@@ -352,7 +352,7 @@ export class World {
     return messages.length === envelope.messages.length ? envelope : { ...envelope, messages };
   }
 
-  /** Everything that is signed and leaves a node is counted, once. */
+  /** Reports each outgoing signature to the invariants once. */
   #observe(from: SimulatedNode, epoch: number, message: Message): void {
     if (message.kind === 'raft') {
       if (message.message.kind === 'append') for (const entry of message.message.entries) this.#observe(from, epoch, entry);
@@ -361,7 +361,7 @@ export class World {
     }
     if (this.#observed.has(message)) return;
     this.#observed.add(message);
-    // What is forged was signed by nobody.
+    // Forged signatures do not count.
     if (!from.isHonest && !this.#holds(epoch, message)) return;
     switch (message.kind) {
       case 'vote':
@@ -420,7 +420,7 @@ export class World {
     return this.#isAuthentic({ committee, epochStart: start, verify: keys.verify, isWellFormed }, 0, 0, message);
   }
 
-  /** Messages do not change: each is checked once for the whole network. Raft's depend on who sends and receives them. */
+  /** Caches verification for the whole network, because messages are immutable. Raft messages also depend on sender and receiver. */
   #isAuthentic(trust: Trust, from: number, to: number, message: Message): boolean {
     const { committee } = trust;
     const { epoch } = committee;
@@ -449,7 +449,7 @@ export class World {
     return true;
   }
 
-  /** The votes that elected a leader are in all that it sends. */
+  /** Caches the check of a leader's votes, which every append repeats. */
   #isElected(trust: Trust, from: number, to: number, votes: object, term: number, message: Message): boolean {
     const elected = `${trust.committee.epoch} ${from} ${term}`;
     if (this.#elected.get(votes) === elected) return true;
@@ -476,7 +476,7 @@ export class World {
   }
 }
 
-/** Whether a message says nothing of votes in a phase. */
+/** Whether a message contains no votes of a phase. */
 function isSilentOn(message: Message, phase: Phase): boolean {
   switch (message.kind) {
     case 'vote':

@@ -372,7 +372,7 @@ class SoakRun {
 
   /** All validators are honest, so none may log an accusation, an invalid block or a lost transaction. */
   #hear(process: string, line: string): void {
-    if (/misbehaviour|invalid-block|votes-lost|refused-message|was given up|request-failed/.test(line))
+    if (/misbehaviour|invalid-block|votes-lost|refused-message|was given up|copy-given-up|request-failed/.test(line))
       this.#violation(`${process} says: ${line}`);
   }
 

@@ -1,7 +1,6 @@
 /**
- * The Evm port on @ethereumjs/vm (rules of Cancun). Gas is metered and limited but has no price, so every
- * transaction runs with its fees set to zero. Only the state overlay, the signature recovery, Keccak and
- * the BN254 precompiles are not the stock ones; state roots are equal to those of the stock implementation.
+ * The Evm port on @ethereumjs/vm, with the Cancun rules. Gas is metered and limited, but all fees are set to zero. The state overlay,
+ * signature recovery, Keccak and the BN254 precompiles are replaced. State roots must equal those of the stock EVM.
  */
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { Common } from '@ethereumjs/common';
@@ -40,7 +39,7 @@ export async function createEthereumjsEvm(options: {
     shallowCopy: () => blockchain,
   };
   const evm = await createEVM({ common, stateManager: overlay, blockchain });
-  // createEVM puts the stock implementation over the option of this name.
+  // createEVM overwrites its bn254 option with the stock implementation.
   (evm as unknown as { _bn254: EVMBN254Interface })._bn254 = options.bn254;
   const vm = await createVM({ common, stateManager: overlay, evm });
   fixParameters(common);
@@ -57,7 +56,7 @@ export async function createEthereumjsEvm(options: {
       return { run: (transaction) => runIn(vm, overlay, blockOf(blockContext), transaction), seal: () => overlay.seal() };
     },
     async call(request, blockContext) {
-      // A call may take seconds and lets nothing in: between two of them the process reads, answers and hears signals.
+      // A call can block for seconds. Yield between calls, so the process can handle I/O and signals.
       await nextEvents();
       state.trim();
       overlay.reset();
@@ -77,7 +76,7 @@ export async function createEthereumjsEvm(options: {
   };
 }
 
-/** What runTx reads of a block. */
+/** The block fields that runTx reads. */
 type RunBlock = NonNullable<Parameters<typeof runTx>[1]['block']>;
 
 function blockOf(context: BlockContext): RunBlock {
@@ -110,7 +109,7 @@ async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction
     });
   } catch (error) {
     if (isAppError(error) || error instanceof AssertionError) throw error;
-    // A transaction that the EVM cannot run must not stop the chain: it is left out, and no validator accepts a block that has it.
+    // A transaction that the EVM cannot run must not stop the chain. It is left out, and a block that contains it is invalid.
     overlay.undoTransaction();
     return { kind: 'invalid', reason: `the EVM cannot run it: ${error instanceof Error ? error.message : String(error)}` };
   }
@@ -134,7 +133,7 @@ async function refusal(vm: VM, transaction: SignedTransaction): Promise<string |
   return null;
 }
 
-/** The transaction as the EVM runs it: without fees, from a sender who is known already. */
+/** Converts a transaction for the EVM, with zero fees and an already recovered sender. */
 function executable(transaction: Omit<CallRequest, 'from'> & { nonce?: number }, sender: Hex, common: Common): TypedTransaction {
   const fields = {
     nonce: transaction.nonce ?? 0,

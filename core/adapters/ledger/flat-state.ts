@@ -1,8 +1,7 @@
 /**
- * The state of the EVM: flat maps of accounts, slots and code in the ledger's store, with a Merkle-Patricia
- * trie beside them that is hashed once a block. `FlatState` is the committed state; `StateOverlay` holds
- * the changes of one block or call on top of it, with the checkpoints that the EVM asks for.
- * Invariant: an overlay changes nothing beneath it; `adopt` is called only when its writes are durable.
+ * The EVM state: flat maps of accounts, slots and code, plus a Merkle-Patricia trie that is hashed once per block. `FlatState` is the
+ * committed state, and `StateOverlay` holds the changes of one block or call. An overlay never modifies the committed state. Call
+ * `adopt` only after the change's writes are durable.
  */
 import type { AccountFields, StateManagerInterface } from '@ethereumjs/common';
 import { RLP } from '@ethereumjs/rlp';
@@ -16,10 +15,10 @@ import { type Keccak256, MerklePatriciaTrie, type NodeReader } from '../../ledge
 
 const noBytes = new Uint8Array(0);
 
-/** Storage slots of one account by their hexadecimal key, without leading zero bytes; empty is zero. */
+/** One account's storage by hexadecimal key. Values have no leading zero bytes, so zero is empty. */
 type Slots = Map<string, Uint8Array>;
 
-/** A change with what the caches need of it. */
+/** A state change, with the data needed to update the caches. */
 interface FlatChange extends StateChange {
   readonly accounts: ReadonlyMap<string, Account | null>;
   readonly slots: ReadonlyMap<string, Slots>;
@@ -48,7 +47,7 @@ export class FlatState {
     this.#accountTrie = this.#openAccountTrie(stateRoot);
   }
 
-  /** The account at a lower-case address; null if there is none. Not to be changed by the caller. */
+  /** Returns the account at a lower-case address, or null. The caller must not modify it. */
   account(address: string): Account | null {
     const cached = this.#accounts.get(address);
     if (cached !== undefined) return cached;
@@ -91,8 +90,8 @@ export class FlatState {
   }
 
   /**
-   * Makes a change, whose writes are durable, part of this state. Others with the same state may adopt the same change, earlier or later:
-   * it stays as it is, and what its tries did not read yet is read from this store, which alone is where this state is.
+   * Applies a change whose writes are durable. Other validators in the process may adopt the same change, so it is not modified. Its
+   * tries are forked to read from this store, because the other stores may be at another height.
    */
   adopt(change: StateChange): void {
     const { accounts, slots, codes, accountTrie, storageTries } = change as FlatChange;
@@ -110,7 +109,7 @@ export class FlatState {
     this.trim();
   }
 
-  /** Drops what was read if it is too much to keep: calls fill the caches too, and an idle chain adopts no block. */
+  /** Clears the caches if they are too large. Calls fill them too, even while the chain is idle. */
   trim(): void {
     if (this.#cachedCount <= cachedEntriesMax && this.#cachedCodeBytes <= cachedCodeBytesMax) return;
     this.#accounts.clear();
@@ -152,7 +151,7 @@ export class StateOverlay implements StateManagerInterface {
   #accounts = new Map<string, Account | null>();
   #slots = new Map<string, Slots>();
   #codes = new Map<string, Uint8Array>();
-  /** How to take back each change, in order. */
+  /** The undo log. */
   readonly #undo: (() => void)[] = [];
   readonly #checkpoints: number[] = [];
   readonly #originals = new Map<string, Uint8Array>();
@@ -172,7 +171,7 @@ export class StateOverlay implements StateManagerInterface {
     };
   }
 
-  /** Begins anew on the committed state. What was sealed keeps its changes. */
+  /** Discards the overlay's changes. Sealed changes are not affected. */
   reset(): void {
     this.#accounts = new Map();
     this.#slots = new Map();
@@ -188,7 +187,7 @@ export class StateOverlay implements StateManagerInterface {
     this.#undo.length = 0;
   }
 
-  /** Takes back all that was done since the transaction began, however deep it was when it failed. */
+  /** Undoes the current transaction, at any checkpoint depth. */
   undoTransaction(): void {
     while (this.#undo.length > 0) this.#undo.pop()?.();
     this.#checkpoints.length = 0;
@@ -219,7 +218,7 @@ export class StateOverlay implements StateManagerInterface {
     await this.putAccount(address, account);
   }
 
-  /** An account as a chain begins with it. */
+  /** Creates a genesis account. */
   begin(address: Address, balance: bigint, code: Uint8Array): void {
     const codeHash = code.length === 0 ? KECCAK256_NULL : this.#state.keccak256(code);
     this.#codes.set(toHex(codeHash), code);
@@ -367,8 +366,8 @@ export class StateOverlay implements StateManagerInterface {
   }
 
   /**
-   * Forgets the slots of an account that begins or ends. Only an account whose storage is empty in the
-   * committed state can do either (EIP-6780, EIP-7610), so the overlay holds all there is to forget.
+   * Clears the slots of a created or destroyed account. Such an account has no committed storage (EIP-6780, EIP-7610), so clearing the
+   * overlay is enough.
    */
   #forgetSlots(address: string): void {
     const committed = this.#state.account(address);

@@ -13,6 +13,6 @@ function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    return undefined; // the schema refuses it with its own words
+    return undefined; // the schema reports the error
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Those who ask from other machines. While a process works for one of them it does nothing else, and whoever reaches it may ask: so the requests of
- * one network are answered one after another, and take only a part of the time in the long run. Who wants more waits, and keeps nobody else waiting.
+ * Limits the processor time of guests, that is, JSON-RPC clients on other machines. Requests from one IP network run one at a time and
+ * share a time budget. A network that exceeds its budget waits, without delaying the others.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { TokenBucket } from '../../base/token-bucket.ts';
@@ -8,7 +8,7 @@ import type { RpcGuest } from '../../ledger/json-rpc.ts';
 
 /** Milliseconds of processor time that one network may use. */
 const rate = { burst: 2_000, perSecond: 200 };
-/** Requests of one network that wait, and networks whose use is remembered. */
+/** Queued requests per network, and the number of networks tracked. */
 const waitingMax = 128;
 const networksMax = 10_000;
 
@@ -18,7 +18,7 @@ class Guest implements RpcGuest {
   readonly #time = new TokenBucket(rate);
 
   async work<Result>(piece: () => Result): Promise<Awaited<Result>> {
-    // After work that took longer than it may, it owes time.
+    // Long work can overdraw the budget. Wait until it has refilled.
     const waitSeconds = this.#time.secondsUntil(0, performance.now());
     if (waitSeconds > 0) await delay(1_000 * waitSeconds);
     const begunMs = performance.now();
@@ -37,10 +37,10 @@ class Guest implements RpcGuest {
 }
 
 export class Guests {
-  /** By network, the one that asked last at the end. */
+  /** By network, least recently used first. */
   readonly #guests = new Map<string, Guest>();
 
-  /** Answers a network when it is its turn; false, and at once, if too many of its requests wait. */
+  /** Queues a request behind those of its network. Returns false at once if the queue is full. */
   async serve(network: string, answer: (guest: RpcGuest) => Promise<void>): Promise<boolean> {
     const guest = this.#guestAt(network);
     if (guest.waiting >= waitingMax) return false;

@@ -1,8 +1,7 @@
 /**
- * JSON-RPC over HTTP POST and WebSocket on one port. Mostly the server listens on loopback, where any web page of
- * this machine's browser could reach it: the Host header must name loopback (against DNS rebinding), or one of the names that clients are
- * told, and a request with an Origin, which only a browser sends, must come from loopback. With a certificate it serves other machines, too,
- * over HTTP, each only so much: whoever reaches it may ask, and hand in transactions.
+ * JSON-RPC over HTTP POST and WebSocket on one port. Web pages can reach a loopback server, so any Origin header must be loopback. The
+ * Host header must be loopback or a configured public name, which prevents DNS rebinding. With a certificate, the server also accepts
+ * rate-limited POST requests from other machines.
  */
 import { once } from 'node:events';
 import websocket from '@fastify/websocket';
@@ -26,15 +25,15 @@ export interface JsonRpcServer {
 }
 
 const loopbackNames = new Set(['127.0.0.1', 'localhost', '[::1]']);
-/** Connections, and requests, of one network that is not this machine: several people behind one address, each with an app. */
+/** Connection and request limits per remote network. They allow for several users behind one address. */
 const connectionsPerNetwork = 128;
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
-/** Bytes of one request from another machine: a transaction in hexadecimal, and more. */
+/** Maximum size of a remote request. It fits the largest transaction in hexadecimal. */
 const guestRequestBytesMax = 524_288;
-/** Characters of an answer that is not waited for until its client has read it. */
+/** After a longer response, the guest's next request waits until the client has read it. */
 const answerAheadMax = 65_536;
 
-/** Of all servers of this process, since they share its time. */
+/** Shared by all servers in the process, because they share its processor time. */
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
@@ -45,13 +44,13 @@ interface ServerOptions {
   readonly refusal?: string | undefined;
 }
 
-/** Listens; port 0 takes any that is free. Errors: LEDGER_PORT_TAKEN, LEDGER_HOST_REFUSED, SERVICE_CERTIFICATE_UNUSABLE. */
+/** Starts the server. Port 0 picks a free port. Errors: LEDGER_PORT_TAKEN, LEDGER_HOST_REFUSED, SERVICE_CERTIFICATE_UNUSABLE. */
 export async function startJsonRpcServer({ listen, handler, refusal }: ServerOptions): Promise<JsonRpcServer> {
   const { host, port, tls, publicHosts = [] } = listen;
   if (!loopbackNames.has(host) && tls === undefined) {
     throw new AppError('LEDGER_HOST_REFUSED', {
       what: say`The JSON-RPC server cannot listen on ${host} without a certificate.`,
-      consequence: 'Clients on other machines could not tell who answers them; nothing was started.',
+      consequence: 'Clients on other machines could not verify the server. Nothing was started.',
       remedy: 'Give it a certificate and its key, or let it listen on 127.0.0.1 behind a reverse proxy that speaks HTTPS.',
     });
   }
@@ -93,11 +92,11 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
   });
   server.post('/', async (request, reply) => {
     const answerFor = async (guest: RpcGuest | null): Promise<void> => {
-      if (request.raw.socket.destroyed) return; // it did not wait for its turn
+      if (request.raw.socket.destroyed) return; // the client disconnected while queued
       const answer = await answerRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (answer === null) reply.code(204).send();
       else reply.type('application/json').send(answer);
-      // Those who read slowly, or not at all, have one long answer in memory.
+      // A slow reader can keep only one long response in memory.
       if (guest !== null && (answer?.length ?? 0) > answerAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
     if (tls === undefined) await answerFor(null);
@@ -157,7 +156,7 @@ function serveSocket(socket: WebSocket, handler: RpcHandler): void {
     else socket.send(message);
   };
   const session: RpcSession = { notify: send, onClose: (listener) => listeners.push(listener) };
-  // A message that is too large or malformed makes the library close the connection; there is nothing to add.
+  // The library closes the connection after an oversized or malformed message, so no reply is needed.
   socket.on('error', () => socket.terminate());
   socket.on('close', () => {
     for (const listener of listeners) listener();

@@ -1,6 +1,6 @@
 /**
- * The folder of a ledger, and the one beside it in which a copy of the others' ledger is made. A whole copy gets a name of its own in one
- * rename; from then on the next start puts it in the place of the ledger, however often it is interrupted. Before, a start removes it.
+ * Manages the ledger's folder and the snapshot copy beside it. One atomic rename marks a copy as complete. The next start installs a
+ * complete copy and deletes an incomplete one, so a crash at any point is safe.
  */
 
 import { existsSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { flushFolder, renameDurably, writing } from '../system/atomic-file.ts';
 import { inBatches } from './checked-store.ts';
 import { openLevelLedgerStore } from './level-ledger-store.ts';
 
-/** Bytes that a copy leaves free on the disk: the ledger and the vote log go on being written, and a validator that cannot write them ends. */
+/** Disk space that a copy must leave free. The validator stops if it cannot write its ledger or vote log. */
 const freeBytesMin = 536_870_912;
 
 const unfinished = (folder: string): string => `${folder}-copy`;
@@ -31,8 +31,8 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
 }
 
 /**
- * Starts on the ledger, or on an empty one if that is damaged. The damaged folder is kept under another name. While it is there, more damage
- * is an error: a failing disk needs a person.
+ * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. Further damage is an error while the
+ * renamed folder exists, because the operator must check the disk.
  */
 export async function replacingDamaged<Started>(
   folder: string,
@@ -50,7 +50,7 @@ export async function replacingDamaged<Started>(
   }
 }
 
-/** Writes all of a ledger to a new folder. Errors: those of its writes. */
+/** Copies a ledger to a new folder. Throws the errors of the store. */
 export async function copyLedger(ledger: StoreView, folder: string): Promise<void> {
   const copy = await openLevelLedgerStore(folder);
   try {
@@ -78,7 +78,7 @@ export class CopyFolder {
     this.#freeBytesMin = options.freeBytesMin ?? freeBytesMin;
   }
 
-  /** Begins a copy with the blocks of the present ledger; null if it is not wanted any more. Errors, also of its writes: DISK_FULL. */
+  /** Starts a copy from the current ledger's blocks. Returns null if cancelled. This call and later writes can throw DISK_FULL. */
   async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
     await this.discard();
     const opened = await openLevelLedgerStore(unfinished(this.#folder));
@@ -104,11 +104,11 @@ export class CopyFolder {
     await rm(unfinished(this.#folder), { recursive: true, force: true });
   }
 
-  /** Has the whole copy, with what waits in the present ledger, take the place of that when it is opened next. */
+  /** Adds the pending transactions and marks the copy as complete. It replaces the ledger at the next start. */
   async finish(present: LedgerStore): Promise<void> {
     if (this.#begun === null || this.#begun.copy === null) return;
     const { store, copy } = this.#begun;
-    // What is whole takes the place of the other ledger, and needs hardly more room.
+    // The last write is small, and the old ledger is deleted next.
     this.#freeBytesMin = 0;
     const waiting = await present.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
     await copy.finish(waiting.map(([key, value]) => ({ key, value })));
@@ -126,7 +126,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
     'DISK_FULL',
     {
       what: say`A copy of the others' ledger would leave less than ${bytes} bytes free on the disk of ${folder}.`,
-      consequence: 'The copy was given up. The ledger that is there goes on block by block.',
+      consequence: 'The copy was cancelled. The existing ledger catches up block by block.',
       remedy: 'If that takes too long, free space and start the validator again.',
     },
     { data: { path: folder, bytes } },

@@ -1,4 +1,4 @@
-/** The ledger's store on LevelDB. Every write is one batch that is synced before it resolves, so that it is there whole after a crash or not at all. */
+/** The ledger's store on LevelDB. Each write is one atomic batch, synced to disk before it resolves. */
 
 import { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
@@ -22,7 +22,7 @@ export async function openLevelLedgerStore(folder: string): Promise<LedgerStore>
   });
 }
 
-/** The values as LevelDB holds them. */
+/** Opens the raw store, without checksums. */
 export async function openLevel(folder: string): Promise<LedgerStore> {
   const database = new ClassicLevel<Uint8Array, Uint8Array>(folder, {
     keyEncoding: 'view',
@@ -63,7 +63,7 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
     write: async (writes) => {
       try {
         await database.batch(writes.map(operation), { sync: true });
-        // LevelDB's sync leaves the batch in the cache of the drive there.
+        // On macOS, LevelDB's sync does not flush the drive's cache.
         if (process.platform === 'darwin') await flushFolder(folder);
       } catch (error) {
         throw new AppError(
@@ -89,7 +89,7 @@ function operation({ key, value }: StoreWrite): { type: 'put'; key: Uint8Array; 
   return value === null ? { type: 'del', key } : { type: 'put', key, value };
 }
 
-/** LevelDB looks at most of its files when something in them is asked for, so damage shows then. */
+/** LevelDB reads most files lazily, so any read can reveal damage. */
 function readingError(folder: string, error: unknown): unknown {
   return causeOf(error).code === 'LEVEL_CORRUPTION' ? damaged(folder) : error;
 }

@@ -1,7 +1,6 @@
 /**
- * The BN254 precompiles of the EVM (EIP-196, EIP-197) on mcl-wasm, ten times faster than the stock
- * implementation and equal to it on every input. mcl keeps its curve in a module-wide variable, so this
- * file loads a copy of mcl-wasm of its own: whoever uses another curve in this process is not disturbed.
+ * The BN254 precompiles (EIP-196, EIP-197) on mcl-wasm. They match the stock implementation and are ten times faster. mcl stores its
+ * curve globally, so this file loads a private copy of the module. Other code can then use another curve.
  */
 import { createRequire } from 'node:module';
 import { dirname, sep } from 'node:path';
@@ -20,7 +19,7 @@ const pairBytes = g1Bytes + g2Bytes;
 
 let loaded: Promise<EVMBN254Interface> | undefined;
 
-/** Loads the precompiles, which keep nothing between calls: all ledgers of a process share one copy. */
+/** Loads the precompiles. They are stateless, so all ledgers in a process share them. */
 export function loadMclBn254(): Promise<EVMBN254Interface> {
   loaded ??= load();
   return loaded;
@@ -29,7 +28,7 @@ export function loadMclBn254(): Promise<EVMBN254Interface> {
 async function load(): Promise<EVMBN254Interface> {
   const mcl = requireOwnCopy();
   await mcl.init(mcl.BN_SNARK1);
-  // isValid then covers the order of the group, without which the pairing of a point is meaningless.
+  // Makes isValid check the subgroup too. The pairing is undefined for points outside it.
   mcl.verifyOrderG2(true);
   return new MclBn254(mcl);
 }
@@ -84,7 +83,7 @@ class MclBn254 implements EVMBN254Interface {
     return result;
   }
 
-  /** A coordinate below the field's modulus; anything else throws. */
+  /** Parses a coordinate. Throws unless it is below the field's modulus. */
   #fp(bytes: Uint8Array): Fp {
     const element = new this.#mcl.Fp();
     element.deserialize(bytes.slice().reverse());

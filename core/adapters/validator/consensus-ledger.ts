@@ -1,6 +1,6 @@
 /**
- * The ledger as the consensus asks for it: one thing after another, in the order asked. What was executed for a vote is kept until its
- * height is final, so that a final block is not executed twice.
+ * Adapts the ledger to the consensus. Operations run one at a time, in order. Execution results are cached until their height is final,
+ * so a block is executed only once.
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -26,11 +26,11 @@ interface ConsensusLedgerOptions {
   readonly ledger: OrderedLedger;
   readonly blocks: ProposedBlocks;
   readonly keccak256: Keccak256;
-  /** Told of a block of somebody else that is not valid here, and why. */
+  /** Called when a proposed block is invalid. */
   readonly onInvalid: (block: ProposedBlock, reason: string) => void;
-  /** Told after each block that the ledger took. */
+  /** Called after each committed block. */
   readonly onCommitted: () => void;
-  /** Told once of the error after which nothing is done any more: a failed disk, or a final block that cannot be executed. */
+  /** Called once on a fatal error, such as a failed disk or a final block that cannot be executed. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -42,7 +42,7 @@ interface Execution {
 
 export class OrderedConsensusLedger implements ConsensusLedger {
   readonly #options: ConsensusLedgerOptions;
-  /** Of the height that is voted on. */
+  /** Results for the current height, by block hash. */
   readonly #executions = new Map<Hex, Execution>();
   #work: Promise<void> = Promise.resolve();
   #isOver = false;
@@ -91,7 +91,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
       const { ledger, keccak256 } = this.#options;
       const epoch = ledger.certifiedAt(fromHeight)?.block.header.epoch ?? 0;
       const found: CertifiedBlock[] = [];
-      // Whoever asks costs time, and large blocks much: none is read that is not sent, but for the last.
+      // Reading large blocks is expensive, so read at most one more than the reply can hold.
       let bytes = 0;
       for (let height = fromHeight; found.length < catchUpBlocksMax && bytes <= catchUpBytesMax; height++) {
         const final = ledger.certifiedAt(height);
@@ -109,7 +109,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     });
   }
 
-  /** Has the ledger give up transactions that it took and cannot execute: it finds them when it builds a block. */
+  /** Drops transactions that cannot be executed. The ledger finds them by building a trial block. */
   sift(): void {
     this.#next(async () => {
       const { ledger } = this.#options;
@@ -117,12 +117,12 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     });
   }
 
-  /** Resolves when everything that was asked so far is done. */
+  /** Resolves when all queued operations are done. */
   settled(): Promise<void> {
     return this.#work;
   }
 
-  /** Ends after what is under way; what waits is left out. */
+  /** Waits for the running operation and skips the queued ones. */
   async stop(): Promise<void> {
     this.#isOver = true;
     await this.#work;
@@ -150,11 +150,11 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     return proposed;
   }
 
-  /** Executes a block, unless another validator of this process did. That it is not valid, each finds by itself. */
+  /** Executes a block, or reuses the result of another validator in this process. Only valid results are shared. */
   async #verify(proposed: ProposedBlock, checkClock: boolean): Promise<BlockVerdict> {
     const { ledger, blocks } = this.#options;
     const block = blocks.read(proposed);
-    assert(block !== null, 'a block is looked at before it is executed, or final');
+    assert(block !== null, 'a block is decoded before it is executed or committed');
     const known = blocks.executionOf(proposed, block);
     const verdict = await ledger.verify(block, { checkClock, known });
     if (verdict.ok && known === undefined) blocks.keepExecution(proposed, verdict.executed);
@@ -188,8 +188,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 }
 
 /**
- * What a vote log lacks when its ledger was copied from others: the present epoch and the last final block, as if the blocks up to there had
- * been followed one by one. Nothing where the ledger is not ahead of the log.
+ * Returns the records that bring a vote log up to a copied ledger: the current epoch and the last final block. The list is empty unless
+ * the ledger is ahead of the log.
  */
 export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableRecord[]): DurableRecord[] {
   const { height } = ledger.head().header;
@@ -203,7 +203,7 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
   };
   const { number, startHeight, validators } = ledger.epoch;
   const records: DurableRecord[] = [];
-  // Within one epoch what was signed before still counts, and nothing may stand between.
+  // Add an epoch record only for a new epoch, because it discards all earlier votes.
   if (number > (log.findLast((record) => record.kind === 'epoch')?.epoch ?? 0)) {
     const start = { height: startHeight, blockHash: votesAt(startHeight).blockHash };
     records.push({ kind: 'epoch', epoch: number, start, members: membersOf(validators) });
@@ -211,7 +211,7 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
   return height > startHeight ? [...records, { kind: 'final', certificate: votesAt(height) }] : records;
 }
 
-/** The highest final block that a vote log names without holding it. A ledger below this height cannot be filled from the log. */
+/** The highest final block whose body is missing from the vote log. The log cannot refill a ledger that is below this height. */
 export function heightBeforeLog(log: readonly DurableRecord[]): number {
   const bodies = new Set(log.flatMap((record) => (record.kind === 'body' ? record.block.hash : [])));
   const finals = log.flatMap((record) => (record.kind === 'final' ? record.certificate : record.kind === 'epoch' ? record.start : []));
@@ -222,10 +222,10 @@ function diverged({ height, hash }: ProposedBlock, reason: string): AppError {
   return new AppError(
     'LEDGER_DIVERGED',
     {
-      what: say`Block ${height} is final by the votes of the others, but here its execution is not valid: ${reason}.`,
-      consequence: 'This validator stopped at the block before. Its votes and its ledger are unchanged; nothing wrong was confirmed by it.',
+      what: say`The other validators made block ${height} final, but it is not valid on this one: ${reason}.`,
+      consequence: 'This validator stopped at the previous block. Its votes and its ledger are unchanged, and it confirmed nothing wrong.',
       remedy:
-        'Check that it runs the same version of Vouchsafe as the others. If it does, report the fault with its log, and set its ledger up anew.',
+        'Check that it runs the same version of Vouchsafe as the others. If it does, report the fault with its log, and rebuild its ledger.',
     },
     { data: { height, hash, reason } },
   );

@@ -1,30 +1,29 @@
-/** Frames on a stream: each is its length in 4 bytes, then so many bytes. Layout: docs/formats.md, "Messages of validators and their vote log". */
+/** Frames on a stream, each with a 4-byte length prefix (docs/formats.md, "Messages of validators and their vote log"). */
 import { assert } from '../../base/assert.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../../base/codec.ts';
 
 const lengthBytes = 4;
-/** What a frame costs in memory beside its bytes. */
+/** Memory overhead per queued frame. */
 const frameOverheadBytes = 128;
-/** Room for the beginning of a frame. */
+/** Initial buffer size for an incomplete frame. */
 const firstBufferBytes = 65_536;
 
-/** A frame of some bytes. */
 export function frameOf(payload: Uint8Array): Uint8Array {
   return concatBytes(new Encoder().uint(payload.length, lengthBytes).finish(), payload);
 }
 
-/** Puts frames together from what arrives. It holds no more than one frame that is not whole, however small the pieces it comes in. */
+/** Reassembles frames from chunks. It buffers at most one incomplete frame. */
 export class FrameReader {
   #buffer = new Uint8Array(lengthBytes);
   #filled = 0;
-  /** Bytes after which something can be done: a length, or a frame. */
+  /** Bytes needed to complete the length prefix or the frame. */
   #wanted = lengthBytes;
   #isLength = true;
 
   /**
-   * Takes a chunk and hands on every frame that is whole now, for as long as `onFrame` answers true. `bytesMax` is asked before each frame.
-   * Errors: DecodeError for a frame that is too long, before its bytes are taken.
+   * Passes each complete frame to `onFrame`, until that returns false. `bytesMax` is called before each frame. Errors: DecodeError for
+   * an oversized frame, before it is buffered.
    */
   push(chunk: Uint8Array, bytesMax: () => number, onFrame: (frame: Uint8Array) => boolean): void {
     for (let offset = 0; ; ) {
@@ -35,7 +34,7 @@ export class FrameReader {
       const whole = this.#buffer.subarray(0, this.#wanted);
       if (this.#isLength) {
         const length = new Decoder(whole).count(lengthBytes);
-        if (length > bytesMax()) throw new DecodeError(`frame of ${length} bytes, of at most ${bytesMax()}`);
+        if (length > bytesMax()) throw new DecodeError(`frame of ${length} bytes exceeds the limit of ${bytesMax()}`);
         this.#begin(length, false);
       } else {
         this.#begin(lengthBytes, true);
@@ -48,7 +47,7 @@ export class FrameReader {
     this.#wanted = wanted;
     this.#isLength = isLength;
     this.#filled = 0;
-    // The length is the peer's word: room is made as bytes come.
+    // The declared length is untrusted, so the buffer grows only as bytes arrive.
     this.#buffer = new Uint8Array(Math.min(wanted, firstBufferBytes));
   }
 
@@ -64,11 +63,11 @@ export class FrameReader {
   }
 }
 
-/** Frames that wait to be sent, of a bounded size together: the oldest are dropped for the newest. */
+/** A send queue with a size limit. When full, it drops the oldest frames. */
 export class FrameQueue {
   readonly #bytesMax: number;
   #frames: Uint8Array[] = [];
-  /** Frames before this one are gone. */
+  /** Index of the oldest queued frame. */
   #first = 0;
   #bytes = 0;
 
@@ -84,7 +83,7 @@ export class FrameQueue {
     return this.#first === this.#frames.length;
   }
 
-  /** Adds a frame; how many older ones were dropped for it. */
+  /** Adds a frame. Returns the number of dropped frames. */
   push(frame: Uint8Array): number {
     assert(costOf(frame) <= this.#bytesMax, 'a queue holds the largest frame');
     this.#frames.push(frame);
@@ -94,7 +93,7 @@ export class FrameQueue {
     return dropped;
   }
 
-  /** Drops everything; how many frames that were. */
+  /** Empties the queue. Returns the number of dropped frames. */
   clear(): number {
     const count = this.#frames.length - this.#first;
     this.#frames = [];

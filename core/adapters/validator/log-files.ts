@@ -1,29 +1,29 @@
-/** The system calls under the vote log, one each: so that a test can let the power fail between any two of them. */
+/** The system calls of the vote log, one per method. Tests can simulate a power failure between any two. */
 
 import { constants } from 'node:fs';
 import { open, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { flushFolder, renameDurably } from '../system/atomic-file.ts';
 
-/** An open file that only grows, or is cut. */
+/** An open file that supports only appending and truncating. */
 export interface LogFile {
   /** Writes all of `bytes` at the end. */
   append(bytes: Uint8Array): Promise<void>;
   truncate(length: number): Promise<void>;
-  /** Resolves once everything that was written is on the disk for good. */
+  /** Resolves when all written bytes are durable. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
 /** The files of a folder. Names become durable with {@link LogFiles.sync}. */
 export interface LogFiles {
-  /** What the user knows the folder by. */
+  /** The path, for error messages. */
   readonly folder: string;
-  /** All of a file; null if there is none. */
+  /** Reads a whole file. Returns null if it does not exist. */
   read(name: string): Promise<Uint8Array | null>;
   /** Opens a file that exists, to append to it. */
   open(name: string): Promise<LogFile>;
-  /** Makes a file, in place of one of that name. */
+  /** Creates or overwrites a file. */
   create(name: string): Promise<LogFile>;
   /** Neither file may be open. */
   rename(from: string, to: string): Promise<void>;
@@ -32,7 +32,7 @@ export interface LogFiles {
   sync(): Promise<void>;
 }
 
-/** The files of a folder that exists. */
+/** The folder must exist. */
 export function filesIn(folder: string): LogFiles {
   const openFile = async (name: string, flags: number): Promise<LogFile> => {
     const handle = await open(join(folder, name), flags, 0o600);
@@ -43,7 +43,7 @@ export function filesIn(folder: string): LogFiles {
           offset += bytesWritten;
         }
       },
-      // By its name: on Windows, a handle that appends may not cut.
+      // Truncate by path, because Windows cannot truncate through an append handle.
       truncate: (length) => truncate(join(folder, name), length),
       sync: () => handle.datasync(),
       close: () => handle.close(),

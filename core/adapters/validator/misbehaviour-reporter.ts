@@ -1,6 +1,6 @@
 /**
- * Has the proofs of misbehaviour that a validator found recorded on the chain, from an account of its own: each is sent once, one after the
- * other, since an account without coins may have one transaction waiting. Whoever is first records it for all; the others' are given up.
+ * Sends proofs of misbehaviour to the chain from the validator's account. They go one at a time, because an account without coins may
+ * have only one pending transaction. If several validators send the same proof, the first is recorded and the rest are dropped.
  */
 import { Wallet } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -13,7 +13,7 @@ interface ReporterOptions {
   readonly ledger: OrderedLedger;
   /** Signs the transactions: a secp256k1 key. */
   readonly key: Uint8Array;
-  /** Told of an error of the ledger, after which nothing is reported any more. */
+  /** Called on a ledger error. Reporting then stops. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -22,7 +22,7 @@ export class MisbehaviourReporter {
   readonly #wallet: Wallet;
   readonly #onFailure: (error: unknown) => void;
   readonly #found: Misbehaviour[] = [];
-  /** The one that waits for a block. */
+  /** The pending transaction. */
   #waiting: Uint8Array | null = null;
   #isSending = false;
   #isOver = false;
@@ -33,14 +33,14 @@ export class MisbehaviourReporter {
     this.#onFailure = onFailure;
   }
 
-  /** Takes a proof that was found. */
+  /** Queues a proof. */
   report(misbehaviour: Misbehaviour): void {
     if (this.#found.length >= proofsMax) return;
     this.#found.push(misbehaviour);
     this.advance();
   }
 
-  /** The ledger took a block: what waited may be final, or impossible. */
+  /** Call after each block. Sends the next proof if the previous one is final or was dropped. */
   advance(): void {
     if (this.#isSending || this.#isOver || this.#found.length === 0) return;
     if (this.#waiting !== null && this.#ledger.isWaiting(this.#waiting)) return;
@@ -76,7 +76,7 @@ export class MisbehaviourReporter {
       });
       this.#waiting = fromHex(raw as Hex);
       const verdict = await this.#ledger.submit(this.#waiting);
-      // There is no room now, or one of before a restart waits still: after the next block there may be.
+      // The pool is full, or a report from before a restart is still pending. Retry after the next block.
       if (!verdict.ok) this.#found.unshift(next);
       return;
     }

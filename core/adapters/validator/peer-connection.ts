@@ -1,7 +1,6 @@
 /**
- * One connection to a peer whose key was checked: greeting, frames both ways, signs of life. Both sides first say which version of the
- * protocol and which network they speak for; nothing else is sent or taken before both have said the same.
- * Memory: the queue of what waits to be sent, what the socket was handed, and one frame that is not whole; each is bounded.
+ * One connection to an authenticated peer. Both sides first send their protocol version and genesis hash, and exchange no messages
+ * until these match. The send queue, the socket buffer and the incomplete incoming frame are all bounded.
  */
 import type { TLSSocket } from 'node:tls';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -16,38 +15,38 @@ const greetingTag = 'vouchsafe:peer';
 /** The version of the protocol between validators. */
 export const peerProtocolVersion = 1;
 const greetingBytes = 4 + greetingTag.length + 2 + 32;
-/** A sign of life: a frame of nothing. */
+/** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
 
-/** Bytes that may wait for one peer; beyond, the oldest are dropped: the consensus sends again and asks for what it misses. */
+/** Size of one peer's send queue. Dropping the oldest frames is safe, because the consensus retransmits and polls. */
 export const queueBytesMax = 16_777_216;
 /**
- * What a peer may send in the long run, a second, and at once. Whatever has signatures of its own counts as its bytes and what checking it
- * costs: a thousand a second, ten times what members of a large network say to each other in a view change.
+ * A peer's inbound limit in bytes. Each signed part costs extra bytes for its verification. This allows about 1,000 parts per second,
+ * ten times the traffic of a view change in a large network.
  */
 export const inboundRate: RateLimit = { burst: 134_217_728, perSecond: 33_554_432 };
 export const partCostBytes = 32_768;
-/** The same for a node that is no member: it asks for blocks, and passes on its clients' transactions. Its queue holds the largest message. */
+/** The limits for an observer, which only requests blocks and forwards transactions. Its queue fits the largest message. */
 export const observerRate: RateLimit = { burst: 8_388_608, perSecond: 1_048_576 };
 export const observerPartCostBytes = 4_096;
 export const observerQueueBytesMax = 7_340_032;
 
-/** What went over a peer's connections. Envelopes, unless the name says bytes. */
+/** A peer's traffic, counted in envelopes unless the name says bytes. */
 export interface PeerCounters {
   sent: number;
   sentBytes: number;
   received: number;
   receivedBytes: number;
-  /** What was to be sent and gave way to newer things, or had no connection. */
+  /** Not sent, because the queue was full or there was no connection. */
   dropped: number;
-  /** What was refused: what is no envelope, and messages that are not what they say. */
+  /** Malformed envelopes, and messages that failed verification. */
   refused: number;
 }
 
-/** What a peer may still send. It outlives connections, so that a new one does not fill it. */
+/** A peer's remaining inbound budget. Reconnecting does not reset it. */
 export interface Allowance {
   readonly bytes: TokenBucket;
-  /** Bytes that each part counts for besides its own. */
+  /** Extra bytes charged for each signed part. */
   readonly partCost: number;
 }
 
@@ -61,7 +60,7 @@ interface PeerConnectionOptions {
   readonly allowance: Allowance;
   readonly onGreeted: () => void;
   readonly onEnvelope: (envelope: Envelope) => void;
-  /** Called once, also after {@link PeerConnection.close}; null if this side wanted it. */
+  /** Called once, also after {@link PeerConnection.close}. `code` is null for a deliberate local close. */
   readonly onClosed: (code: PeerFaultCode | null, cause?: unknown) => void;
 }
 
@@ -86,12 +85,11 @@ export class PeerConnection {
     socket.write(frameOf(encodeGreeting(genesisHash)));
   }
 
-  /** Whether both sides have said that they belong together. */
+  /** Whether both sides have sent matching greetings. */
   get isGreeted(): boolean {
     return this.#isGreeted;
   }
 
-  /** Bytes that wait here to be sent. */
   get queuedBytes(): number {
     return this.#queue.bytes + this.#options.socket.writableLength;
   }
@@ -102,7 +100,7 @@ export class PeerConnection {
     this.#flush();
   }
 
-  /** Some time has passed: says that this side lives, and ends the connection if the other has been silent for too many ticks. */
+  /** Sends a keepalive, and closes the connection if the peer has been silent too long. */
   tick(silentTicksMax: number): void {
     this.#silentTicks++;
     if (this.#silentTicks > silentTicksMax) this.#end('PEER_SILENT');
@@ -110,7 +108,6 @@ export class PeerConnection {
     this.#hasSentSinceTick = false;
   }
 
-  /** Ends the connection, with a fault if there is one. */
   close(code: PeerFaultCode | null = null): void {
     this.#end(code);
   }
@@ -185,8 +182,8 @@ export class PeerConnection {
 }
 
 /**
- * How much in an envelope is checked by its signatures as soon as it arrives. Not the blocks of a copied past: who copies asks for the next ones
- * when it has checked the last, and a quick machine must not cut off whoever keeps up with it.
+ * Counts the parts that need signature checks on arrival. Snapshot blocks are exempt, because the receiver sets their pace and must not
+ * ban a server that keeps up.
  */
 function partsIn({ messages }: Envelope): number {
   let parts = 0;
@@ -206,7 +203,7 @@ export function encodeGreeting(genesisHash: Hex, version = peerProtocolVersion):
 /** Reads a greeting. Errors: DecodeError. */
 export function decodeGreeting(bytes: Uint8Array): { readonly version: number; readonly genesisHash: Hex } {
   const decoder = new Decoder(bytes);
-  if (decoder.text(greetingTag.length) !== greetingTag) throw new DecodeError('no greeting of a validator');
+  if (decoder.text(greetingTag.length) !== greetingTag) throw new DecodeError('not a validator greeting');
   const greeting = { version: decoder.count(2), genesisHash: toHex(decoder.fixed(32)) };
   decoder.finish();
   return greeting;

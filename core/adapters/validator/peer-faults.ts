@@ -1,43 +1,43 @@
-/** What goes wrong with one peer: nothing that stops a validator, and shown to its operator beside the peer. */
+/** The errors of a single peer connection. They never stop the validator, and the operator sees them in the peer list. */
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 
-const otherValidators = 'This validator goes on with the others.';
+const otherValidators = 'This validator continues with the others.';
 const texts = {
   PEER_UNREACHABLE: {
     what: 'The validator cannot be reached',
-    consequence: say`${sentenceOf(otherValidators)} It is tried again and again.`,
-    remedy: 'Check that it runs, that its address in the network file is right, and that no firewall is between.',
+    consequence: say`${sentenceOf(otherValidators)} It keeps trying to connect.`,
+    remedy: 'Check that it runs, that its address in the network file is right, and that no firewall blocks it.',
   },
   PEER_HUNG_UP: {
     what: 'The validator closed the connection before it had introduced itself',
-    consequence: say`${sentenceOf(otherValidators)} It is tried again and again.`,
+    consequence: say`${sentenceOf(otherValidators)} It keeps trying to connect.`,
     remedy: 'It may be starting, or it may not know the key of this validator: compare the network files.',
   },
   PEER_LOST: {
     what: 'The connection to the validator was lost',
-    consequence: say`${sentenceOf(otherValidators)} It is made again as soon as possible.`,
-    remedy: 'If it stays so, check that the other validator runs.',
+    consequence: say`${sentenceOf(otherValidators)} It reconnects as soon as possible.`,
+    remedy: 'If this continues, check that the other validator runs.',
   },
   PEER_SILENT: {
-    what: 'The validator says nothing any more',
+    what: 'The validator stopped responding',
     consequence: say`The connection was closed. ${sentenceOf(otherValidators)}`,
-    remedy: 'If it stays so, check the other machine and the network between.',
+    remedy: 'If this continues, check the other machine and the network connection.',
   },
   PEER_HANDSHAKE_FAILED: {
-    what: 'No secure connection came about',
+    what: 'No secure connection could be established',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
     remedy: 'Check that the other side is a validator of this network; it must speak TLS 1.3.',
   },
   PEER_WRONG_KEY: {
-    what: 'Somebody showed a key that is not that of a validator expected there',
+    what: 'The other side did not present the key of the expected validator',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
     remedy: 'Compare the network files of both sides. If they are equal, somebody else is at this address.',
   },
   PEER_NO_CERTIFICATE: {
     what: 'Somebody connected without showing a key',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
-    remedy: 'If it was no validator, keep the port from strangers.',
+    remedy: 'If it was not a validator, restrict access to the port.',
   },
   PEER_OTHER_NETWORK: {
     what: 'The validator belongs to another network: its genesis is a different one',
@@ -50,18 +50,18 @@ const texts = {
     remedy: 'Install the same version of Vouchsafe on both machines.',
   },
   PEER_GARBAGE: {
-    what: 'The validator sent what is no message',
-    consequence: say`It is not listened to for a while. ${sentenceOf(otherValidators)}`,
-    remedy: 'If it stays so, ask its operator: the program may be damaged, or another one.',
+    what: 'The validator sent a malformed message',
+    consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
+    remedy: 'If this continues, ask its operator. The program may be damaged, or may not be Vouchsafe.',
   },
   PEER_FLOOD: {
-    what: 'The validator sent more than one validator may',
-    consequence: say`It is not listened to for a while. ${sentenceOf(otherValidators)}`,
-    remedy: 'If it stays so, ask its operator what it does.',
+    what: 'The validator sent more data than allowed',
+    consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
+    remedy: 'If this continues, ask its operator to check it.',
   },
   PEER_LIES: {
-    what: 'The validator kept sending messages that are not what they say',
-    consequence: say`It is not listened to for a while. ${sentenceOf(otherValidators)}`,
+    what: 'The validator kept sending invalid messages',
+    consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'Ask its operator: the machine may be in the hands of somebody else.',
   },
 } satisfies Record<string, { what: string; consequence: Sentence; remedy: string }>;
@@ -69,7 +69,6 @@ const texts = {
 export type PeerFaultCode = keyof typeof texts;
 export type PeerFault = AppError<PeerFaultCode>;
 
-/** A fault, with what is known of its reason. */
 export function peerFault(code: PeerFaultCode, address: string, cause?: unknown): PeerFault {
   const reason = cause instanceof Error ? ('code' in cause && typeof cause.code === 'string' && cause.code) || cause.message : null;
   const { what, consequence, remedy } = texts[code];

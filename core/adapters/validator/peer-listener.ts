@@ -1,6 +1,6 @@
 /**
- * Listens for other nodes. Anybody may call, and a TLS handshake takes milliseconds: so a network begins only so many, and only so many callers
- * wait at a time.
+ * Accepts connections from other nodes. The port is public and TLS handshakes are expensive. The listener therefore limits the
+ * handshake rate per IP network, and the number of unfinished handshakes.
  */
 import type { AddressInfo, Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
@@ -10,15 +10,15 @@ import { networkOf, type RateLimit, RateLimiter } from '../http/rate-limiter.ts'
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 
 export interface ListenerLimits {
-  /** Callers that have not shown a key yet; beyond, the oldest is sent away, of the caller's own network if it has one there. */
+  /** Unfinished handshakes. At the limit the oldest is dropped, preferably one from the new caller's network. */
   readonly strangersMax: number;
-  /** How long a caller may take to show it, in milliseconds. */
+  /** The handshake timeout. */
   readonly handshakeMs: number;
-  /** Calls of one network that are answered with a handshake. */
+  /** The handshake rate per IP network. */
   readonly handshakes: RateLimit;
 }
 
-/** What an operator sees of callers that are no peers. */
+/** Statistics about connections from unknown nodes. */
 export interface StrangerStatus {
   readonly refused: number;
   readonly fault: PeerFault | null;
@@ -28,16 +28,16 @@ export class PeerListener {
   readonly #server: Server;
   readonly #limits: ListenerLimits;
   readonly #handshakes: RateLimiter;
-  /** Callers whose key is not known yet, the oldest first, by their address. */
+  /** Unfinished handshakes by remote address, oldest first. */
   readonly #strangers = new Map<string, Socket>();
   #refused = 0;
   #fault: PeerFault | null = null;
 
-  /** `onCaller` is given everybody who has finished the handshake. */
+  /** `onCaller` receives each socket after its handshake. */
   constructor(security: SecureContextOptions, limits: ListenerLimits, onCaller: (socket: TLSSocket) => void) {
     this.#limits = limits;
     this.#handshakes = new RateLimiter(limits.handshakes, { nowMs: () => performance.now() });
-    // Nobody signs these certificates. Whose they are is compared with the expected keys after the handshake, which proves possession.
+    // The certificates are self-signed. The handshake proves possession of the key, which is then compared with the expected keys.
     this.#server = createServer({ ...security, requestCert: true, rejectUnauthorized: false, handshakeTimeout: limits.handshakeMs });
     this.#server.on('connection', (socket) => this.#admit(socket));
     this.#server.on('secureConnection', (socket) => {
@@ -45,7 +45,7 @@ export class PeerListener {
       socket.on('error', () => socket.destroy());
       onCaller(socket);
     });
-    // Of accepting somebody: listening has errors of its own.
+    // Counts accept errors. `listen` handles its own errors.
     this.#server.on('error', (error) => this.#count('PEER_HANDSHAKE_FAILED', 'unknown', error));
     this.#server.on('tlsClientError', (error, socket) => {
       this.#strangers.delete(remoteOf(socket));
@@ -66,7 +66,7 @@ export class PeerListener {
     return { refused: this.#refused, fault: this.#fault };
   }
 
-  /** Sends a caller away who may not speak here. */
+  /** Closes an unauthorized connection. */
   refuse(socket: TLSSocket, code: PeerFaultCode): void {
     this.#count(code, remoteOf(socket));
     socket.destroy();
@@ -77,11 +77,11 @@ export class PeerListener {
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
-  /** Somebody calls: it has a while to show who it is. */
+  /** Tracks a new connection until its handshake ends or times out. */
   #admit(socket: Socket): void {
     const network = networkOf(socket.remoteAddress ?? '');
     if (this.#handshakes.take(network) > 0) {
-      socket.destroy(); // a failed handshake, and counted as one
+      socket.destroy(); // counted as a failed handshake
       return;
     }
     const remote = remoteOf(socket);
@@ -91,7 +91,7 @@ export class PeerListener {
     const earlier = [...this.#strangers].slice(0, -1) as [[string, Socket], ...[string, Socket][]];
     const [oldest, other] = earlier.find(([, { remoteAddress = '' }]) => networkOf(remoteAddress) === network) ?? earlier[0];
     this.#strangers.delete(oldest);
-    other.destroy(); // a failed handshake, and counted as one
+    other.destroy(); // counted as a failed handshake
   }
 
   #count(code: PeerFaultCode, remote: string, cause?: unknown): void {

@@ -1,9 +1,7 @@
 /**
- * The connections between validators: TLS 1.3, both sides showing a certificate whose Ed25519 key the other expects. Of two validators the
- * one with the smaller name calls, so that there is one connection a pair (docs/decisions/one-connection-a-pair.md).
- * Nothing here is promised to arrive: what a peer is too slow for, or not there for, is dropped and counted.
- * Nodes that are no members may call, too: those that only follow, that are to become members, or were some. A few of these observers are
- * admitted, each under the key that it shows, and may say little; what they may ask for is the consensus's matter.
+ * Connects validators over TLS 1.3 with pinned Ed25519 keys. The validator with the smaller name dials, so each pair has one
+ * connection. A few non-members may connect as observers, with lower rate limits. Delivery is best effort: messages for slow or offline
+ * peers are dropped and counted.
  */
 import { constants, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -29,7 +27,7 @@ import { certifiedKey, publicKeyName, transportIdentity } from './transport-cert
 
 /** Another validator. */
 export interface PeerAddress {
-  /** Its public key in the consensus: how messages name it. */
+  /** The peer's public consensus key. */
   readonly name: Hex;
   /** The Ed25519 key that its certificate must show. */
   readonly transportKey: Hex;
@@ -37,24 +35,24 @@ export interface PeerAddress {
   readonly port: number;
 }
 
-/** How patient a node is. Times are in milliseconds. */
+/** The limits and timeouts of the transport. Times are in milliseconds. */
 export interface TransportLimits extends ListenerLimits {
-  /** Bytes that may wait for one peer. */
+  /** Size of one peer's send queue. */
   readonly queueBytesMax: number;
-  /** Between two signs of life. */
+  /** The keepalive interval. */
   readonly tickMs: number;
-  /** Ticks without a sign of life after which a connection is given up. */
+  /** A connection closes after this many silent ticks. */
   readonly silentTicksMax: number;
-  /** The first wait before calling again; it doubles up to the last one. */
+  /** The first reconnect delay. It doubles up to the maximum. */
   readonly retryMs: number;
   readonly retryMaxMs: number;
-  /** How long a peer that misbehaves is not listened to. */
+  /** How long a misbehaving peer is banned. */
   readonly cutOffMs: number;
-  /** Observers that are connected at a time; beyond, whoever has been there the longest gives way to the newest, so that none stays shut out, but those of its own network first. */
+  /** Connected observers. At the limit a new one evicts the oldest, preferably from its own IP network, so none is locked out. */
   readonly observersMax: number;
-  /** After so long without a connection a peer that should call is called: it may have dropped this node from its members. */
+  /** If a peer that should dial has not done so for this long, this node dials. The peer may have removed it from the members. */
   readonly orphanMs: number;
-  /** Messages that are not what they say, at once and in the long run a second, before a peer is cut off. */
+  /** The rate of invalid messages above which a peer is banned. */
   readonly lies: RateLimit;
 }
 
@@ -74,12 +72,12 @@ export const transportLimits: TransportLimits = {
 };
 
 interface TransportOptions {
-  /** The own public key in the consensus. */
+  /** This node's public consensus key. */
   readonly name: Hex;
-  /** The own transport key. */
+  /** This node's transport key. */
   readonly privateKey: KeyObject;
   readonly genesisHash: Hex;
-  /** Where to listen; port 0 takes any that is free. */
+  /** The listen address. Port 0 picks a free port. */
   readonly host: string;
   readonly port: number;
   readonly onEnvelope: (from: Hex, envelope: Envelope) => void;
@@ -90,16 +88,16 @@ interface TransportOptions {
 
 type PeerState = 'waiting' | 'calling' | 'greeting' | 'connected' | 'cut-off';
 
-/** What an operator sees of a peer. */
+/** A peer's status, for the operator. */
 export interface PeerStatus extends Readonly<PeerCounters> {
   readonly name: Hex;
   readonly address: string;
   readonly state: PeerState;
   /** Bytes that wait to be sent. */
   readonly queuedBytes: number;
-  /** Connections that came about so far. */
+  /** Connections established so far. */
   readonly connections: number;
-  /** What went wrong last; null once it is connected. */
+  /** The last error, or null while connected. */
   readonly fault: PeerFault | null;
 }
 
@@ -108,13 +106,13 @@ interface Peer {
   readonly counters: PeerCounters;
   readonly allowance: Allowance;
   connection: PeerConnection | null;
-  /** A call that has not been answered. */
+  /** An outgoing connection attempt. */
   calling: TLSSocket | null;
   retry: NodeJS.Timeout | null;
   attempts: number;
   connections: number;
   cutOffUntilMs: number;
-  /** Since when there is no connection. */
+  /** When the peer became disconnected. */
   aloneSinceMs: number;
   fault: PeerFault | null;
 }
@@ -125,9 +123,9 @@ export class PeerTransport {
   readonly #listener: PeerListener;
   readonly #security: SecureContextOptions;
   readonly #peers = new Map<Hex, Peer>();
-  /** By the keys that they showed, the longest there first. */
+  /** By transport key, oldest first. */
   readonly #observers = new Map<Hex, Peer>();
-  /** Whether this node is one of those that speak with each other; if not, it calls them all. */
+  /** A node that is not a member dials every peer. */
   #isMember = true;
   readonly #lies: RateLimiter;
   readonly #ownKey: Hex;
@@ -144,7 +142,7 @@ export class PeerTransport {
       minVersion: 'TLSv1.3',
       maxVersion: 'TLSv1.3',
       sigalgs: 'ed25519',
-      // Every connection shows its certificate: none goes on from an earlier one.
+      // Disables session resumption, so every connection presents a certificate.
       secureOptions: constants.SSL_OP_NO_TICKET,
     };
     this.#listener = new PeerListener(this.#security, this.#limits, (socket) => this.#onCaller(socket));
@@ -158,15 +156,11 @@ export class PeerTransport {
     return transport;
   }
 
-  /** Where it listens. */
   get port(): number {
     return this.#listener.port;
   }
 
-  /**
-   * The validators to speak with from now on: members of another epoch, or other addresses. A node that is no member itself says so: to them
-   * it is an observer, and calls.
-   */
+  /** Replaces the list of peers. With `isMember` false, this node dials all of them as an observer. */
   setPeers(addresses: readonly PeerAddress[], isMember = true): void {
     const wasMember = this.#isMember;
     this.#isMember = isMember;
@@ -189,12 +183,12 @@ export class PeerTransport {
     }
   }
 
-  /** Tells those who should call that this node is back: the longer it was away, the longer they wait before they call again. */
+  /** Asks the peers that should dial this node to do so now, without waiting for their backoff. */
   announce(): void {
     for (const peer of this.#peers.values()) if (isIdle(peer)) this.#call(peer);
   }
 
-  /** Sends to a peer, if it is there and quick enough. */
+  /** Sends an envelope. It is dropped if the peer is offline or too slow. */
   send(to: Hex, envelope: Envelope): void {
     const peer = this.#peers.get(to) ?? this.#observers.get(to);
     if (peer === undefined) return; // no longer a member
@@ -202,7 +196,7 @@ export class PeerTransport {
     else peer.counters.dropped++;
   }
 
-  /** A message of a peer was not what it says. One that goes on like this is cut off. */
+  /** Counts an invalid message, and bans a peer that sends too many. */
   refuse(from: Hex): void {
     const peer = this.#peers.get(from) ?? this.#observers.get(from);
     if (peer === undefined) return;
@@ -214,7 +208,7 @@ export class PeerTransport {
     return [...this.#peers.values()].map(statusOf);
   }
 
-  /** Nodes that are no members and are, or were lately, connected. */
+  /** Current and recent observers. */
   get observers(): PeerStatus[] {
     return [...this.#observers.values()].map(statusOf);
   }
@@ -236,15 +230,15 @@ export class PeerTransport {
       if (isIdle(peer) && nowMs() - peer.aloneSinceMs >= this.#limits.orphanMs && nowMs() >= peer.cutOffUntilMs) this.#call(peer);
   }
 
-  /** Whether this side calls that peer. */
+  /** Whether this node is the one that dials. */
   #calls(peer: Peer): boolean {
-    if (this.#peers.get(peer.address.name) !== peer) return false; // an observer calls
+    if (this.#peers.get(peer.address.name) !== peer) return false; // observers dial this node
     return !this.#isMember || this.#options.name < peer.address.name;
   }
 
   #call(peer: Peer): void {
     peer.retry = null;
-    if (peer.connection !== null) return; // a member called this node meanwhile, which is none
+    if (peer.connection !== null) return; // the peer has connected in the meantime
     const { host, port } = peer.address;
     const socket = connect({
       host,
@@ -275,14 +269,14 @@ export class PeerTransport {
     });
   }
 
-  /** A peer announced itself. */
+  /** Skips the backoff, because the peer announced that it is online. */
   #callNow(peer: Peer): void {
     if (peer.retry === null || nowMs() < peer.cutOffUntilMs) return;
     clearTimeout(peer.retry);
     this.#call(peer);
   }
 
-  /** Somebody called, and has proved to have the key that it shows. */
+  /** Handles an incoming connection after its handshake. */
   #onCaller(socket: TLSSocket): void {
     const certificate = socket.getPeerX509Certificate();
     const key = certifiedKey(certificate);
@@ -297,11 +291,11 @@ export class PeerTransport {
     else this.#connect(peer, socket);
   }
 
-  /** Somebody who is no member: an observer, under the key that it proved to have; null if it may not be one. */
+  /** Admits a non-member as an observer, named by its transport key. Returns null if it is refused. */
   #admit(key: Hex, socket: TLSSocket): Peer | null {
     const known = this.#observers.get(key);
     if (known !== undefined) return known;
-    // Under the name of a member, or of this node, there is another key, or none.
+    // An observer must not take the name of a member or of this node.
     if (this.#limits.observersMax === 0 || this.#peers.has(key) || key === this.#options.name || key === this.#ownKey) return null;
     if (this.#observers.size >= this.#limits.observersMax) {
       const network = networkOf(socket.remoteAddress ?? '');
@@ -316,7 +310,7 @@ export class PeerTransport {
   }
 
   #connect(peer: Peer, socket: TLSSocket): void {
-    // Whoever calls again has given up the connection before, and need not be called.
+    // A peer that reconnects has abandoned its old connection. Any outgoing attempt is now unnecessary.
     peer.connection?.close();
     hangUp(peer);
     const connection: PeerConnection = new PeerConnection({
@@ -341,7 +335,7 @@ export class PeerTransport {
     peer.connection = connection;
   }
 
-  /** A connection ended, or did not come about. */
+  /** Handles a closed connection or a failed attempt. */
   #onClosed(peer: Peer, code: PeerFaultCode | null, cause?: unknown): void {
     peer.aloneSinceMs = nowMs();
     if (code !== null) peer.fault = peerFault(code, addressOf(peer.address), cause);
@@ -373,12 +367,12 @@ function statusOf(peer: Peer): PeerStatus {
   };
 }
 
-/** Whether there is no connection to a peer, and none is tried. */
+/** Whether a peer has no connection, attempt or scheduled retry. */
 function isIdle({ connection, calling, retry }: Peer): boolean {
   return connection === null && calling === null && retry === null;
 }
 
-/** Gives up a call that has not been answered. */
+/** Cancels an outgoing connection attempt. */
 function hangUp(peer: Peer): void {
   const { calling } = peer;
   peer.calling = null;

@@ -1,4 +1,4 @@
-/** The ledger's blocks as the consensus passes them on, and back. */
+/** Converts blocks between the forms of the ledger and the consensus. */
 import { encodeAs, optional } from '../../base/binary-format.ts';
 import { equalBytes, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
@@ -13,43 +13,41 @@ import { membersOf } from '../../ledger/validators.ts';
 
 const optionalMembers = optional(members);
 
-/** What the consensus passes on of a block. */
 export function proposedBlockOf(block: Block, hash: Hex): ProposedBlock {
   const { height, parentHash, view } = block.header;
   return { hash, height, parentHash, view, nextMembers: nextMembersOf(block), bytes: encodeBlock(block) };
 }
 
-/** The members of the next epoch, if a block is the last of its own; whether they may follow is for the ledger to say. */
+/** The next epoch's members, if the block changes them. The ledger validates the change later. */
 function nextMembersOf({ transactions }: Block): Members | null {
   const order = membershipOrderIn(transactions);
   return order === null ? null : membersOf(order.validators);
 }
 
-/** Blocks that were read last and are remembered by their hash: those that are voted on now, in several messages each. */
+/** Size of the block cache. A block under vote arrives in several messages. */
 const recentBlocksMax = 8;
 
 interface Remembered {
   readonly proposed: ProposedBlock;
   readonly block: Block;
-  /** What came of it, once it was executed. */
   readonly executed: ExecutedBlock | undefined;
 }
 
 /**
- * Reads blocks that others passed on. What was read is remembered as long as the consensus holds it. Validators of one process share one, and
- * with it what they got from executing a block: whoever has its own executes everything itself.
+ * Decodes blocks from peers, and caches each while the consensus holds it. Validators that share an instance also share execution
+ * results.
  */
 export class ProposedBlocks {
   readonly #keccak256: Keccak256;
   readonly #read = new WeakMap<ProposedBlock, Block | null>();
-  /** Those that are what they say. Every message brings a copy of its own; the same bytes need no second look. */
+  /** Verified blocks by hash. Each message carries its own copy, but equal bytes need only one check. */
   readonly #recent = new Map<Hex, Remembered>();
 
   constructor(keccak256: Keccak256) {
     this.#keccak256 = keccak256;
   }
 
-  /** The block, if its hash and all fields are those of its bytes and its header names its transactions; else null. */
+  /** Decodes a block. Returns null unless its hash, fields and transaction root match its bytes. */
   read(proposed: ProposedBlock): Block | null {
     const known = this.#read.get(proposed);
     if (known !== undefined) return known;
@@ -60,13 +58,13 @@ export class ProposedBlocks {
     return block;
   }
 
-  /** What a block was found to do, if it was one of the last that were executed. */
+  /** The cached execution result of a recent block. */
   executionOf({ hash }: ProposedBlock, block: Block): ExecutedBlock | undefined {
     const recent = this.#recent.get(hash);
     return recent?.block === block ? recent.executed : undefined;
   }
 
-  /** Remembers what a block, read here or built in this process, was found to do. */
+  /** Caches the execution result of a block that this process decoded or built. */
   keepExecution(proposed: ProposedBlock, executed: ExecutedBlock): void {
     this.#read.set(proposed, executed.block);
     this.#remember({ proposed, block: executed.block, executed });
@@ -101,7 +99,6 @@ export class ProposedBlocks {
   }
 }
 
-/** Whether two say the same in every field. */
 function isSame(left: ProposedBlock, right: ProposedBlock): boolean {
   return (
     left.height === right.height &&

@@ -1,6 +1,6 @@
 /**
- * Orders the blocks of a ledger by RBFT, as one validator among others: the consensus (core/consensus) on a vote log in a folder,
- * connections to the other validators, and the machine's clock. Everything that decides is in the consensus; this only connects it.
+ * Connects the RBFT runtime to a validator's ledger, vote log, peer connections and clock. All consensus decisions belong in
+ * core/consensus.
  */
 import { type KeyObject, randomInt } from 'node:crypto';
 import type { Hex } from '../../base/bytes.ts';
@@ -28,7 +28,7 @@ import { SnapshotServer } from './snapshot-server.ts';
 import { publicKeyName } from './transport-certificate.ts';
 import { FileVoteLog } from './vote-log.ts';
 
-/** A validator's secrets, and the log of what was signed with them. */
+/** A validator's private keys, and the id of its vote log. */
 export interface ValidatorKeys {
   /** Signs votes. */
   readonly consensus: KeyObject;
@@ -36,33 +36,33 @@ export interface ValidatorKeys {
   readonly transport: KeyObject;
   /** Names the vote log that belongs to the consensus key. */
   readonly logId: Uint8Array;
-  /** secp256k1: sends what is to be recorded of others. */
+  /** The secp256k1 key that signs reports of misbehaviour. */
   readonly account: Uint8Array;
 }
 
 interface RbftOptions {
   readonly ledger: OrderedLedger;
-  /** What the ledger stands on. */
+  /** The ledger's store. */
   readonly store: LedgerStore;
-  /** Where a copy of the others' ledger is made when this one is far behind. */
+  /** Receives a snapshot when this validator is far behind. */
   readonly copyPlace: CopyPlace;
-  /** For tests: the number of blocks that is far. */
+  /** For tests: the lag in blocks that triggers a snapshot. */
   readonly farBehindBlocks?: number;
   /** Folder of the vote log. */
   readonly folder: string;
   readonly keys: ValidatorKeys;
-  /** Those of the genesis document. */
+  /** The validators in the genesis document. */
   readonly validators: ValidatorList;
   /** Where to listen for the others. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly keccak256: Keccak256;
-  /** Reads blocks; validators that share a process share one that remembers. */
+  /** Decodes blocks. Validators in one process share its cache. */
   readonly blocks: ProposedBlocks;
-  /** Checks signatures; validators that share a process share one that remembers. */
+  /** Verifies signatures. Validators in one process share its cache. */
   readonly verify: Verify;
-  /** Told of what an operator should know. */
+  /** Receives events for the validator's log. */
   readonly onEvent: (event: OrderingEvent) => void;
-  /** Told once of the error after which this validator does nothing more. */
+  /** Called once on a fatal error. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -70,15 +70,15 @@ export type OrderingEvent =
   | { readonly kind: 'consensus'; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /** The others hold votes of this validator that its log does not: it votes no more, and its key must be replaced. */
+  /** Peers hold votes that the vote log lacks. The validator stops voting, and its key must be replaced. */
   | { readonly kind: 'votes-lost' }
-  /** It is far behind, and could not copy the ledger of the others: it follows block by block. */
+  /** The snapshot failed, so the validator catches up block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
   /** The ledger lost blocks. The validator neither votes nor answers clients until it has them again. */
   | { readonly kind: 'ledger-refilling'; readonly from: number; readonly to: number }
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence; readonly accused: Hex; readonly epoch: number };
 
-/** Where a validator stands, for whoever shows it. */
+/** A validator's status, for operators. */
 export interface OrderingStatus {
   readonly key: Hex;
   readonly epoch: number;
@@ -88,12 +88,12 @@ export interface OrderingStatus {
   readonly lag: number;
   readonly view: number;
   readonly isViewEntered: boolean;
-  /** Whether it signs nothing, because it may have signed, or has, what its log does not hold. */
+  /** Whether signing is disabled, because the vote log may be incomplete or the ledger is being refilled. */
   readonly isMute: boolean;
   readonly term: number;
-  /** The leader of the own group, as far as it is known. */
+  /** The leader of this validator's group, if known. */
   readonly leader: Hex | null;
-  /** The follower whose duty is to report. */
+  /** The follower that also receives the other groups' votes. */
   readonly supervisor: Hex | null;
   readonly peers: readonly PeerStatus[];
   readonly strangers: StrangerStatus;
@@ -102,7 +102,7 @@ export interface OrderingStatus {
 }
 
 /**
- * Begins, or goes on after a stop. Errors: VOTE_LOG_MISSING, VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED, VOTE_LOG_UNUSABLE,
+ * Starts or resumes the consensus. Errors: VOTE_LOG_MISSING, VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED, VOTE_LOG_UNUSABLE,
  * TRANSPORT_PORT_TAKEN, TRANSPORT_NOT_LISTENING.
  */
 export async function startRbftOrdering(options: RbftOptions): Promise<Ordering> {
@@ -191,8 +191,8 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
 }
 
 /**
- * The vote log, with what it lacks of the ledger's blocks, and the validator as a voter. If the ledger lost blocks up to `refillTo`, the
- * validator is an observer instead: it has no key and leaves the log untouched, so it cannot vote twice at a height.
+ * Opens the vote log and returns the runtime's signing options. If the ledger lacks blocks up to `refillTo`, the validator runs as an
+ * observer. It then has no key and writes no records, so it cannot vote twice.
  */
 export async function openVoteLog(
   { ledger, folder, keys, onEvent }: Pick<RbftOptions, 'ledger' | 'folder' | 'keys' | 'onEvent'>,
@@ -205,7 +205,8 @@ export async function openVoteLog(
     onEvent({ kind: 'ledger-refilling', from: settledHeight(), to: refillTo });
     return { log, refillTo, voter: { ...observer, restored: recordsOfLedger(ledger, []) } };
   }
-  // A log that was cut is asked for first: the ledger knows nothing of votes. That of a restored validator is empty, and may be so everywhere.
+  // A truncated log goes through recovery first, because the ledger holds no votes. An empty log from a backup takes the ledger's
+  // height, because all peers may have been restored too.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -257,27 +258,27 @@ function exchangeSnapshots(
   };
 }
 
-/** Tells the other validators of the transactions that clients hand in here. */
+/** Forwards clients' transactions to the other validators. */
 function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
   ledger.onSubmitted((transaction) => runtime.spread(transaction));
   ledger.onExecutable(() => runtime.notifyExecutable());
   ledger.onLeftOut(() => runtime.notifyLeftOut());
-  // What clients handed in before the last stop may have got to nobody.
+  // Transactions from before the restart may never have been forwarded.
   for (const transaction of ledger.waitingTransactions()) runtime.spread(transaction);
   runtime.notifyExecutable();
 }
 
-/** Whom a proof accuses. The epoch may be over, and its numbers may belong to others now. */
+/** The key of the accused member. Member ids are valid only within the proof's epoch. */
 function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): Hex {
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
 
-/** The validators that the ledger names. */
+/** Keeps the transport's peers in line with the ledger's validator list. */
 class LedgerPeers {
   readonly #ledger: OrderedLedger;
   readonly #ownKey: Hex;
   readonly #transport: PeerTransport;
-  /** The height that each one claimed last. Only operators look at it. */
+  /** The last height that each peer claimed. It is used only for the status. */
   readonly #heights = new Map<Hex, number>();
   #met: string | null = null;
   #names: ReadonlySet<Hex> = new Set();
@@ -305,7 +306,7 @@ class LedgerPeers {
     }
   }
 
-  /** Connects with those whom the ledger names now. */
+  /** Updates the transport if the validator list has changed. */
   meet(): void {
     const { name, peers } = peersOf(this.#ledger);
     if (name === this.#met) return;
@@ -315,10 +316,10 @@ class LedgerPeers {
   }
 }
 
-/** Whom a validator speaks with, by name. `name` is another when they may have changed. */
+/** The current peers. `name` changes whenever the set may have changed. */
 function peersOf(ledger: OrderedLedger): { readonly name: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
   const { number, validators: present } = ledger.epoch;
-  // Those who were removed serve until the new epoch has a final block: whoever missed its beginning may know nobody else.
+  // Removed validators stay connected until the new epoch has a final block. A node that missed the change may know only them.
   const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
   const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
@@ -340,11 +341,11 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
     if (isOver()) return;
     runtime.tick();
     const present = runtime.machine?.status.view ?? 0;
-    // Whoever waits for a transaction that cannot be executed would leave one view after the other.
+    // A pending transaction that cannot be executed would cause endless view changes.
     if (present > view) port.sift();
     view = present;
   };
-  // After a stall, what arrived meanwhile comes before the tick.
+  // After a stall, setImmediate lets queued messages arrive before the tick.
   return setInterval(() => setImmediate(tick), tickMs);
 }
 

@@ -1,7 +1,6 @@
 /**
- * Gets a node that is far behind what it would take long to execute: the others' blocks with their receipts, then the state. One question at a
- * time, to one node; what it answers is checked by the copy. A node that gives what is not true is left, and one that does not answer, too:
- * blocks stay, and another goes on from there. Meanwhile the ledger follows as always.
+ * Downloads a snapshot for a node that is far behind: first the blocks with their receipts, then the state. LedgerCopy verifies every
+ * reply. If a peer sends invalid data or times out, the client keeps the verified blocks and tries the next peer.
  */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { equalBytes, type Hex } from '../../base/bytes.ts';
@@ -9,32 +8,32 @@ import { farBehindBlocks } from '../../consensus/limits.ts';
 import type { Message, SnapshotMessage, SnapshotQuestion } from '../../consensus/rbft/message.ts';
 import type { LedgerCopy } from '../../ledger/ledger-copy.ts';
 
-/** Errors of a disk that takes no second ledger. */
+/** Errors that mean the disk cannot hold a second ledger. */
 const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
 /** How long a node may take to answer. */
 const answerMs = 10_000;
 
-/** Where a copy is made that takes the place of the ledger. */
+/** The destination of a snapshot. */
 export interface CopyPlace {
-  /** Begins a copy in place of any other, with the blocks of the ledger; null if it is not wanted any more. */
+  /** Discards any earlier copy and starts one from the ledger's blocks. Returns null if cancelled. */
   begin(isWanted: () => boolean): Promise<LedgerCopy | null>;
   discard(): Promise<void>;
-  /** Ends everything that runs on the ledger, and starts again: on the copy, unless that is discarded meanwhile. */
+  /** Restarts the validator. It uses the copy if there is one, and the existing ledger otherwise. */
   install(): void;
 }
 
 interface SnapshotClientOptions {
-  /** Of the ledger's last block. */
+  /** The ledger's height. */
   readonly height: () => number;
-  /** How many nodes may lie together: the members of as many groups as may be unsafe. */
+  /** The number of members in F groups, which may all be Byzantine. */
   readonly liarsMax: () => number;
   readonly place: CopyPlace;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
-  /** Told of a node that gave what is not true. */
+  /** Called when a peer sends invalid data. */
   readonly onRefused: (from: Hex, kind: Message['kind']) => void;
-  /** Told why no copy can be made here: mostly, the disk has no room for a second ledger. The first goes on. */
+  /** Called when the copy cannot be stored, usually because the disk is full. The existing ledger keeps running. */
   readonly onGivenUp: (error: AppError) => void;
-  /** Told of any other error. */
+  /** Called on any other error. */
   readonly onFailure: (error: unknown) => void;
   /** For tests: {@link farBehindBlocks}. */
   readonly farBehindBlocks?: number | undefined;
@@ -44,7 +43,7 @@ interface SnapshotClientOptions {
 
 type AnswerTo<Asked extends SnapshotQuestion> = Extract<SnapshotMessage, { kind: Asked['kind'] extends 'past-wanted' ? 'past' : 'state' }>;
 
-/** Whether a message answers this question, and not an earlier one that was given up. */
+/** Whether a message answers this request rather than an earlier one. */
 function isAnswer(question: SnapshotQuestion, message: Message): message is SnapshotMessage {
   return question.kind === 'past-wanted'
     ? message.kind === 'past' && message.fromHeight === question.fromHeight
@@ -53,7 +52,7 @@ function isAnswer(question: SnapshotQuestion, message: Message): message is Snap
 
 export class SnapshotClient {
   readonly #options: SnapshotClientOptions;
-  /** Who offered a snapshot, and up to which height. */
+  /** The snapshot height that each peer offered. */
   readonly #offers = new Map<Hex, number>();
   readonly #liars = new Set<Hex>();
   #asked: { readonly node: Hex; readonly question: SnapshotQuestion; readonly answer: (message: SnapshotMessage | null) => void } | null =
@@ -65,7 +64,7 @@ export class SnapshotClient {
     this.#options = options;
   }
 
-  /** What came from a validator. */
+  /** Handles a message from a validator. */
   receive(from: Hex, message: Message): void {
     if (this.#isOver) return;
     if (message.kind === 'snapshot-offer') {
@@ -75,7 +74,7 @@ export class SnapshotClient {
     } else if (this.#asked?.node === from && isAnswer(this.#asked.question, message)) this.#asked.answer(message);
   }
 
-  /** Gives up what is under way. */
+  /** Cancels the download. */
   async close(): Promise<void> {
     this.#isOver = true;
     this.#asked?.answer(null);
@@ -86,7 +85,7 @@ export class SnapshotClient {
     return height - this.#options.height() >= (this.#options.farBehindBlocks ?? farBehindBlocks);
   }
 
-  /** Whether an honest node, too, says that this one is far behind: those that lie must not have it copy its own blocks again and again. */
+  /** Whether at least one honest peer reports a large lag. Byzantine peers alone must not trigger a copy. */
   get #isAgreed(): boolean {
     return [...this.#offers.values()].filter((height) => this.#isFar(height)).length > this.#options.liarsMax();
   }
@@ -108,7 +107,7 @@ export class SnapshotClient {
     this.#copying = null;
   }
 
-  /** Whether there is a whole copy now that is far ahead of the ledger: one node after the other is asked for what is missing. */
+  /** Tries the peers in turn. Returns whether the copy is complete and still far ahead of the ledger. */
   async #isCopied(): Promise<boolean> {
     let copy: LedgerCopy | null = null;
     for (let [offer] = this.#offers; offer !== undefined; [offer] = this.#offers) {
@@ -123,7 +122,7 @@ export class SnapshotClient {
     return false;
   }
 
-  /** Whether the copy is whole, and its state that of its last block. */
+  /** Downloads from one peer. Returns whether the copy is complete and verified. */
   async #copyFrom(copy: LedgerCopy, node: Hex, height: number): Promise<boolean> {
     if (!(await this.#addBlocks(copy, node, height))) return false;
     await copy.beginState();
@@ -139,13 +138,13 @@ export class SnapshotClient {
     return false;
   }
 
-  /** Whether the copy has the blocks up to a height now. */
+  /** Downloads the blocks up to `height`. Returns whether it got them all. */
   async #addBlocks(copy: LedgerCopy, node: Hex, height: number): Promise<boolean> {
     while (copy.height < height) {
       const answer = await this.#ask(node, { kind: 'past-wanted', fromHeight: copy.height + 1 });
       const blocks = answer?.blocks.slice(0, height - copy.height) ?? [];
       if (!(await copy.addBlocks(blocks))) return this.#refuse(node, 'past');
-      // Who gives none, or so slowly that the ledger is faster, holds up nothing.
+      // Skip a peer that sends no blocks or is slower than normal catch-up.
       if (blocks.length === 0 || copy.height <= this.#options.height()) return false;
     }
     return true;
@@ -158,7 +157,7 @@ export class SnapshotClient {
     return false;
   }
 
-  /** The answer of a node; null if none comes. */
+  /** Sends a request. Resolves to null on timeout. */
   async #ask<Asked extends SnapshotQuestion>(node: Hex, question: Asked): Promise<AnswerTo<Asked> | null> {
     if (this.#isOver) return null;
     return new Promise((resolve) => {

@@ -1,7 +1,6 @@
 /**
- * Gives other nodes what a ledger holds: its blocks with their receipts, and the state. A node that asks gets one answer at a time, and all of
- * them together only so many that nobody takes a validator's time from it. The state is read as it was when a node asked for its beginning,
- * while blocks go on.
+ * Serves snapshots: blocks with their receipts, and the state. Requests run one at a time and use a limited share of the validator's
+ * time. Each client reads a frozen view of the state while the chain continues.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';
@@ -12,16 +11,16 @@ import { pastBlocks, statePart } from '../../ledger/ledger-copy.ts';
 import { headKey, type LedgerStore, type StoreView } from '../../ledger/ledger-store.ts';
 import { RateLimiter } from '../http/rate-limiter.ts';
 
-/** How long it rests after an answer, in times of what that took: whoever asks, a validator gives a tenth of its time. */
+/** After a reply the server pauses nine times as long as it worked, so it uses a tenth of the time. */
 const restShare = 9;
-/** And the longest rest: a machine that stalled did not work. */
+/** Caps the pause, because a stall of the machine would count as work. */
 const restMsMax = 1_000;
-/** Nodes whose questions wait, and for whom a state is kept: more than may be strangers at a time. Beyond, the oldest give way. */
+/** Clients with a queued request or a frozen state. This exceeds the observer limit. The oldest are evicted. */
 const nodesMax = 64;
-/** How long a state is kept for a node that asks no more, and how long for one that goes on: the disk keeps what was overwritten since. */
+/** Idle timeout and maximum age of a frozen state. It keeps overwritten values on disk. */
 const idleMs = 60_000;
 const keptMsMax = 3_600_000;
-/** How often a node is told that it could have a snapshot. */
+/** How often a node is offered a snapshot. */
 const offerLimit = { burst: 1, perSecond: 0.5 };
 
 interface SnapshotServerOptions {
@@ -29,7 +28,7 @@ interface SnapshotServerOptions {
   /** The last final block. */
   readonly height: () => number;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
-  /** Told of an error of the disk. */
+  /** Called on a disk error. */
   readonly onFailure: (error: unknown) => void;
   /** For tests: {@link farBehindBlocks}. */
   readonly farBehindBlocks?: number | undefined;
@@ -44,7 +43,7 @@ interface FrozenState {
 
 export class SnapshotServer {
   readonly #options: SnapshotServerOptions;
-  /** The last one of each node, the oldest first. */
+  /** The latest request of each node, oldest first. */
   readonly #questions = new Map<Hex, SnapshotQuestion>();
   readonly #states = new Map<Hex, FrozenState>();
   readonly #offers = new RateLimiter(offerLimit, { nowMs: () => performance.now() });
@@ -68,7 +67,7 @@ export class SnapshotServer {
     }
   }
 
-  /** Ends after the answer in progress; the store may be closed then. */
+  /** Waits for the running reply. The store may be closed afterwards. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#serving;
@@ -95,7 +94,7 @@ export class SnapshotServer {
     return { kind: 'past', fromHeight, blocks: pastBlocks(this.#options.store, fromHeight) };
   }
 
-  /** The next part of the state that is kept for a node; null if none is any more. */
+  /** Reads the next part of a node's frozen state. Returns null if that state has expired. */
   async #state(node: Hex, after: Uint8Array): Promise<SnapshotMessage | null> {
     if (after.length === 0) await this.#freeze(node);
     const state = this.#states.get(node);
@@ -122,7 +121,7 @@ export class SnapshotServer {
   }
 }
 
-/** The oldest nodes of too many. */
+/** The oldest nodes beyond the limit. */
 function beyond(nodes: ReadonlyMap<Hex, unknown>): Hex[] {
   return [...nodes.keys()].slice(0, Math.max(0, nodes.size - nodesMax));
 }

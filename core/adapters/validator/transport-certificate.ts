@@ -1,7 +1,6 @@
 /**
- * The certificate that a node shows in TLS: self-signed, made at start, and no more than an envelope of its Ed25519 key. Nobody looks at
- * anything else in it: peers know each other's keys (docs/decisions/one-connection-a-pair.md). So all of it but the key is fixed, and it
- * is written here byte by byte (X.690 DER, RFC 5280, RFC 8410) instead of by a library for all certificates.
+ * Creates a node's self-signed TLS certificate. Peers check only its Ed25519 key, so the other fields are constants. That makes it
+ * simple enough to encode without a certificate library (X.690 DER, RFC 5280, RFC 8410).
  */
 import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
@@ -10,10 +9,10 @@ import { publicKeyBytes } from '../../consensus/limits.ts';
 import { bytesOf, element, pem, sequence } from '../system/der.ts';
 
 const commonName = 'Vouchsafe validator';
-/** What stands before the 32 bytes of an Ed25519 key in a SubjectPublicKeyInfo. */
+/** The SubjectPublicKeyInfo prefix of an Ed25519 key. */
 const keyInfoPrefix = bytesOf('302a300506032b6570032100');
 
-/** A private Ed25519 key and the certificate of it, as node:tls takes them. */
+/** A private Ed25519 key and its certificate, for node:tls. */
 interface TransportIdentity {
   /** PKCS #8 in PEM. */
   readonly key: string;
@@ -21,7 +20,6 @@ interface TransportIdentity {
   readonly cert: string;
 }
 
-/** The identity of a private Ed25519 key. */
 export function transportIdentity(privateKey: KeyObject): TransportIdentity {
   assert(privateKey.type === 'private' && privateKey.asymmetricKeyType === 'ed25519', 'a node has a private Ed25519 key');
   const algorithm = sequence(bytesOf('06032b6570')); // id-Ed25519
@@ -45,7 +43,7 @@ export function certifiedKey(certificate: X509Certificate | undefined): Hex | nu
   return key?.asymmetricKeyType === 'ed25519' ? publicKeyName(key) : null;
 }
 
-/** The 32 bytes of an Ed25519 key, of a pair's private or public half. */
+/** The 32-byte public key of a private or public Ed25519 key object. */
 export function publicKeyName(key: KeyObject): Hex {
   const publicKey = key.type === 'private' ? createPublicKey(key) : key;
   const info = new Uint8Array(publicKey.export({ format: 'der', type: 'spki' }));

@@ -1,7 +1,7 @@
 /**
- * The bytes of a vote log: a header, then batches. A batch is what one fsync made durable, and it is written only once the one before it is:
- * so a batch that anything valid follows was durable, and damage in it is damage. Only the last one may be torn by a crash.
- * Layout: docs/formats.md, "Messages of validators and their vote log".
+ * The vote log's file format: a header, then one batch per fsync (docs/formats.md, "Messages of validators and their vote log"). A
+ * batch is written only after the previous one is durable. A crash can therefore tear only the last batch, and a bad checksum anywhere
+ * earlier means damage.
  */
 import { crc32 } from 'node:zlib';
 import { AppError } from '../../base/app-error.ts';
@@ -13,27 +13,25 @@ import { decodeRecord } from '../../consensus/record-encoding.ts';
 
 const tag = 'vouchsafe:vote-log';
 const formatVersion = 1;
-/** Bytes of the number that names a log, and of the one that marks the batches of a file. */
+/** Size of the log id and of the batch marker. */
 export const logIdBytes = 16;
 const headerBytes = 4 + tag.length + 2 + 2 * logIdBytes + 4;
 const batchHeadBytes = logIdBytes + 8 + 4 + 4;
 const checksumBytes = 4;
 
-/** What a file begins with. */
 interface LogHeader {
-  /** What the key file names, too. */
+  /** Must match the id in the key file. */
   readonly logId: Uint8Array;
-  /** Random, of this file: bytes of another one, which a crash may bring up, are not taken for its batches. */
+  /** Random per file. A crash can expose disk blocks of an older file, which must not pass as batches. */
   readonly marker: Uint8Array;
 }
 
-/** What is read from a file. */
 interface ReadLog {
   readonly marker: Uint8Array;
   readonly records: readonly DurableRecord[];
-  /** The batches that were read: the number of the next one. */
+  /** The number of batches read, which is also the next batch's number. */
   readonly batches: number;
-  /** Where the last whole batch ends: what follows was never durable. */
+  /** The end offset of the last complete batch. */
   readonly length: number;
 }
 
@@ -50,10 +48,7 @@ export function encodeBatch(marker: Uint8Array, number: number, records: readonl
   return concatBytes(head, checksum(head), payload, checksum(payload));
 }
 
-/**
- * Reads a log that should be called `logId`. Errors: VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED. A batch at the end that is not
- * whole is left out.
- */
+/** Parses a log and checks its id. An incomplete last batch is ignored. Errors: VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED. */
 export function readLog(file: Uint8Array, logId: Uint8Array, path: string): ReadLog {
   const header = readHeader(file, path);
   if (!equalBytes(header.logId, logId)) throw otherLog(path);
@@ -71,7 +66,7 @@ export function readLog(file: Uint8Array, logId: Uint8Array, path: string): Read
       readRecords(payload, records);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      throw damaged(path, `batch ${batches} at byte ${offset} holds what is no record: ${error.message}`);
+      throw damaged(path, `batch ${batches} at byte ${offset} contains an invalid record: ${error.message}`);
     }
     offset += batchHeadBytes + payload.length + checksumBytes;
     batches++;
@@ -82,7 +77,7 @@ export function readLog(file: Uint8Array, logId: Uint8Array, path: string): Read
 function readHeader(file: Uint8Array, path: string): LogHeader {
   try {
     const decoder = new Decoder(file.subarray(0, headerBytes));
-    if (decoder.text(tag.length) !== tag) throw new DecodeError('it is no vote log');
+    if (decoder.text(tag.length) !== tag) throw new DecodeError('it is not a vote log');
     const version = decoder.count(2);
     const header = { logId: decoder.fixed(logIdBytes), marker: decoder.fixed(logIdBytes) };
     if (!equalBytes(decoder.fixed(checksumBytes), checksum(file.subarray(0, headerBytes - checksumBytes))))
@@ -95,7 +90,7 @@ function readHeader(file: Uint8Array, path: string): LogHeader {
   }
 }
 
-/** The payload of the batch at an offset; null if there is not all of it. */
+/** The payload of the batch at an offset, or null if the batch is incomplete or invalid. */
 function batchAt(file: Uint8Array, offset: number, marker: Uint8Array, number: number): Uint8Array | null {
   const head = headAt(file, offset, marker);
   if (head === null || head.number !== number) return null;
@@ -115,7 +110,7 @@ function headAt(file: Uint8Array, offset: number, marker: Uint8Array): { readonl
   return { number: decoder.count(8), length: decoder.count(4) };
 }
 
-/** Whether a batch begins anywhere behind an offset. */
+/** Whether any batch starts after an offset. */
 function hasBatchAfter(file: Uint8Array, offset: number, marker: Uint8Array): boolean {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.byteLength);
   for (let at = bytes.indexOf(marker, offset + 1); at !== -1; at = bytes.indexOf(marker, at + 1))
@@ -137,15 +132,13 @@ function checksum(bytes: Uint8Array): Uint8Array {
   return new Encoder().uint(crc32(bytes), checksumBytes).finish();
 }
 
-/** Why a validator whose vote log is not trusted must not go on, and how it can. */
+/** The consequence and remedy shared by the errors of an untrusted log. */
 const lostVotes = {
   consequence:
-    'The validator did not start and the file was not changed. Without it the validator could vote twice for one place, which looks like fraud.',
-  remedy:
-    'Put the file back from where it was moved to, if it was. Otherwise give this validator a new key and have a membership transaction replace the old one.',
+    'The validator did not start and the file was not changed. Without it the validator could cast conflicting votes, which looks like fraud.',
+  remedy: 'If the file was moved, put it back. Otherwise give this validator a new key, and replace the old key in the list of members.',
 };
 
-/** The error of a log that is not there. */
 export function missingLog(path: string): AppError {
   return new AppError('VOTE_LOG_MISSING', { what: say`The vote log ${path} is missing.`, ...lostVotes }, { data: { path } });
 }

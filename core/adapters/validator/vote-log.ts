@@ -1,9 +1,6 @@
 /**
- * The vote log on a disk: what a member signed and must not forget is durable before anything that follows from it leaves.
- * Group commit: what is appended while an fsync runs is written together and made durable by the next one.
- * Invariants: `done` is called in the order of the appends, after the fsync that covers its records and all before them. After the first
- * error nothing is acknowledged any more: after a failed fsync nobody knows what is on the disk, and trying again would not tell.
- * The file is replaced by one with the needed records when it has grown, in one rename. One process a log: that of its home's lock.
+ * The vote log on disk, with group commit: appends that arrive during an fsync share the next one. `done` callbacks run in append
+ * order, after their records are durable. The home's lock ensures that only one process opens the log.
  */
 import { AppError } from '../../base/app-error.ts';
 import type { Random } from '../../base/ports.ts';
@@ -20,11 +17,11 @@ import { encodeBatch, encodeHeader, logIdBytes, missingLog, readLog } from './vo
 /** The name of the log in its folder. */
 export const voteLogName = 'vote-log';
 const partialName = voteLogName + partialSuffix;
-/** The name of an empty file beside it: the log was cut, and others were not asked yet. */
+/** An empty marker file. It exists from a truncation of the log until recovery is complete. */
 const cutName = `${voteLogName}-cut`;
-/** Bytes of records that one fsync makes durable; a larger append takes several. */
+/** Maximum record bytes per fsync. A larger append is split. */
 const batchBytesMax = 33_554_432;
-/** Bytes of a file from which on it is replaced by one with the needed records. */
+/** The file size that triggers compaction. */
 const compactionBytes = 67_108_864;
 
 interface VoteLogOptions {
@@ -33,21 +30,20 @@ interface VoteLogOptions {
   readonly logId: Uint8Array;
   /** The height up to which blocks are durable in the ledger. */
   readonly settledHeight: () => number;
-  /** Told once of the error after which nothing is acknowledged. */
+  /** Called once on a disk error. No append is acknowledged after that. */
   readonly onFailure: (error: AppError) => void;
   /** For tests: {@link compactionBytes}. */
   readonly compactionBytes?: number;
   readonly random?: Random;
 }
 
-/** A log that was opened. */
 export interface OpenedVoteLog {
   readonly log: FileVoteLog;
-  /** What is needed of what was written before, in its order. */
+  /** The stored records that are still needed, in order. */
   readonly records: readonly DurableRecord[];
   /**
-   * Whether an append at the end was cut because a crash tore it. Damage cannot be told from that there, so others are to be asked for the
-   * own votes before anything is signed; it stays so over restarts, until {@link FileVoteLog.confirmCut}.
+   * Whether a torn last batch was truncated. Damage looks the same, so the member must run recovery before it signs. The flag survives
+   * restarts until {@link FileVoteLog.confirmCut}.
    */
   readonly isCut: boolean;
 }
@@ -58,7 +54,7 @@ async function markCut(files: LogFiles): Promise<void> {
   await files.sync();
 }
 
-/** An append: its records, and whom to tell. */
+/** A queued append. */
 interface Pending {
   readonly records: readonly DurableRecord[];
   readonly encodings: readonly Uint8Array[];
@@ -76,7 +72,7 @@ export class FileVoteLog implements VoteLog {
   /** The records that are durable and needed. */
   #needed: readonly DurableRecord[];
   #queue: Pending[] = [];
-  /** The writing that is under way, or the last one. */
+  /** The current or last write loop. */
   #writing: Promise<void> = Promise.resolve();
   #isWriting = false;
   #isClosed = false;
@@ -99,8 +95,8 @@ export class FileVoteLog implements VoteLog {
   }
 
   /**
-   * Makes an empty log and answers its id, for the key file that is written next. One whose key has signed before `isCut`.
-   * Errors: VOTE_LOG_EXISTS, VOTE_LOG_UNUSABLE.
+   * Creates an empty log and returns its id for the key file. Set `isCut` if the key has signed before. Errors: VOTE_LOG_EXISTS,
+   * VOTE_LOG_UNUSABLE.
    */
   static async create(files: LogFiles, random = systemRandom, { isCut = false } = {}): Promise<Uint8Array> {
     return using(files, async () => {
@@ -125,7 +121,7 @@ export class FileVoteLog implements VoteLog {
         await markCut(files);
         await file.truncate(length);
       }
-      // What was read may be in the system's memory only, if it was a process that ended and not the machine.
+      // After a process crash, the bytes just read may exist only in the page cache.
       await file.sync();
       await files.remove(partialName);
       await files.sync();
@@ -136,7 +132,7 @@ export class FileVoteLog implements VoteLog {
   }
 
   append(records: readonly DurableRecord[], done: () => void): void {
-    // What is not acknowledged has no effect: a stopping validator may leave it at that.
+    // Dropping the append is safe, because its messages are sent only after `done`.
     if (this.#hasFailed || this.#isClosed) return;
     if (records.length === 0 && !this.#isWriting) {
       done();
@@ -148,7 +144,7 @@ export class FileVoteLog implements VoteLog {
     this.#writing = this.#write();
   }
 
-  /** Others were asked, and know of no vote that is not in the log. Errors: VOTE_LOG_UNUSABLE. */
+  /** Removes the truncation marker after recovery. Errors: VOTE_LOG_UNUSABLE. */
   async confirmCut(): Promise<void> {
     const { files } = this.#options;
     await using(files, async () => {
@@ -157,7 +153,7 @@ export class FileVoteLog implements VoteLog {
     });
   }
 
-  /** Waits for what was appended and closes the file, marked so that damage to the last batch is told from a torn one. */
+  /** Flushes and closes the log. It appends an empty batch, so damage to the last records cannot pass as a torn write. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#writing;
@@ -166,7 +162,7 @@ export class FileVoteLog implements VoteLog {
   }
 
   async #write(): Promise<void> {
-    // What else is appended in this turn belongs to the same batch.
+    // Lets other appends from this turn of the event loop join the batch.
     await Promise.resolve();
     while (this.#queue.length > 0) {
       const batch = this.#takeBatch();
@@ -179,7 +175,7 @@ export class FileVoteLog implements VoteLog {
     this.#isWriting = false;
   }
 
-  /** The next appends that fit a batch together: at least one. */
+  /** Takes as many queued appends as fit into one batch, and at least one. */
   #takeBatch(): Pending[] {
     let bytes = 0;
     const end = this.#queue.findIndex(({ encodings }, index) => {
@@ -218,11 +214,14 @@ export class FileVoteLog implements VoteLog {
     this.#marker = marker;
     this.#batches = batches;
     this.#bytes = bytes;
-    // A ledger that lags makes much needed: then the file may grow before the next attempt.
+    // If the ledger lags, compaction removes little. Let the file grow before the next attempt.
     this.#compactAt = Math.max(this.#options.compactionBytes ?? compactionBytes, 2 * bytes);
   }
 
-  /** Does something with the disk; false after an error, which is the last. */
+  /**
+   * Runs a disk operation and returns whether it succeeded. Errors are fatal, because the file's content is unknown after a failed
+   * fsync.
+   */
   async #attempt(step: () => Promise<void>): Promise<boolean> {
     try {
       await step();
@@ -237,7 +236,7 @@ export class FileVoteLog implements VoteLog {
   }
 }
 
-/** Writes a whole log beside the one that is there and renames it: durable under its name, or not there. */
+/** Replaces the log atomically, by writing a new file and renaming it. */
 async function replaceLog(
   files: LogFiles,
   logId: Uint8Array,
@@ -264,7 +263,7 @@ async function replaceLog(
   return { batches, bytes };
 }
 
-/** Encoded records in parts, each of them small enough for one batch. */
+/** Splits encoded records into batches. */
 function partsOf(encodings: readonly Uint8Array[]): Uint8Array[][] {
   const parts: Uint8Array[][] = [];
   let bytes = batchBytesMax;
@@ -283,7 +282,7 @@ function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && 'code' in error && !(error instanceof AppError);
 }
 
-/** Runs what opens or makes a log; what the system refuses becomes VOTE_LOG_UNUSABLE. */
+/** Runs `step` and converts system errors to VOTE_LOG_UNUSABLE. */
 async function using<T>(files: LogFiles, step: () => Promise<T>): Promise<T> {
   try {
     return await step();
@@ -293,7 +292,7 @@ async function using<T>(files: LogFiles, step: () => Promise<T>): Promise<T> {
       'VOTE_LOG_UNUSABLE',
       {
         what: say`The vote log in ${files.folder} cannot be used (${cause.code ?? 'unknown'}).`,
-        consequence: 'The validator did not start; what was in the log is unchanged.',
+        consequence: 'The validator did not start. The log is unchanged.',
         remedy: 'Check that the folder belongs to you, that the disk has room and that it is healthy. Then start the validator again.',
       },
       { data: { folder: files.folder, reason: cause.code ?? 'unknown' }, cause },
@@ -321,7 +320,7 @@ function failure(folder: string, cause: NodeJS.ErrnoException): AppError {
       what: isFull
         ? say`There is no room on the disk for the vote log in ${folder}.`
         : say`The vote log in ${folder} could not be written (${cause.code ?? 'unknown'}).`,
-      consequence: 'The validator stops voting at once. Nothing that it said is lost.',
+      consequence: 'The validator stops voting at once. No vote that it sent is lost.',
       remedy: isFull ? 'Make room on the disk, then start the validator again.' : 'Check the disk, then start the validator again.',
     },
     { data: { folder, reason: cause.code ?? 'unknown' }, cause },

@@ -1,12 +1,7 @@
 /**
- * One member's part in the agreement among groups (paper section 6.10, steps 2 to 7; rules V1 to V4 of the design): which block it may
- * PREPARE and COMMIT, what it is locked on, when a block is final to it, and when it leaves its view.
- * It decides from what proves itself - certificates, statements, NEW-VIEWs - whoever brought it. Nothing here sends: it tells
- * what to write, what it voted and stated, and what it needs, and whoever drives it passes that on.
- *
- * Invariants: one hash per vote key (the vote book keeps that); a lock is replaced only by a later COMMIT and cleared only by finality of
- * its own height; a view never decreases; block h-1 is final, and written, before any vote at h; after the block that ends the epoch
- * nothing is signed.
+ * One member's PBFT replica (paper section 6.10, steps 2 to 7). It decides when to vote, lock, finalize and change the view. It trusts
+ * only verified certificates and messages, regardless of their sender. Its view never decreases, and it votes at height h only after
+ * block h - 1 is final. Rules V1 to V4 are in docs/consensus.md, "View change".
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
@@ -22,26 +17,24 @@ import { ViewChangePool } from './view-change-pool.ts';
 interface FinalHead {
   readonly height: number;
   readonly blockHash: Hex;
-  /** Null for the block that the epoch began after. */
+  /** Null until the epoch has its first final block. */
   readonly certificate: Certificate | null;
 }
 
-/** What a replica tells whoever drives it. */
+/** The replica's effects. The caller carries them out. */
 interface ReplicaOutput {
   persist(record: DurableRecord): void;
-  /** A vote to send; what made it possible is persisted. */
+  /** Sends a vote. Its records have already been passed to `persist`. */
   voted(vote: MemberVote): void;
-  /** A statement to send to every member. */
+  /** Sends a VIEW-CHANGE to every member. */
   viewChangeSigned(viewChange: ProvenViewChange): void;
-  /** Execute a block on the last final one and say whether it is valid. A fresh block's clock is checked. */
+  /** Requests execution on top of the last final block. Only a fresh block's timestamp is checked. */
   execute(block: ProposedBlock, isFresh: boolean): void;
-  /** A block is final. */
   finalized(block: ProposedBlock, certificate: Certificate): void;
-  /** A body that is needed and not here. */
+  /** Requests a missing block body. */
   bodyWanted(blockHash: Hex): void;
-  /** Blocks above the own final height are certified; they are needed. */
+  /** Reports that peers have final blocks that this member lacks. */
   fellBehind(): void;
-  /** The view was entered, or another one was. */
   viewEntered(): void;
   transition(line: string): void;
 }
@@ -60,22 +53,22 @@ export class Replica {
   readonly #epochStart: EpochStart;
   readonly #book: VoteBook;
   readonly #out: ReplicaOutput;
-  /** Whether blocks may be prepared in the view: it is the first, or its NEW-VIEW or a certificate of it is here. */
+  /** Whether the view is active. Any view after view 0 needs a NEW-VIEW or a certificate from that view. */
   #isEntered = true;
   #newView: NewView | null = null;
   #final: FinalHead;
-  /** The view in which the last block became final here; -1 before the first of the epoch. */
+  /** The view of the last final block, or -1 before the first block of the epoch. */
   #finalView = -1;
   #lock: Certificate | null = null;
-  /** What is proposed for the next height in this view, and what each of its primary's members proposed there. */
+  /** The current proposal for the next height, and the hash that each member of the primary group proposed. */
   #proposal: ProposedBlock | null = null;
   readonly #proposedBy = new Map<MemberId, Hex>();
-  /** Whether the last final block ended the epoch. */
+  /** Whether the last final block ended the epoch. The replica signs nothing after that. */
   #isEpochOver = false;
   readonly #bodies = new Map<Hex, ProposedBlock>();
-  /** What this member PREPAREd at the next height: its bodies are kept, for whoever needs them. */
+  /** Blocks that this member PREPAREd at the next height. Their bodies are kept, because peers may request them. */
   readonly #prepared = new Set<Hex>();
-  /** What execution said of blocks on the last final one, with and without a look at the clock; `undefined` while it runs. */
+  /** Execution results by `executionKey`. The value is `undefined` while execution runs. */
   readonly #executed = new Map<string, boolean | undefined>();
   /** A final block whose body is not here yet. */
   #awaited: Certificate | null = null;
@@ -93,7 +86,7 @@ export class Replica {
     this.#final = { height: epochStart.height, blockHash: epochStart.blockHash, certificate: null };
   }
 
-  /** Takes back what was written before a restart, record by record. */
+  /** Replays one record of the vote log after a restart. */
   restore(record: DurableRecord): void {
     switch (record.kind) {
       case 'lock':
@@ -133,7 +126,7 @@ export class Replica {
     }
   }
 
-  /** The own view: the highest signed for, voted in or entered. */
+  /** The highest view that this member has requested, voted in or entered. */
   get view(): number {
     return this.#book.view;
   }
@@ -166,7 +159,7 @@ export class Replica {
     return this.#hasExecutable;
   }
 
-  /** The highest statement of each member, with what proves it. */
+  /** The latest VIEW-CHANGE of each member, with its certificates. */
   get viewChanges(): readonly ProvenViewChange[] {
     return this.#viewChanges.all;
   }
@@ -175,13 +168,13 @@ export class Replica {
     return this.#viewChanges.of(member);
   }
 
-  /** The own statement of the present view, while its NEW-VIEW is waited for. */
+  /** This member's VIEW-CHANGE for the current view. */
   get ownViewChange(): ProvenViewChange | null {
     const viewChange = this.#book.viewChange;
     return viewChange === null || viewChange.newView !== this.view ? null : this.#viewChanges.of(viewChange.member);
   }
 
-  /** Whether something should happen that has not: what the view timer runs for. */
+  /** V4: the view timer runs only while work is pending. */
   get hasPendingWork(): boolean {
     if (this.#isEpochOver) return false;
     const isLeaving = !this.#isEntered && this.ownViewChange !== null;
@@ -199,23 +192,23 @@ export class Replica {
     return newView.lockCertificate.height === this.#final.height + 1 ? newView.lockCertificate.blockHash : null;
   }
 
-  /** Whether a primary may propose now: the view is entered in a way that permits PREPARE at the next height. */
+  /** Whether the view permits a PREPARE at the next height and has no proposal yet. */
   get mayPropose(): boolean {
     const { kind } = this.#permission();
     return (kind === 'any' || kind === 'locked') && this.#proposal === null;
   }
 
-  /** Transactions that could be executed wait, or no longer. */
+  /** Sets whether the mempool has an executable transaction. */
   setExecutable(hasExecutable: boolean): void {
     this.#hasExecutable = hasExecutable;
   }
 
-  /** An executable transaction was left out of too many blocks that had room: the primary is not to be waited for. */
+  /** Starts a view change at once, because the primary keeps leaving out an executable transaction. */
   expire(): void {
     if (this.#isEntered) this.#startViewChange(this.view + 1, 'the primary keeps leaving out a transaction');
   }
 
-  /** What execution on the last final block says of a block: valid or not, and `undefined` while it runs; it is begun if it was not. */
+  /** Returns whether a block is valid, or `undefined` while it is being executed. The first call starts the execution. */
   verdict(block: ProposedBlock): boolean | undefined {
     const isFresh = block.view === this.view;
     const key = executionKey(block.hash, isFresh);
@@ -227,13 +220,13 @@ export class Replica {
     return undefined;
   }
 
-  /** A block proposed in the present view at the next height, by a member of its primary group. */
+  /** Handles a proposal from a member of the primary group. */
   onProposal({ member, view }: Proposal, block: ProposedBlock): void {
     if (this.#isEpochOver || view !== this.view || block.height !== this.#final.height + 1) return;
     if (block.parentHash !== this.#final.blockHash) return;
-    // One place, one block of each proposer: a second one is proof against it, and not worth an execution.
+    // Each proposer gets one block per slot. A second block is misbehaviour and is not executed.
     if (this.#proposedBy.has(member)) return;
-    // Whoever has not voted yet may follow a new leader to another block.
+    // A member that has not voted yet may switch to a new leader's block.
     if (this.#book.voteIn({ phase: 'prepare', height: block.height, view }) !== undefined && this.#proposal !== null) return;
     this.onBody(block);
     if (!this.#bodies.has(block.hash)) return;
@@ -242,12 +235,12 @@ export class Replica {
     this.#tryPrepare();
   }
 
-  /** The body of a block that was proposed, asked for, or certified. */
+  /** Stores the body of a proposed, requested or certified block. */
   onBody(block: ProposedBlock): void {
     if (block.height <= this.#final.height || this.#bodies.has(block.hash)) return;
     while (this.#bodies.size >= bodiesMax || this.#bodyBytes + block.bytes.length > bodiesBytesMax) {
       if (this.#forgetBody()) continue;
-      // Nothing is left but what is needed, or was voted for. A block that is final is needed, too.
+      // No body can be evicted. Only a final block may exceed the limit.
       if (block.hash !== this.#awaited?.blockHash && this.#bodies.size > 0) return;
       break;
     }
@@ -256,7 +249,6 @@ export class Replica {
     if (this.#awaited?.blockHash === block.hash) this.onCertificate(this.#awaited);
   }
 
-  /** Execution of a block on the last final one came to its end. */
   onExecuted(hash: Hex, isFresh: boolean, isValid: boolean): void {
     if (!this.#executed.has(executionKey(hash, isFresh))) return;
     this.#executed.set(executionKey(hash, isFresh), isValid);
@@ -264,13 +256,13 @@ export class Replica {
     this.#tryPrepare();
   }
 
-  /** This member built a block: it is executed. */
+  /** Handles a block that this member built, and has therefore already executed. */
   onBuilt(proposal: Proposal, block: ProposedBlock): void {
     this.#executed.set(executionKey(block.hash, true), true);
     this.onProposal(proposal, block);
   }
 
-  /** A certificate that holds. */
+  /** Handles a verified certificate. */
   onCertificate(certificate: Certificate): void {
     const next = this.#final.height + 1;
     if (certificate.height < next || this.#isEpochOver) return;
@@ -282,14 +274,14 @@ export class Replica {
     else this.#onPrepared(certificate);
   }
 
-  /** A statement that is proven. */
+  /** Handles a verified VIEW-CHANGE. */
   onViewChange(proven: ProvenViewChange): void {
     if (!this.#viewChanges.add(proven)) return;
     if (proven.viewChange.finalHeight > this.#final.height) this.#out.fellBehind();
     this.#joinViewChange();
   }
 
-  /** A NEW-VIEW that holds. */
+  /** Handles a verified NEW-VIEW. It never clears the lock: only a later COMMIT or a final block does (V2). */
   onNewView(newView: NewView): void {
     if (this.#isEpochOver || newView.view < this.view || (newView.view === this.view && this.#newView !== null)) return;
     const isEntry = newView.view > this.view || !this.#isEntered;
@@ -308,13 +300,14 @@ export class Replica {
     this.#tryPrepare();
   }
 
-  /** The NEW-VIEW of the own view, if it is not here and a quorum of groups has left for that view. */
+  /** Builds the current view's NEW-VIEW, if there is none yet and a quorum of groups has sent VIEW-CHANGEs. */
   makeNewView(): NewView | null {
     return this.#isEpochOver || this.#newView !== null || this.view === 0 ? null : this.#viewChanges.newView(this.view);
   }
 
   tick(): void {
-    // V3: a member that nobody follows stays one view ahead, and no further. One that rejoined has not left its view for the next yet.
+    // V3: an isolated member moves at most one view ahead. A member that just recovered has sent no VIEW-CHANGE yet, so it may send
+    // one.
     const mayLeave =
       this.#isEntered || this.ownViewChange === null || this.#viewChanges.groupsAtOrAbove(this.view) >= this.#committee.quorum;
     if (!this.hasPendingWork || !mayLeave) {
@@ -325,7 +318,7 @@ export class Replica {
     if (this.#elapsed >= this.#timeout()) this.#startViewChange(this.view + 1, 'the view timer expired');
   }
 
-  /** Goes on after others were asked for forgotten votes: with the lock that this member may have had, and in no view below `view`. */
+  /** Resumes after recovery. The member adopts the lock that it may have held, and signs nothing below `view`. */
   rejoin(view: number, lock: Certificate | null): void {
     if (lock !== null && lock.view > (this.#lock?.view ?? -1)) {
       this.#lock = lock;
@@ -339,12 +332,12 @@ export class Replica {
     const { height, view, blockHash } = certificate;
     if (view < this.view) return;
     if (this.#lock !== null && this.#lock.height === height && this.#lock.view >= view) return;
-    // V2: a certificate of a view at or above the own one permits COMMIT there.
+    // V2: a certificate from the current or a higher view permits a COMMIT in that view.
     this.#enterBy(view);
     const signed = this.#book.vote({ phase: 'commit', height, view, blockHash });
     if (signed.outcome === 'refused') return;
     this.#lock = certificate;
-    // The lock first: of a torn log a lock without its vote may remain, but no vote without its lock.
+    // The lock first: a torn write may leave a lock without its vote, but never a vote without its lock.
     this.#out.persist({ kind: 'lock', certificate });
     if (signed.outcome === 'new') {
       this.#out.persist({ kind: 'vote', vote: signed.value });
@@ -389,8 +382,8 @@ export class Replica {
   }
 
   /**
-   * What may be PREPAREd at the next height in this view: any fresh block; the one that the NEW-VIEW locks; without a NEW-VIEW nothing
-   * against the own lock; or nothing at all.
+   * Which block may get a PREPARE at the next height: any fresh block, the NEW-VIEW's locked block, this member's locked block, or
+   * none.
    */
   #permission(): Permission {
     const next = this.#final.height + 1;
@@ -402,7 +395,7 @@ export class Replica {
       if (next < finalHeight + 1) return { kind: 'none' }; // blocks are missing here
       return newView.lockCertificate === null ? { kind: 'any' } : { kind: 'locked', hash: newView.lockCertificate.blockHash };
     }
-    // V2: without a NEW-VIEW a block that is final in this very view permits the next.
+    // V2: without a NEW-VIEW, a PREPARE requires that the previous block became final in this view.
     if (this.view !== 0 && this.#finalView !== this.view) return { kind: 'none' };
     const lock = this.#lock;
     return lock !== null && lock.height === next ? { kind: 'own', hash: lock.blockHash } : { kind: 'any' };
@@ -425,7 +418,7 @@ export class Replica {
     this.#out.voted(signed.value);
   }
 
-  /** A certificate of a view takes its holder there. */
+  /** Enters the view of a certificate. */
   #enterBy(view: number): void {
     if (view === this.view && this.#isEntered) return;
     if (view > this.view) {
@@ -441,14 +434,14 @@ export class Replica {
   }
 
   /**
-   * A block advances: its view is left no sooner than after `advanceMs`. Once a vote, so twice a block and view. Whoever left while the others
-   * finished would be alone in the next view, and missed as if it had crashed, until the others come there.
+   * Leaves at least `voteGraceMs` on the view timer after a vote. Otherwise this member could time out just before the block becomes
+   * final. It would then be alone in the next view and unable to vote.
    */
   #extendViewTimer(): void {
     this.#elapsed = Math.min(this.#elapsed, this.#timeout() - voteGraceMs);
   }
 
-  /** V3: follows when more groups than may be unsafe have left for a higher view. */
+  /** V3: joins a view change that more than F groups have started. */
   #joinViewChange(): void {
     const view = this.#viewChanges.viewToJoin(this.view);
     if (view !== null) this.#startViewChange(view, 'other groups started it');
@@ -478,7 +471,7 @@ export class Replica {
     this.#joinViewChange();
   }
 
-  /** Makes a view the own one that nothing was heard of: it is left for the next one, or entered if the others come there. */
+  /** Moves to a view without entering it or sending a VIEW-CHANGE. The member enters it when the others do, or times out. */
   #skipTo(view: number): void {
     if (view <= this.view) return;
     this.#book.enter(view);
@@ -499,7 +492,7 @@ export class Replica {
     return bytes;
   }
 
-  /** Makes room by a body that this member did not vote for: others have it, if anybody needs it. Whether there is room. */
+  /** Evicts one body that this member neither needs nor voted for. Returns false if there is none. */
   #forgetBody(): boolean {
     const needed = [this.#proposal?.hash, this.#lock?.blockHash, this.#awaited?.blockHash, this.lockedHash];
     for (const hash of this.#bodies.keys()) {

@@ -1,7 +1,6 @@
 /**
- * Counts votes. Members' votes make group votes, group votes make certificates; whoever holds enough may assemble one.
- * What is remembered is bounded by member and by group, so that one that signs everything only crowds out itself: of a member two hashes a
- * place, which are the proof that it is faulty, and of everyone only the highest places. An honest one votes in ascending places.
+ * Combines member votes into group votes, and group votes into certificates. Memory is bounded per member and per group, so a flooding
+ * member evicts only its own votes. The highest slots are kept, because honest members vote in ascending order.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -9,7 +8,7 @@ import { conflictingVotesMax, heightsAheadMax, voteSlotsMax } from '../limits.ts
 import type { MemberSignature } from '../signing.ts';
 import type { Ballot, Certificate, GroupVote, MemberVote, Phase } from '../vote.ts';
 
-/** Where a vote counts: for one hash. */
+/** An honest member votes for at most one hash per slot. */
 interface Slot {
   readonly phase: Phase;
   readonly height: number;
@@ -19,13 +18,13 @@ interface Slot {
 export class Tally {
   readonly #committee: Committee;
   readonly #onVote: (vote: MemberVote, conflicting: MemberVote | undefined) => void;
-  /** By member, then by place: the votes for different hashes. */
+  /** Indexed by member, then by slot. */
   readonly #memberVotes: Map<string, MemberVote[]>[];
-  /** By group, then by place. */
+  /** Indexed by group, then by slot. */
   readonly #groupVotes: Map<string, GroupVote[]>[];
   #finalHeight: number;
 
-  /** `onVote` is told of each vote that is new, with another of the same member in the same place, if there is one. */
+  /** `onVote` receives each new vote, and any conflicting vote of the same member. */
   constructor(committee: Committee, finalHeight: number, onVote: (vote: MemberVote, conflicting: MemberVote | undefined) => void) {
     this.#committee = committee;
     this.#finalHeight = finalHeight;
@@ -34,7 +33,7 @@ export class Tally {
     this.#groupVotes = Array.from({ length: committee.groups }, () => new Map());
   }
 
-  /** Counts a member's vote; gives the group's vote when this one completes it. */
+  /** Counts a member's vote. Returns the group vote if this vote completes it. */
   addMemberVote(vote: MemberVote): GroupVote | null {
     if (!this.#rememberMemberVote(vote)) return null;
     const group = this.#committee.groupOf(vote.member);
@@ -50,7 +49,7 @@ export class Tally {
     return remember(this.#groupVotes[group], whole) ? whole : null;
   }
 
-  /** Takes a group's vote that holds; whether it was not known. */
+  /** Adds a verified group vote. Returns whether it is new. */
   addGroupVote(vote: GroupVote): boolean {
     if (!this.#counts(vote) || this.#groupVote(vote.group, vote) !== undefined) return false;
     const { phase, height, view, blockHash } = vote;
@@ -69,7 +68,7 @@ export class Tally {
     return null;
   }
 
-  /** The hashes that members of a group voted for in a place, the most voted first. */
+  /** The hashes that a group's members voted for in a slot, ordered by descending vote count. */
   votedIn(group: GroupId, slot: Slot): Hex[] {
     const counts = new Map<Hex, number>();
     for (const member of this.#committee.members(group))
@@ -83,17 +82,15 @@ export class Tally {
     return [...(this.#groupVotes[group]?.values() ?? [])].flat().filter((vote) => vote.height === height);
   }
 
-  /** What a member voted, as far as it is remembered. */
   votesOf(member: MemberId): MemberVote[] {
     return [...(this.#memberVotes[member]?.values() ?? [])].flat();
   }
 
-  /** A member's COMMITs, as far as they are remembered. */
   commitsOf(member: MemberId): MemberVote[] {
     return this.votesOf(member).filter(({ phase }) => phase === 'commit');
   }
 
-  /** Forgets what a final block has settled. */
+  /** Drops the votes up to the final height. */
   settle(finalHeight: number): void {
     this.#finalHeight = finalHeight;
     for (const votes of [...this.#memberVotes, ...this.#groupVotes])
@@ -118,7 +115,7 @@ export class Tally {
   }
 }
 
-/** Adds a vote unless it is known, or there is no room for it; gives up the lowest place for a higher one. */
+/** Adds a vote and returns whether it was added. A full map evicts its lowest slot for a higher one. */
 function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;
   const key = slotKey(vote);
@@ -139,7 +136,7 @@ function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, v
   return true;
 }
 
-/** Lower views matter less; of one view, PREPAREs less than COMMITs. */
+/** Orders slots by view, and PREPARE before COMMIT within a view. */
 function isBelow(left: Slot, right: Slot): boolean {
   if (left.view !== right.view) return left.view < right.view;
   return left.phase === 'prepare' && right.phase === 'commit';

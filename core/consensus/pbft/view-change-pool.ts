@@ -1,4 +1,4 @@
-/** The highest statement of each member (rule V3), and what follows from them: who has left for which view, and the NEW-VIEW of one. */
+/** Keeps the latest VIEW-CHANGE of each member, and builds a NEW-VIEW from them (rule V3 in docs/consensus.md). */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import { type NewView, type ProvenViewChange, summaryOf } from '../view-change.ts';
 
@@ -10,7 +10,7 @@ export class ViewChangePool {
     this.#committee = committee;
   }
 
-  /** Takes a statement that is proven; whether it is higher than the one that was known of its member. */
+  /** Adds a verified VIEW-CHANGE. Returns whether it is the member's highest so far. */
   add(proven: ProvenViewChange): boolean {
     const { member, newView } = proven.viewChange;
     const known = this.#highest.get(member);
@@ -27,7 +27,7 @@ export class ViewChangePool {
     return [...this.#highest.values()];
   }
 
-  /** Groups of which a majority has left for `view` or a higher one. */
+  /** Counts the groups in which a majority has requested `view` or a higher view. */
   groupsAtOrAbove(view: number): number {
     const counts = new Array<number>(this.#committee.groups).fill(0);
     for (const [member, { viewChange }] of this.#highest)
@@ -35,7 +35,7 @@ export class ViewChangePool {
     return counts.filter((count, group) => count >= this.#committee.majority(group)).length;
   }
 
-  /** V3: the highest view above `view` that more groups back than may be unsafe; null if there is none. */
+  /** V3: the highest view above `view` that more than F groups have reached, or null. */
   viewToJoin(view: number): number | null {
     const views = [...new Set([...this.#highest.values()].map(({ viewChange }) => viewChange.newView))]
       .filter((newView) => newView > view)
@@ -43,7 +43,7 @@ export class ViewChangePool {
     return views.find((newView) => this.groupsAtOrAbove(newView) > this.#committee.unsafeGroupsMax) ?? null;
   }
 
-  /** The NEW-VIEW of a view, once a quorum of groups, a majority of members each, has left for exactly that view. */
+  /** Builds the NEW-VIEW once majorities in a quorum of groups have requested exactly this view. */
   newView(view: number): NewView | null {
     const byGroup = new Map<GroupId, ProvenViewChange[]>();
     for (const proven of this.#highest.values()) {

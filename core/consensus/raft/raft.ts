@@ -1,17 +1,7 @@
 /**
- * Raft inside a group (Ongaro and Ousterhout, 2014; pre-vote and check-quorum from Ongaro's thesis, section 9.6): one leader a term,
- * who replicates a log to the members of its group. What is in the log proves itself, so that a leader who lies is only ever slow:
- * safety never depends on this file, and an entry is handed on when it arrives, not when it is committed.
- * What is not in the textbook: votes are signed, a new term needs the signed pre-votes of a majority, and every append carries the votes
- * that made its sender leader, so that one Byzantine member can neither raise terms nor pose as leader; whoever got a vote, or was deposed,
- * gets none for as many elections as the group has members, unless somebody leads well, or nobody leads, for three of the longest
- * timeouts; and nobody who hears a leader that does its work takes part in an election. So one that campaigns for ever has its turn now
- * and then, and no more.
- * Each term has a log of its own, which begins empty: whatever counts is re-sent to every new leader, and a leader that lies can only use up
- * the places of its own term. So whoever is elected need not have a longer log than its voters: if it had to, one that is ahead in terms and
- * others that are ahead in entries could keep each other from being elected. Invariants: one leader a term; logs of one term agree wherever both have an entry, if its leader is honest.
- * Only term and vote are durable: a member that restarts begins with an empty log and is caught up.
- * The signed pre-votes are the complaints of the design: a majority of them rotates the leader, fewer do nothing.
+ * Raft inside a group (Ongaro and Ousterhout, 2014), with pre-vote and check-quorum. Each term has at most one leader. Entries carry
+ * their own signatures and are delivered on arrival, so block safety never depends on this file. docs/consensus.md, "Leader election",
+ * explains the differences from standard Raft: signed votes, cooldowns and one log per term.
  */
 import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
@@ -32,14 +22,14 @@ import {
 } from '../limits.ts';
 import { type MemberSignature, type Sign, signedIn, type Verify } from '../signing.ts';
 
-/** After so long without a leader, or with one that works, whoever had its turn may lead again. */
+/** Cooldowns end after this long without a leader, or with a stable leader. */
 const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
 
-/** What a member must not forget over a restart. */
+/** The durable state. The log is not durable: a restarted member gets it from the leader. */
 export interface RaftState {
   readonly term: number;
-  /** Who got this member's vote in the term. */
+  /** The candidate that this member voted for in the term. */
   readonly vote: MemberId | null;
 }
 
@@ -49,25 +39,25 @@ export type RaftMessage<Entry> =
   | {
       readonly kind: 'vote-request';
       readonly term: number;
-      /** Of a majority, over this term and the sender. */
+      /** A majority's pre-votes for the sender in this term. They stop a single member from raising the term. */
       readonly preVotes: readonly MemberSignature[];
     }
   | { readonly kind: 'vote'; readonly term: number; readonly signature: Uint8Array }
   | {
       readonly kind: 'append';
       readonly term: number;
-      /** Why the sender leads: the votes of a majority. */
+      /** The votes that elected the sender. */
       readonly votes: readonly MemberSignature[];
-      /** Entries of this term that come before those here. */
+      /** The index of the entry before `entries`. */
       readonly previous: number;
-      /** The leader no longer has what comes before: the follower's log begins anew after `previous`. */
+      /** The leader has discarded the earlier entries, so the follower restarts its log after `previous`. */
       readonly fresh: boolean;
       readonly entries: readonly Entry[];
       readonly commitIndex: number;
     }
   | { readonly kind: 'appended'; readonly term: number; readonly matched: boolean; readonly index: number };
 
-/** What a member signs to let another stand, or lead, in a term. */
+/** The bytes that a member signs for a pre-vote or a vote. */
 export function termVoteBytes(
   committee: Committee,
   purpose: 'pre-vote' | 'vote',
@@ -120,10 +110,7 @@ function isTermVote(
   );
 }
 
-/**
- * Whether a message between members of a group is signed where it must be, and names no term or place that counting on from would not be exact;
- * `from` is who the transport says it is.
- */
+/** Checks the signatures of a Raft message, and the bounds of its term and index. The transport authenticates `from`. */
 export function isRaftMessage<Entry>(
   committee: Committee,
   verify: Verify,
@@ -151,7 +138,7 @@ interface Follower {
   next: number;
   /** The last entry that the follower is known to have. */
   match: number;
-  /** When it was heard from, when entries were last sent to it or acknowledged, and when it was last sent what it had missed, in ticks. */
+  /** The ticks of the last reply, the last replication progress and the last retransmission. */
   heardAt: number;
   progressAt: number;
   repeatedAt: number;
@@ -164,15 +151,15 @@ interface RaftOptions<Entry> {
   /** A number from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   readonly restored: RaftState;
-  /** Whether it only follows until {@link Raft.unmute}. */
+  /** Whether the member stays out of elections until {@link Raft.unmute}. */
   readonly isMute?: boolean;
-  /** Sends to another member of the group. What must be durable first is written before anything leaves. */
+  /** Sends to another member of the group. The caller must make the persisted state durable first. */
   readonly send: (to: MemberId, message: RaftMessage<Entry>) => void;
   readonly persist: (state: RaftState) => void;
   readonly onTransition?: (line: string) => void;
-  /** About how many bytes an entry has. */
+  /** Estimates the size of an entry. */
   readonly bytesOf: (entry: Entry) => number;
-  /** An entry arrived, in the order of the log. */
+  /** Receives each entry in log order. */
   readonly onEntry: (entry: Entry) => void;
 }
 
@@ -182,26 +169,26 @@ export class Raft<Entry> {
   readonly #peers: readonly MemberId[];
   readonly #majority: number;
   #role: 'follower' | 'pre-candidate' | 'candidate' | 'leader' = 'follower';
-  /** That of the leader who is followed, or else the highest known. */
+  /** The current leader's term, or the highest known term if there is no leader. */
   #term: number;
-  /** The highest term that a vote was, or may be, given in, and to whom. */
+  /** The highest term that this member has reached, and its vote in that term. */
   #votedTerm: number;
   #vote: MemberId | null;
   #leader: MemberId | null = null;
-  /** The last leader who was left for what it owed, and its term. */
+  /** The last leader that this member suspected and campaigned against. */
   #abandoned: { readonly leader: MemberId; readonly term: number } | null = null;
   #votes: MemberSignature[] = [];
-  /** The term whose leader the log is of; after a restart the highest known. */
+  /** The term of the log. After a restart it is the highest known term. */
   #logTerm: number;
-  /** Its entries after the first `#base`, and about how many bytes they have. */
+  /** The entries after index `#base`, and their estimated size. */
   #log: Entry[] = [];
   #logBytes = 0;
   #base = 0;
   #commitIndex = 0;
   readonly #followers = new Map<MemberId, Follower>();
-  /** Who had its turn: until so many elections were, and since when. */
+  /** Recent candidates and leaders, which get no vote for now. `until` is an election count and `since` is a tick. */
   readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
-  /** Terms that this member came to. Not the terms' numbers: whoever stands chooses those. */
+  /** The number of terms that this member has seen. Cooldowns cannot use term numbers, because candidates choose those. */
   #elections = 0;
   #now = 0;
   #leaderHeardAt = 0;
@@ -211,7 +198,7 @@ export class Raft<Entry> {
   #heartbeatAt = 0;
   #isLeaderSuspected = false;
   #isAckPending = false;
-  /** Whether it neither stands nor votes, because it may have voted and forgotten it. */
+  /** A recovering member neither campaigns nor votes, because it may have forgotten a vote. */
   #isMute: boolean;
 
   constructor(options: RaftOptions<Entry>) {
@@ -225,7 +212,7 @@ export class Raft<Entry> {
     this.#logTerm = options.restored.term;
     this.#vote = options.restored.vote;
     this.#resetElectionTimer();
-    // The first term of a network comes quickly, and mostly without rivals.
+    // Short, staggered timeouts make the first election quick and avoid split votes.
     if (this.#term === 0) this.#timeoutAt = ticks(heartbeatMs) * (1 + this.#peers.filter((member) => member < options.self).length);
   }
 
@@ -233,7 +220,6 @@ export class Raft<Entry> {
     return this.#term;
   }
 
-  /** Who leads, as far as this member knows. */
   get leader(): MemberId | null {
     return this.#leader;
   }
@@ -254,19 +240,19 @@ export class Raft<Entry> {
     return this.isLeader && heard >= this.#majority;
   }
 
-  /** The entries that are still kept, and how many came before them; for whoever compares logs. */
+  /** The retained entries and their offset. Tests compare them between members. */
   get log(): { readonly term: number; readonly base: number; readonly entries: readonly Entry[] } {
     return { term: this.#logTerm, base: this.#base, entries: this.#log };
   }
 
-  /** While the leader owes something that it has not done for too long, its heartbeats do not count. */
+  /** Heartbeats from a suspected leader do not reset the election timer. */
   setLeaderSuspected(isLeaderSuspected: boolean): void {
     if (this.#leader !== null && isLeaderSuspected !== this.#isLeaderSuspected)
       this.#logTransition(`${isLeaderSuspected ? 'suspects' : 'stopped suspecting'} leader ${this.#leader}`);
     this.#isLeaderSuspected = isLeaderSuspected;
   }
 
-  /** Appends an entry and sends it. Of the leader alone. */
+  /** Appends an entry and replicates it. Only the leader may call this. */
   append(entry: Entry): void {
     assert(this.isLeader, 'only a leader appends');
     this.#keep([entry]);
@@ -290,11 +276,11 @@ export class Raft<Entry> {
       return;
     }
     if (this.#now >= this.#timeoutAt && !this.#isMute) this.#campaign();
-    // A rival that did not give way may get no vote itself; it gives way when asked again.
+    // A competing pre-candidate may have refused the first request. It grants a later one if its own campaign stalls.
     else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
-  /** Others were asked what this member signed: from the next term on it stands and votes. */
+  /** Ends recovery. The member takes part in elections from the next term on. */
   unmute(): void {
     this.#isMute = false;
     this.#vote ??= this.#options.self;
@@ -302,7 +288,7 @@ export class Raft<Entry> {
     this.#resetElectionTimer();
   }
 
-  /** An acknowledgement that was put off, if one is owed: sent with something else, or at the next tick. */
+  /** Sends the delayed acknowledgement, if one is pending. */
   flushAck(): void {
     if (!this.#isAckPending || this.#leader === null || this.#role === 'leader') return;
     this.#isAckPending = false;
@@ -334,13 +320,13 @@ export class Raft<Entry> {
   }
 
   #onPreVoteRequest(from: MemberId, term: number): void {
-    // Some may have been shown a higher term than others: the longer nobody leads, the further ahead it may be.
+    // Peers may have seen a higher term, so the allowed gap grows with the time without a leader.
     const termMax = this.#logTerm + termLeapMax * (1 + this.#now - this.#leaderHeardAt);
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
-    // Who hears a leader that does its work helps nobody to depose it.
+    // A member with a healthy leader grants no pre-vote.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
-    // Of two that stand at once the later in the group gives way: each would vote for itself, and nobody be elected for another timeout.
-    // The other gives way, too, but not before the answers to what it asked itself can have come.
+    // If two members campaign at once, the one with the higher id yields, which avoids a split vote. The other one yields only after it
+    // has waited for its own replies.
     const isCampaigning = this.#role === 'pre-candidate' && this.#now - this.#campaignedAt < ticks(2 * heartbeatMs);
     if (isCampaigning && from > this.#options.self) return;
     this.#options.send(from, { kind: 'pre-vote', term, signature: this.#signTerm('pre-vote', term, from) });
@@ -348,7 +334,7 @@ export class Raft<Entry> {
 
   #onVoteRequest(from: MemberId, term: number): void {
     if (this.#isMute || term < this.#votedTerm) return;
-    // Pre-votes can be hoarded: they depose no leader that does its work, and whoever had its turn raises no term with them.
+    // A candidate can save pre-votes for later, so the pre-vote checks apply again here.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
     if (term > this.#votedTerm) this.#becomeFollower(term, null);
     if (this.#vote !== null && this.#vote !== from) return;
@@ -405,7 +391,7 @@ export class Raft<Entry> {
     this.#leader = this.#options.self;
     this.#beginLog(this.#term);
     this.#followers.clear();
-    // Whether a follower is there is not known until it answers in this term.
+    // `match` is -1 until the follower replies in this term.
     for (const peer of this.#peers)
       this.#followers.set(peer, { next: 1, match: -1, heardAt: this.#now, progressAt: this.#now, repeatedAt: -1 });
     this.#heartbeatAt = this.#now + ticks(heartbeatMs);
@@ -415,9 +401,9 @@ export class Raft<Entry> {
   #onAppend(from: MemberId, message: Extract<RaftMessage<Entry>, { kind: 'append' }>): void {
     if (this.#leader !== from || this.#term !== message.term) {
       const isAbandoned = from === this.#abandoned?.leader && message.term <= this.#abandoned.term;
-      // Whoever has no leader, because its own election came to nothing, goes on with the one that the others kept.
+      // After a failed campaign a member has no leader. It then accepts the leader that the others kept, even from an older term.
       if (this.#leader !== null && (isAbandoned || message.term <= this.#logTerm)) return;
-      // Whom it left for cause it follows again only when that was made good, by what is in the log.
+      // The member returns to an abandoned leader only after that leader has replicated the missing entries.
       if (!isAbandoned || !this.#isLeaderSuspected) this.#becomeFollower(message.term, from);
       else if (message.term !== this.#logTerm) return;
     }
@@ -434,7 +420,7 @@ export class Raft<Entry> {
       }
       this.#beginLog(message.term, previous);
     }
-    // Of what came before, the first that was heard of a place stays.
+    // An existing entry is never overwritten.
     const arrived = entries.slice(Math.max(0, this.#lastIndex - previous));
     this.#keep(arrived);
     this.#commitIndex = Math.max(this.#commitIndex, Math.min(message.commitIndex, this.#lastIndex));
@@ -452,10 +438,10 @@ export class Raft<Entry> {
       follower.next = Math.max(follower.next, follower.match + 1);
       this.#advanceCommit();
     } else {
-      // Also less than it once had: it may have restarted.
+      // `match` can decrease, because a restarted follower has an empty log.
       follower.match = Math.max(0, Math.min(follower.match, index));
       follower.next = Math.max(1, Math.min(follower.next - 1, index + 1));
-      // However often it asks: the next heartbeat brings the same.
+      // Retransmit at most once per tick. The next heartbeat carries the same entries.
       if (follower.repeatedAt === this.#now) return;
       follower.repeatedAt = this.#now;
       this.#sendEntries(from, true);
@@ -465,7 +451,7 @@ export class Raft<Entry> {
   #sendEntries(to: MemberId, always = false): void {
     const follower = this.#followers.get(to);
     if (follower === undefined) return;
-    // What was sent and not acknowledged for long is taken for lost.
+    // Entries that stay unacknowledged for `resendMs` count as lost.
     if (follower.next > follower.match + 1 && this.#now - follower.progressAt >= ticks(resendMs)) {
       follower.next = Math.max(follower.match, 0) + 1;
       follower.progressAt = this.#now;
@@ -488,7 +474,7 @@ export class Raft<Entry> {
     follower.next = previous + 1 + entries.length;
   }
 
-  /** Raft's rule: an entry of the own term that a majority has is committed, with all before it. Nothing hangs on it. */
+  /** Commits the entries that a majority has, as in standard Raft. Delivery does not wait for this index. */
   #advanceCommit(): void {
     const matches = [this.#lastIndex, ...[...this.#followers.values()].map(({ match }) => match)].sort((left, right) => right - left);
     this.#commitIndex = Math.max(this.#commitIndex, matches[this.#majority - 1] ?? 0);
@@ -523,8 +509,8 @@ export class Raft<Entry> {
   }
 
   /**
-   * Whether the present leader did its work for long, until it was last heard: then nobody has campaigned lately, and all others may lead after it.
-   * What it owes by now says nothing against them: the dead owe, too.
+   * Whether the leader worked for at least `cooldownMs`. If so, any other member may succeed it. Current suspicion is ignored, because
+   * a crashed leader misses deadlines too.
    */
   #isLeaderStable(): boolean {
     return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(cooldownMs);
@@ -536,7 +522,7 @@ export class Raft<Entry> {
     if (!isLeaderStable || this.#isLeaderSuspected) this.#startCooldown(leader);
   }
 
-  /** Gives a member no vote for as many elections as the group has members: it had its turn. */
+  /** Denies a member votes for as many elections as the group has members. */
   #startCooldown(member: MemberId): void {
     this.#cooldowns.set(member, { until: this.#elections + this.#peers.length + 1, since: this.#now });
   }
@@ -544,7 +530,7 @@ export class Raft<Entry> {
   #isInCooldown(member: MemberId): boolean {
     const cooldown = this.#cooldowns.get(member);
     if (cooldown === undefined) return false;
-    // One that is late for a moment is not gone: whoever tells a member what its leader does not know yet can make it late at any time.
+    // A short delay must not end cooldowns. An attacker can make the leader look late by sending an entry to the followers first.
     const isGone = this.#now - this.#leaderHeardAt >= ticks(electionMs);
     if (isGone && this.#isLeaderStable() && member !== this.#leader) return false;
     const leaderlessSince = Math.max(cooldown.since, this.#leaderHeardAt);
@@ -564,7 +550,7 @@ export class Raft<Entry> {
     this.#commitIndex = 0;
   }
 
-  /** Adds entries and gives up the oldest beyond the bounds; the newest stays. */
+  /** Adds entries and evicts the oldest ones beyond the limits. The newest entry always stays. */
   #keep(entries: readonly Entry[]): void {
     const { bytesOf } = this.#options;
     for (const entry of entries) this.#logBytes += bytesOf(entry);

@@ -1,6 +1,6 @@
 /**
- * How members that lag, or lost something, are brought up: by polls, which anybody answers with what proves itself, and by bodies asked for by
- * their hash. A poll also carries a height on where leaders do not: its answer holds votes.
+ * Catch-up for members that lag or missed a message. They poll random peers and request block bodies by hash. Replies to polls include
+ * votes, so a block can become final even if the leaders do not forward them.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberId } from '../committee.ts';
@@ -18,14 +18,14 @@ export class CatchUp {
   readonly #wanted = new Set<Hex>();
   readonly #answeredAt = new Map<MemberId, number>();
   readonly #prePrepareSentAt = new Map<MemberId, number>();
-  /** How many bodies each member was given, and since when that is counted. */
+  /** The number of bodies sent to each member in its current rate-limit window. */
   readonly #given = new Map<MemberId, { count: number; readonly since: number }>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
-  /** Asks somebody for whatever this member should know, and for the bodies that it misses. */
+  /** Polls a random peer, and requests the missing bodies again. */
   poll(): void {
     const { final, view, isEntered } = this.#parts.replica;
     for (const blockHash of this.#wanted)
@@ -33,7 +33,7 @@ export class CatchUp {
     this.#parts.out.send(this.#randomPeer(), { kind: 'poll', finalHeight: final.height, view, isEntered });
   }
 
-  /** Tells a member what it should know, and not oftener than it may ask. */
+  /** Replies to a poll with the data that the sender lacks. Replies are rate-limited per member. */
   answer(to: MemberId, { finalHeight, view, isEntered }: Extract<Message, { kind: 'poll' }>, now: number): void {
     if (now - (this.#answeredAt.get(to) ?? -answerTicks) < answerTicks) return;
     this.#answeredAt.set(to, now);
@@ -49,7 +49,7 @@ export class CatchUp {
     if (own !== finalHeight) return;
     if (lock !== null) this.#parts.out.send(to, { kind: 'certificate', certificate: lock });
     for (const vote of this.#parts.book.votesAt(own + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
-    // Blocks are large: none of a view that neither is in, and none oftener than an honest member asks.
+    // Blocks are large. Send only those of the higher of the two members' views, at most once per poll interval.
     if (now - (this.#prePrepareSentAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
     for (const prePrepare of this.#parts.prePrepares.at(own + 1, Math.max(view, this.#parts.replica.view))) {
       if (prePrepare.groupVote === null) continue;
@@ -63,10 +63,10 @@ export class CatchUp {
     this.#parts.out.apply({ kind: 'serve', to, fromHeight });
   }
 
-  /** Asks for a body until it comes, the neighbours and somebody else first. */
+  /** Requests a body from this group and one random peer. Each poll repeats the request. */
   want(blockHash: Hex): void {
     if (this.#wanted.has(blockHash)) return;
-    // What was asked for in vain the longest may not exist.
+    // Drop the oldest request, because its block may not exist.
     if (this.#wanted.size >= wantedBodiesMax) for (const oldest of [...this.#wanted].slice(0, 1)) this.#wanted.delete(oldest);
     this.#wanted.add(blockHash);
     const message: Message = { kind: 'body-wanted', height: this.#parts.replica.final.height + 1, blockHash };
@@ -74,7 +74,7 @@ export class CatchUp {
     this.#parts.out.send(this.#randomPeer(), message);
   }
 
-  /** Gives a body to whoever misses it, and not more of them than an honest member asks for. */
+  /** Replies to a request for a body. Replies are rate-limited per member. */
   onWanted(from: MemberId, { blockHash, height }: Extract<Message, { kind: 'body-wanted' }>, now: number): void {
     const block = this.#parts.replica.body(blockHash);
     if (block !== undefined) {
@@ -85,17 +85,17 @@ export class CatchUp {
     } else if (height <= this.#parts.replica.final.height) this.serve(from, height);
   }
 
-  /** Takes a body that was asked for; others are not listened to. */
+  /** Accepts a body only if it was requested. */
   onBody(block: ProposedBlock): void {
     if (this.#wanted.delete(block.hash)) this.#parts.replica.onBody(block);
   }
 
-  /** Another height: what was missing at the last one is not any more. */
+  /** Drops the open requests when a block becomes final. */
   settle(): void {
     this.#wanted.clear();
   }
 
-  /** A member of another group, or of the own one where there is no other. */
+  /** Picks a member of another group, or of this group if it is the only one. */
   #randomPeer(): MemberId {
     const own = this.#parts.committee.members(this.#parts.group);
     const others = this.#parts.committee.size - own.length;

@@ -1,6 +1,6 @@
 /**
- * Who speaks for each other group, as far as can be told, and who watches there. A leader shows the votes that elected it; that is a
- * hint, believed while it is heard: a wrong one costs messages and time, and never safety.
+ * Tracks the leaders and supervisors of the other groups. These are only routing hints: a wrong hint costs time but never affects
+ * safety.
  */
 import { assert } from '../../base/assert.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -20,20 +20,20 @@ export class Directory {
     this.#committee = committee;
   }
 
-  /** A member showed that it was elected in a term. */
+  /** Records a verified leader announcement. */
   onLeader(member: MemberId, term: number, now: number): void {
     const group = this.#committee.groupOf(member);
     const known = this.#hints.get(group);
     if (known === undefined || known.term <= term) this.#hints.set(group, { member, term, heardAt: now });
   }
 
-  /** Something came from a member. */
+  /** Refreshes the hint if the sender is a leader. */
   onHeard(member: MemberId, now: number): void {
     const hint = this.#hints.get(this.#committee.groupOf(member));
     if (hint?.member === member) hint.heardAt = now;
   }
 
-  /** To whom goes what a group's leader should have: the leader, or everyone while it is unknown or silent. */
+  /** The group's leader, or all its members if the leader is unknown or silent. */
   contactsOf(group: GroupId, now: number): readonly MemberId[] {
     const hint = this.#hints.get(group);
     return hint !== undefined && now - hint.heardAt <= leaderHintMs / tickMs ? [hint.member] : this.#committee.members(group);
@@ -47,7 +47,7 @@ export class Directory {
   }
 }
 
-/** The follower that receives the other groups' votes directly, besides the leader: it rotates with the term. */
+/** The supervisor is the follower that also receives the other groups' votes directly. The role rotates with the term. */
 export function supervisorOf(committee: Committee, group: GroupId, leader: { readonly member: MemberId; readonly term: number }): MemberId {
   const followers = committee.members(group).filter((member) => member !== leader.member);
   if (followers.length === 0) return leader.member;

@@ -1,4 +1,4 @@
-/** What the machine is told, and what follows from it: the types of its `step` and `ready`. */
+/** The inputs and outputs of the state machine. */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
 import type { Evidence } from '../evidence.ts';
@@ -9,22 +9,22 @@ import type { EpochStart } from '../view-change.ts';
 import type { Certificate } from '../vote.ts';
 import type { Message } from './message.ts';
 
-/** What happened. */
+/** An event for `step`. */
 export type Input =
-  /** Messages of one member, their signatures checked. */
+  /** Verified messages from one member. */
   | { readonly kind: 'messages'; readonly from: MemberId; readonly messages: readonly Message[] }
-  /** The verdict on a block whose execution was asked for. */
+  /** The result of an `execute` action. */
   | { readonly kind: 'executed'; readonly blockHash: Hex; readonly isFresh: boolean; readonly isValid: boolean }
-  /** The block that was asked for, executed; null if there was nothing to put into one. */
+  /** The result of a `build` action. `block` is null if there were no transactions. */
   | { readonly kind: 'built'; readonly height: number; readonly view: number; readonly block: ProposedBlock | null }
-  /** Whether a transaction waits that could be executed. */
+  /** Whether the mempool has an executable transaction. */
   | { readonly kind: 'executable'; readonly waits: boolean }
   /** An executable transaction was left out of too many blocks that had room. */
   | { readonly kind: 'left-out' };
 
-/** What to do, after what is written. */
+/** Work for the runtime, to be done after the step's records are durable. */
 export type Action =
-  /** Execute a block on the last final one, and answer with `executed`. The clock is looked at only if it is fresh. */
+  /** Execute a block on the last final one, and answer with `executed`. Only a fresh block's timestamp is checked. */
   | { readonly kind: 'execute'; readonly block: ProposedBlock; readonly isFresh: boolean }
   /** Build a block on the last final one and execute it, and answer with `built`. */
   | { readonly kind: 'build'; readonly height: number; readonly view: number; readonly parentHash: Hex; readonly mayBeEmpty: boolean }
@@ -32,11 +32,11 @@ export type Action =
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
   /** Send a member final blocks with their certificates, from a height on. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** Others know of a vote of this member that it forgot: it takes part no more. */
+  /** A peer holds a signature that is missing from the vote log. Stop signing for good. */
   | { readonly kind: 'votes-lost' }
-  /** Others were asked, and whatever may have been forgotten does not matter any more. */
+  /** Recovery is complete: any forgotten vote is now at a final height. */
   | { readonly kind: 'recovered' }
-  /** A member is proven to be faulty: have it recorded. */
+  /** Send a proof of misbehaviour to the chain. */
   | { readonly kind: 'report'; readonly evidence: Evidence };
 
 /** Messages for one member. */
@@ -58,8 +58,8 @@ export interface MachineOptions {
   readonly sign: Sign;
   /** A number from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
-  /** What was written before the last stop, in its order. */
+  /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether what was written may not be all that was signed: then others are asked before anything is. */
+  /** Whether the vote log may be incomplete. If so, the member asks its peers before it signs. */
   readonly needsRecovery?: boolean;
 }

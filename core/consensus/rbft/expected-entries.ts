@@ -1,6 +1,6 @@
 /**
- * What a leader owes its group: every proposal, certificate and NEW-VIEW that a follower knows of must come by the leader's log, too. A
- * leader who owes something for too long does not do its work; its heartbeats then count for nothing (raft.ts).
+ * Detects a leader that sends heartbeats but does not replicate. A follower that learns an entry from another peer expects it from the
+ * leader too. If the entry is overdue, the follower suspects the leader.
  */
 import { expectedEntriesMax, replicationTimeoutMs, tickMs } from '../limits.ts';
 import type { Proposal } from '../proposal.ts';
@@ -9,17 +9,16 @@ import type { LogEntry } from './message.ts';
 interface ExpectedEntry {
   readonly entry: LogEntry;
   since: number;
-  /** Whether the rest of the group was told: a majority deposes. */
+  /** Whether the entry was sent to the rest of the group. Replacing the leader needs a majority. */
   isBroadcast: boolean;
 }
 
 export class ExpectedEntries {
-  /** By what the entry is. */
   readonly #pending = new Map<string, ExpectedEntry>();
-  /** What came by the log of the present leader, or what this leader appended. */
+  /** The keys of the entries that the current leader has replicated. */
   #done = new Set<string>();
 
-  /** Something came by the leader's log, or was appended to it; whether for the first time. */
+  /** Marks an entry as replicated by the leader. Returns whether this is the first time. */
   markReplicated(entry: LogEntry): boolean {
     const key = keyOf(entry);
     this.#pending.delete(key);
@@ -31,27 +30,27 @@ export class ExpectedEntries {
     return true;
   }
 
-  /** Something that the leader should replicate came from elsewhere. */
+  /** Starts the deadline for an entry that came from another peer. */
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
-    // Of final blocks the oldest counts: a leader who brings a later one has done enough.
+    // Only the oldest COMMIT certificate is tracked. Any later one from the leader satisfies it.
     if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
 
-  /** A new leader owes everything anew. */
+  /** Restarts all deadlines. */
   onNewLeader(now: number): void {
     this.#done = new Set();
     for (const expected of this.#pending.values()) expected.since = now;
   }
 
-  /** Forgets what no longer matters; that a block is final does, also to those who know it. */
+  /** Drops irrelevant entries. COMMIT certificates stay expected, even if this member has finalized their block. */
   keep(isRelevant: (entry: LogEntry) => boolean): void {
     for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isFinality(entry)) this.#pending.delete(key);
   }
 
-  /** What is owed for too long; `untold` are those that the group was not told of before. */
+  /** Returns whether any entry is overdue, and the overdue entries that the group has not been sent yet. */
   late(now: number): { readonly isLate: boolean; readonly toBroadcast: readonly LogEntry[] } {
     let isLate = false;
     const toBroadcast: LogEntry[] = [];
@@ -71,7 +70,7 @@ function isFinality(entry: LogEntry): entry is CertificateEntry & { certificate:
   return entry.kind === 'certificate' && entry.certificate.phase === 'commit';
 }
 
-/** The height up to which a leader who brings an entry shows that blocks are final. */
+/** The final height that an entry implies. */
 function finalHeightBy(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':

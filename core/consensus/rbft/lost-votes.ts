@@ -1,12 +1,7 @@
 /**
- * A member whose vote log was cut, or restored, may have forgotten what it signed. Before it signs anything it asks the others: Q groups with
- * a majority of members each must answer. If one knows of a signature that is not in the log, the key is given up for good.
- *
- * A signature may also be on its way, or with somebody who does not answer. So nothing is ever signed again in a view that this member
- * may have been in. Whatever view it voted in, Q groups with a majority each had left for or voted in, and of at least Q - F groups as many
- * honest members as a majority has beyond its Byzantine ones; each of them says a view as high, or has not answered. The highest view
- * for which that may be so bounds what was signed; own statements may be of the view after it. And if a COMMIT was part of what may be final, one of
- * those who answer has the lock, or is further: the highest lock is taken over before anything is signed.
+ * Recovery for a member whose vote log was truncated or restored. Before it signs, it asks a quorum for its own signatures. It never
+ * signs again in a view that it may have voted in, and it adopts the highest reported lock. The steps and the reasoning are in
+ * docs/consensus.md, "Vote recovery".
  */
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
@@ -15,7 +10,7 @@ import type { Certificate } from '../vote.ts';
 import type { Message } from './message.ts';
 import type { Parts } from './parts.ts';
 
-/** How many heights after the last final one a forgotten vote may have been at, so that until then the log may not be called whole. */
+/** A forgotten vote can be at most this many heights above the last final block. */
 const heightsInDoubt = 2;
 const nonceBound = 2 ** 32;
 
@@ -25,7 +20,7 @@ export class LostVotes {
   readonly #parts: Parts;
   readonly #nonce: number;
   #state: 'recovering' | 'rejoined' | 'normal' | 'lost';
-  /** The views that others said they were in, and the highest lock of each. */
+  /** The highest view and lock that each peer reported. */
   readonly #views = new Map<MemberId, number>();
   readonly #locks = new Map<MemberId, Certificate>();
   readonly #answeredAt = new Map<MemberId, number>();
@@ -41,7 +36,7 @@ export class LostVotes {
     if (needsRecovery) parts.out.transition('started recovery: its vote log may be incomplete');
   }
 
-  /** Whether nothing may be signed. */
+  /** Whether signing is disabled. */
   get isMute(): boolean {
     return this.#state === 'recovering' || this.#state === 'lost';
   }
@@ -57,7 +52,7 @@ export class LostVotes {
     this.#rejoin(now - this.#begunAt >= viewTimeoutMaxMs / tickMs);
   }
 
-  /** Tells a member what it signed, as far as is known here, and what shows how far it may have come. Also those who ask themselves answer. */
+  /** Sends a recovering member its known signatures, and this member's view and lock. Recovering members reply too. */
   answer(to: MemberId, nonce: number, proposals: KnownVotes['proposals'], now: number): void {
     if (now - (this.#answeredAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollAnswerMs / tickMs) return;
     this.#answeredAt.set(to, now);
@@ -74,7 +69,7 @@ export class LostVotes {
     });
   }
 
-  /** An answer; everything in it is signed by whom it should be. */
+  /** Handles a verified reply. */
   onKnown(from: MemberId, known: KnownVotes): void {
     if (this.#state !== 'recovering' || known.nonce !== this.#nonce) return;
     const { book, replica, out } = this.#parts;
@@ -94,11 +89,11 @@ export class LostVotes {
     this.#views.set(from, Math.max(known.view, this.#views.get(from) ?? 0));
     this.#finalHeight = Math.max(this.#finalHeight, finalCertificate?.height ?? 0);
     if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
-    // Whatever is final to others is needed before this member may go on.
+    // This member must catch up with the peer's final block before it resumes.
     if (finalCertificate !== null) replica.onCertificate(finalCertificate);
   }
 
-  /** A block is final. Once no height is left that a forgotten vote may have been at, the log may be called whole. */
+  /** Ends recovery once every height with a possibly forgotten vote is final. */
   onFinal(height: number): void {
     if (this.#state !== 'rejoined' || height < this.#rejoinedHeight + heightsInDoubt) return;
     this.#state = 'normal';
@@ -114,7 +109,7 @@ export class LostVotes {
     const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;
     const view = this.#highestView(true);
-    // Somebody may claim any view. What only one claims is no hindrance once the others have answered, and they are given the time for it.
+    // A faulty peer can claim any view. Wait for more replies, which outvote a single false claim.
     if (view === Number.POSITIVE_INFINITY) return;
     if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !hasTimedOut) return;
     let lock: Certificate | undefined;
@@ -128,7 +123,7 @@ export class LostVotes {
     raft.unmute();
   }
 
-  /** The highest view that Q - F groups may have been in, by what was said; `counts` says whether those who said nothing may have been in any. */
+  /** The highest view that Q - F groups may have reached. With `countsSilent`, a member that has not replied may be in any view. */
   #highestView(countsSilent: boolean): number {
     const { committee } = this.#parts;
     const highest = Array.from({ length: committee.groups }, (_, group) => {
@@ -136,9 +131,9 @@ export class LostVotes {
       const views = members
         .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
         .sort((left, right) => right - left);
-      // So many of a majority are honest in a group that is safe.
+      // In a safe group, every majority has at least m - q + 1 honest members.
       const view = views[members.length - committee.majority(group)];
-      assert(view !== undefined, 'a majority is no more than all');
+      assert(view !== undefined, 'a majority is not larger than its group');
       return view;
     }).sort((left, right) => right - left);
     return highest[committee.quorum - committee.unsafeGroupsMax - 1] ?? 0;

@@ -1,12 +1,7 @@
 /**
- * RBFT (paper section 6.10, figure 5): Raft inside groups, PBFT among their leaders, as one member runs it for one epoch. Not the protocol
- * of the same name that orders twice in parallel (Redundant BFT).
- *
- * Pure and synchronous: `step` takes what happened, `tick` the passing of time, `ready` gives what follows from it, `advance` says that it was
- * taken over. No I/O, no clock; randomness is an argument. Order of effects: everything in `persist` is durable before anything in
- * `send` leaves or `apply` is done.
- * Whatever decides - certificates, statements, NEW-VIEWs - proves itself and is taken from anybody. A leader only brings things sooner.
- * Callers check signatures before they step (message.ts).
+ * One member's RBFT state machine for one epoch: Raft inside groups, PBFT among them (paper section 6.10, figure 5). It has no I/O and
+ * no clock. Callers pass verified input to `step`, call `tick`, read the effects from `ready`, and then call `advance`. All records in
+ * `persist` must be durable before the caller carries out `send` and `apply`.
  */
 
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -45,15 +40,15 @@ export class RbftMachine {
   readonly #out: StepOutput;
   #hasReady = false;
   #now = 0;
-  /** The term whose leader was greeted with what this member has. */
+  /** The last term whose leader was sent this member's state. */
   #syncedTerm = 0;
   readonly #catchUp: CatchUp;
   readonly #lostVotes: LostVotes;
   readonly #proposer: Proposer;
   #executableSince: number | null = null;
-  /** Since when the NEW-VIEW of the own group could have been made. */
+  /** The tick at which this group first had enough VIEW-CHANGEs for its NEW-VIEW. */
   #newViewSince: number | null = null;
-  /** Views that were left since the last final block, and since the present leader leads. */
+  /** View changes since the last final block or leader change. */
   #failedViews = 0;
   #progressAt = 0;
   #resentAt = 0;
@@ -143,7 +138,6 @@ export class RbftMachine {
     });
   }
 
-  /** Where this member stands; for whoever shows, logs or checks it. */
   get status() {
     const { view, isEntered, isEpochOver, final, lock, proposal } = this.#replica;
     return {
@@ -159,18 +153,18 @@ export class RbftMachine {
     };
   }
 
-  /** The follower of the own group whose duty is to report what every follower checks. */
+  /** This group's supervisor, or null if there is no leader. */
   get supervisor(): MemberId | null {
     const { leader, term } = this.#raft;
     return leader === null ? null : supervisorOf(this.#committee, this.#group, { member: leader, term });
   }
 
-  /** The group's log, as far as it is kept; for whoever compares logs. */
+  /** The retained Raft log. Tests compare it between members. */
   get log() {
     return this.#raft.log;
   }
 
-  /** The members to whom a batch of transactions goes: the own leader, and whoever speaks for the group that proposes. */
+  /** The recipients of new transactions: the leaders of this group and of the primary group. */
   get transactionTargets(): readonly MemberId[] {
     const leader = this.#raft.leader;
     const primary = this.#committee.primaryOf(this.#replica.view);
@@ -203,7 +197,7 @@ export class RbftMachine {
     this.#proposer.lead(this.#now);
   }
 
-  /** `tickMs` have passed. */
+  /** Advances time by `tickMs`. */
   tick(): void {
     this.#hasReady = true;
     this.#now++;
@@ -221,15 +215,15 @@ export class RbftMachine {
     this.#proposer.lead(this.#now);
   }
 
-  /** What follows from the steps and ticks since the last `advance`; null if nothing does. */
+  /** Returns the effects since the last `advance`, or null if there are none. */
   ready(): Ready | null {
     if (!this.#hasReady) return null;
-    // An acknowledgement travels with what goes to the leader anyway.
+    // Attach the acknowledgement to other messages for the leader.
     if (this.#raft.leader !== null && this.#out.hasFor(this.#raft.leader)) this.#raft.flushAck();
     return this.#out.ready;
   }
 
-  /** What `ready` gave was taken over: it is, or will be, done in its order. */
+  /** Confirms that the caller has taken the effects from `ready` and will carry them out in order. */
   advance(): void {
     this.#out.clear();
     this.#hasReady = false;
@@ -297,11 +291,11 @@ export class RbftMachine {
       case 'past':
       case 'state-wanted':
       case 'state':
-        return; // the ledger's
+        return; // handled outside the state machine
     }
   }
 
-  /** Something that proves itself arrived: from the own leader by the log, or from anybody. */
+  /** Handles a verified entry from the leader's log or from any peer. */
   #learn(entry: LogEntry, byLeader: boolean): void {
     this.#share(entry, byLeader);
     switch (entry.kind) {
@@ -317,17 +311,17 @@ export class RbftMachine {
     }
   }
 
-  /** What one knows the group should know by its leader. */
+  /** A leader replicates the entry. A follower tracks whether its leader does so. */
   #share(entry: LogEntry, byLeader: boolean): void {
     if (this.#raft.isLeader) {
-      // Also what this leader cannot vote in: others of its group may.
+      // The leader also relays views that it cannot vote in, because its followers may still vote there.
       if (this.#isRelayed(entry) && this.#expected.markReplicated(entry)) this.#raft.append(entry);
     } else if (byLeader) this.#expected.markReplicated(entry);
     else if (this.#isRelevant(entry) || (entry.kind === 'certificate' && entry.certificate === this.#replica.final.certificate))
       this.#expected.expect(entry, this.#now);
   }
 
-  /** Whether an entry tells something that counts at the height and view where this member is. */
+  /** Whether an entry can advance this member from its current height and view. */
   #isRelevant(entry: LogEntry): boolean {
     const { final, view, lock, newView } = this.#replica;
     switch (entry.kind) {
@@ -343,7 +337,7 @@ export class RbftMachine {
     }
   }
 
-  /** Whether an entry may still tell something to a follower. */
+  /** Whether an entry may still be useful to a follower. */
   #isRelayed(entry: LogEntry): boolean {
     const { final } = this.#replica;
     switch (entry.kind) {
@@ -359,7 +353,7 @@ export class RbftMachine {
     }
   }
 
-  /** Whether a height is one that is voted at now, or soon. */
+  /** Whether a height is within the voting window. */
   #isNear(height: number): boolean {
     return height > this.#replica.final.height && height <= this.#replica.final.height + heightsAheadMax;
   }
@@ -373,12 +367,12 @@ export class RbftMachine {
     }
     this.#watch.onProposal(proposal);
     const isOwn = this.#committee.primaryOf(proposal.view) === this.#group;
-    // A leader alone says nothing to another group: its group's vote shows its authority. In its own group the log does.
+    // A proposal from another group needs that group's vote. Inside the primary group, the leader's log is enough.
     if (groupVote === null && !(isOwn && (byLeader || this.#raft.isLeader))) return;
     if (groupVote !== null) this.#countGroupVote(groupVote);
     if (proposal.view < this.#replica.view) return;
     this.#prePrepares.add(prePrepare);
-    // What earlier leaders proposed, a leader adopts only once it is found valid.
+    // A leader adopts an earlier leader's proposal only after validating it (proposer.ts).
     if (groupVote !== null || byLeader) this.#replica.onProposal(proposal, block);
   }
 
@@ -396,16 +390,16 @@ export class RbftMachine {
     this.#certify(groupVote);
   }
 
-  /** Whether the vote was not known. */
+  /** Returns whether the vote is new. */
   #countGroupVote(vote: GroupVote): boolean {
     if (!this.#tally.addGroupVote(vote)) return false;
-    // Whoever put it together, perhaps to be quicker than its leader: the other groups wait for it.
+    // The other groups need this vote even if a follower assembled it before the leader did.
     if (this.#raft.isLeader && vote.group === this.#group) this.#sendGroupVote(vote);
     this.#certify(vote);
     return true;
   }
 
-  /** The primary group's PREPARE travels with what it is for. */
+  /** Sends a group vote to the other groups. The primary group's PREPARE goes out together with its block. */
   #sendGroupVote(vote: GroupVote): void {
     const prePrepare =
       vote.phase === 'prepare' && this.#committee.primaryOf(vote.view) === this.#group
@@ -451,7 +445,7 @@ export class RbftMachine {
     this.#watch.settle(block.height);
     this.#lostVotes.onFinal(block.height);
     this.#beginSlot();
-    // Votes for the next height that came before its parent was final.
+    // Count the votes for the next height that arrived early.
     for (let group = 0; group < this.#committee.groups; group++)
       for (const vote of this.#tally.groupVotesAt(group, block.height + 1)) this.#certify(vote);
   }
@@ -462,7 +456,7 @@ export class RbftMachine {
     this.#beginSlot();
   }
 
-  /** Another height or view: what the leader owes is owed anew, and what was kept for it is looked at. */
+  /** Restarts the leader's deadlines and retries stored PRE-PREPAREs after a change of height, view or leader. */
   #beginSlot(isNewLeader = false): void {
     this.#proposer.onSlot(this.#now, isNewLeader);
     this.#newViewSince = null;
@@ -471,7 +465,7 @@ export class RbftMachine {
     this.#retryPrePrepares();
   }
 
-  /** Depose a leader who does not do its work: its heartbeats no longer count. */
+  /** Suspects a leader that fails to replicate or propose in time. */
   #watchLeader(): void {
     const { isLate, toBroadcast } = this.#expected.late(this.#now);
     for (const entry of toBroadcast) for (const member of this.#committee.members(this.#group)) this.#out.send(member, entry);
@@ -480,11 +474,12 @@ export class RbftMachine {
     if (this.#committee.primaryOf(view) === this.#group) {
       if (isEntered || this.#replica.makeNewView() === null) this.#newViewSince = null;
       else this.#newViewSince ??= this.#now;
-      // Only while the view is entered, its parent final and nothing proposed: waiting for NEW-VIEW must not churn leaders.
+      // A proposal is due only in an entered view. Waiting for a NEW-VIEW must not trigger elections.
       const shouldPropose = isEntered && proposal === null && this.#replica.mayPropose;
       isIdle = this.#isOld(this.#newViewSince) || (shouldPropose && this.#isOld(this.#executableSince));
     }
-    // What a leader keeps from other groups its own cannot see. More views in a row than groups may be unsafe were left in vain: it may be to blame.
+    // Followers cannot see whether their leader withholds votes from other groups. They suspect it after more than F failed views in a
+    // row.
     const hasFailedViews = this.#failedViews > this.#committee.unsafeGroupsMax;
     this.#raft.setLeaderSuspected((isLate || isIdle || hasFailedViews) && !this.#raft.isLeader);
   }
@@ -493,7 +488,7 @@ export class RbftMachine {
     return since !== null && this.#now - since >= ticks(replicationTimeoutMs);
   }
 
-  /** A new leader is told what this member has, so that it goes on from there. */
+  /** Sends this member's entries and votes to a new leader. */
   #syncNewLeader(): void {
     const { leader, term } = this.#raft;
     if (leader === null || this.#syncedTerm === term) return;
@@ -512,7 +507,7 @@ export class RbftMachine {
     for (const vote of this.#book.votesAt(this.#replica.final.height + 1)) this.#out.send(leader, { kind: 'vote', vote });
   }
 
-  /** What this member has that decides how its height goes on. */
+  /** The entries that a new leader needs to continue the current height. */
   #heldEntries(): LogEntry[] {
     const { newView, lock, final } = this.#replica;
     return [
@@ -523,14 +518,14 @@ export class RbftMachine {
     ];
   }
 
-  /** Tells the other groups who leads. */
+  /** Announces this leader to the other groups. */
   #announce(): void {
     const message: Message = { kind: 'leading', term: this.#raft.term, votes: this.#raft.votes };
     for (let member = 0; member < this.#committee.size; member++)
       if (this.#committee.groupOf(member) !== this.#group) this.#out.send(member, message);
   }
 
-  /** Says again what was said and came to nothing. */
+  /** Retransmits messages while work is pending. */
   #resend(): void {
     this.#resentAt = this.#now;
     const { hasPendingWork, ownViewChange, isEntered, final, newView, view } = this.#replica;
@@ -545,12 +540,12 @@ export class RbftMachine {
     for (const vote of this.#tally.groupVotesAt(this.#group, height)) this.#sendGroupVote(vote);
   }
 
-  /** Somebody is ahead: ask for the blocks between soon. */
+  /** Schedules an early poll, because a peer is ahead. */
   #pollSoon(): void {
     this.#progressAt = Math.min(this.#progressAt, this.#now - ticks(pollMs) + ticks(pollAnswerMs));
   }
 
-  /** To the leaders of the other groups, and to those who watch them. */
+  /** Sends to the leaders and supervisors of the other groups. */
   #sendToGroups(message: Message): void {
     for (let group = 0; group < this.#committee.groups; group++) {
       if (group === this.#group) continue;
@@ -558,7 +553,7 @@ export class RbftMachine {
     }
   }
 
-  /** Who does not lead passes on what was meant for its leader; the supervisor's copy is its own. */
+  /** A follower forwards another group's message to its leader. The supervisor does not, because the leader gets its own copy. */
   #forward(from: MemberId, message: Message): void {
     const leader = this.#raft.leader;
     if (leader === null || leader === this.#self || this.#committee.groupOf(from) === this.#group) return;

@@ -1,4 +1,4 @@
-/** What members say to each other, and whether what they say is signed as it must be. */
+/** The messages between members, and the verification of their signatures. */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
 import { appendEntriesMax, catchUpBlocksMax, counterMax, knownVotesMax, messageTransactionsMax } from '../limits.ts';
@@ -16,26 +16,26 @@ import {
 } from '../view-change.ts';
 import { type Certificate, type GroupVote, isCertificate, isGroupVote, isMemberVote, type MemberVote } from '../vote.ts';
 
-/** A block with the signature of who proposes it and, once there is one, the vote of the proposer's group: that shows its authority. */
+/** PBFT's PRE-PREPARE: a block with its signed proposal. Other groups accept it only with the primary group's vote. */
 export interface PrePrepare {
   readonly proposal: Proposal;
   readonly block: ProposedBlock;
   readonly groupVote: GroupVote | null;
 }
 
-/** What a leader replicates in its group. */
+/** An entry of a group's Raft log. */
 export type LogEntry =
   | { readonly kind: 'pre-prepare'; readonly prePrepare: PrePrepare }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
   | { readonly kind: 'new-view'; readonly newView: NewView };
 
-/** A final block with why it is final. */
+/** A final block with its COMMIT certificate. */
 export interface CertifiedBlock {
   readonly block: ProposedBlock;
   readonly certificate: Certificate;
 }
 
-/** A final block as a ledger keeps it, in the ledger's encodings, for one that does not execute it. */
+/** A final block of a snapshot, in the ledger's encoding. */
 export interface PastBlock {
   readonly block: Uint8Array;
   readonly certificate: Uint8Array;
@@ -48,18 +48,18 @@ export interface StateEntry {
   readonly value: Uint8Array;
 }
 
-/** What goes between ledgers and decides nothing: a node that is far behind gets what it would take long to execute. */
+/** Messages that copy a ledger to a node that is far behind. They play no part in voting. */
 export type SnapshotMessage =
-  /** The sender can give blocks up to a height, and the state after it or a later one. */
+  /** The sender can serve the blocks up to `height`, and the state at that height or a later one. */
   | { readonly kind: 'snapshot-offer'; readonly height: number }
   | { readonly kind: 'past-wanted'; readonly fromHeight: number }
   | { readonly kind: 'past'; readonly fromHeight: number; readonly blocks: readonly PastBlock[] }
-  /** Asks for what comes after a key; after none, for the beginning of the state as it is then. */
+  /** Requests the state entries after a key. An empty key starts a new snapshot. */
   | { readonly kind: 'state-wanted'; readonly after: Uint8Array }
-  /** What follows a key in the state after a block; nothing at its end. */
+  /** The state entries after a key, as of block `height`. An empty list marks the end. */
   | { readonly kind: 'state'; readonly after: Uint8Array; readonly height: number; readonly entries: readonly StateEntry[] };
 
-/** What is asked of somebody who can give a snapshot. */
+/** A request to a snapshot server. */
 export type SnapshotQuestion = Extract<SnapshotMessage, { readonly kind: 'past-wanted' | 'state-wanted' }>;
 
 export type Message =
@@ -71,11 +71,11 @@ export type Message =
   | LogEntry
   /** A leader shows the votes that elected it. */
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
-  /** Asks for whatever a member at this height and view, entered or not, should know. */
+  /** Reports the sender's position and requests anything newer. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
-  /** Asks for what the sender signed, before it signs anything more; the number tells the answer from one to an earlier question. */
+  /** A recovering member requests its own signatures. The nonce matches replies to this request. */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
-  /** What is known to have been signed by the receiver, how far the sender is, and what proves that. */
+  /** The reply: the receiver's known signatures, and the sender's view and certificates. */
   | {
       readonly kind: 'votes-known';
       readonly nonce: number;
@@ -92,16 +92,16 @@ export type Message =
   /** In the ledger's encoding. */
   | { readonly kind: 'transactions'; readonly transactions: readonly Uint8Array[] };
 
-/** Whom and what signatures are checked against. */
+/** The context for verifying messages. */
 export interface Trust {
   readonly committee: Committee;
   readonly verify: Verify;
   readonly epochStart: EpochStart;
-  /** Whether a block's fields are those of its bytes. */
+  /** Whether a block's fields match its bytes. */
   readonly isWellFormed: (block: ProposedBlock) => boolean;
 }
 
-/** About how many bytes an entry has when it is sent. */
+/** Estimates the encoded size of an entry. */
 export function entryBytes(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':
@@ -115,14 +115,14 @@ export function entryBytes(entry: LogEntry): number {
   }
 }
 
-/** More than a signature with what it is under. */
+/** An upper bound for one signature and its signed fields. */
 const partBytes = 256;
 
 function certificateBytes(certificate: Certificate | null): number {
   return certificate === null ? 0 : certificate.groups.reduce((bytes, { signatures }) => bytes + signatures.length * partBytes, partBytes);
 }
 
-/** Whether everything in a message that must be signed is, and blocks are what they say; `from` and `to` are who the transport says they are. */
+/** Checks a message's signatures, bounds and blocks. The transport authenticates `from` and `to`. */
 export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message: Message): boolean {
   const { committee, verify, epochStart, isWellFormed } = trust;
   switch (message.kind) {
@@ -174,13 +174,13 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
     case 'past':
     case 'state-wanted':
     case 'state':
-      return true; // the ledger looks at them
+      return true; // the ledger verifies snapshots
     case 'votes-known':
       return isKnownVotes(trust, to, message);
   }
 }
 
-/** Whether the signatures are the receiver's: nobody must be made to believe that it forgot one. */
+/** Checks that the signatures are really the receiver's. Otherwise a forged reply could make it stop signing. */
 function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
   const { view, finalCertificate, lockCertificate, votes, viewChange, proposals } = known;
   return (

@@ -1,6 +1,6 @@
 /**
- * Looks for proofs of misbehaviour in all that a member sees. Every follower does; the supervisor of a group sees the most, because it
- * receives the other groups' votes directly. Each proof is reported once a signer and kind.
+ * Looks for proofs of misbehaviour in the messages that a member receives, and reports one per signer and kind. Every member does this.
+ * Supervisors see more than other followers, because they receive the other groups' votes.
  */
 import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';
@@ -17,16 +17,16 @@ interface MisbehaviourWatchOptions {
 
 export class MisbehaviourWatch {
   readonly #options: MisbehaviourWatchOptions;
-  /** The first proposal of each signer for each place, at heights that are not final. */
+  /** The first proposal per signer and slot, at heights that are not final. */
   readonly #proposals = new Map<string, Proposal>();
-  /** Who was reported, and for what. */
+  /** The kind and signer of each reported proof. */
   readonly #reported = new Set<string>();
 
   constructor(options: MisbehaviourWatchOptions) {
     this.#options = options;
   }
 
-  /** A vote that is new, with another of the same member in the same place, if there is one. */
+  /** Checks a new vote for double voting and amnesia. */
   onVote(vote: MemberVote, conflicting: MemberVote | undefined): void {
     if (conflicting !== undefined) this.#report({ kind: 'two-votes', first: conflicting, second: vote });
     const viewChange = vote.phase === 'commit' ? this.#options.viewChangeOf(vote.member) : undefined;
@@ -45,7 +45,7 @@ export class MisbehaviourWatch {
     if (first !== undefined && first.blockHash !== proposal.blockHash) this.#report({ kind: 'two-proposals', first, second: proposal });
   }
 
-  /** What a member proposed, as far as it is remembered: the newest. */
+  /** A member's latest known proposals. */
   proposalsOf(member: MemberId): Proposal[] {
     return [...this.#proposals.values()].filter((proposal) => proposal.member === member).slice(-knownVotesMax);
   }

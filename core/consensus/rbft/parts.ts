@@ -1,4 +1,4 @@
-/** What one member's machine is made of, for those that share it. */
+/** The components of one member's state machine, shared by the proposer, catch-up and recovery. */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import type { Replica } from '../pbft/replica.ts';
 import type { Tally } from '../pbft/tally.ts';

@@ -1,11 +1,11 @@
-/** Proposals with their blocks, kept for the height and the views that this member is at or about to reach, and for a new leader. */
+/** Keeps PRE-PREPAREs for the current and upcoming heights and views, and for a new leader. */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';
 import type { PrePrepare } from './message.ts';
 
 export class PrePrepareStore {
   readonly #committee: Committee;
-  /** By who proposed, so that one that proposes everything only crowds out itself. */
+  /** Bounded per proposer, so a flooding proposer evicts only its own entries. */
   readonly #prePrepares = new Map<MemberId, PrePrepare[]>();
 
   constructor(committee: Committee) {
@@ -16,7 +16,7 @@ export class PrePrepareStore {
     return [...this.#prePrepares.values()].flat();
   }
 
-  /** Keeps an offer; with its group's vote it takes the place of the same without one. */
+  /** Stores a PRE-PREPARE. A copy with a group vote replaces a copy without one. */
   add(prePrepare: PrePrepare): void {
     const { height, view, blockHash, member } = prePrepare.proposal;
     const prePrepares = this.#prePrepares.get(member) ?? [];
@@ -25,7 +25,7 @@ export class PrePrepareStore {
     );
     if (same !== undefined && (same.groupVote !== null || prePrepare.groupVote === null)) return;
     const others = prePrepares.filter((other) => other !== same);
-    // An honest one proposes in ascending views: its newest is the least likely to be settled.
+    // Keep the newest entries, because an honest member proposes in ascending views.
     this.#prePrepares.set(member, [...others.slice(-(prePreparesPerProposerMax - 1)), prePrepare]);
   }
 
@@ -36,7 +36,7 @@ export class PrePrepareStore {
       .filter(({ proposal }) => proposal.height === height && proposal.view === view);
   }
 
-  /** Forgets final heights and views that were left. */
+  /** Drops the entries of final heights and earlier views. */
   settle(finalHeight: number, view: number): void {
     for (const [member, prePrepares] of this.#prePrepares) {
       const left = prePrepares.filter(({ proposal }) => proposal.height > finalHeight && proposal.view >= view);

@@ -1,7 +1,7 @@
 /**
- * What only the leader of the primary group does: it makes the NEW-VIEW of its view, and proposes. First what must be proposed - the block that
- * the NEW-VIEW locks, what it proposed itself before a restart -, then what its group already voted for or was offered under
- * an earlier leader, if it is valid; a new block only if there is none of these.
+ * The duties of the primary group's leader: it builds the NEW-VIEW and proposes blocks. A block locked by the NEW-VIEW comes first,
+ * then the leader's own proposal from before a restart. Next comes a valid block from an earlier leader. Only then does it build a new
+ * block.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { pollMs, tickMs } from '../limits.ts';
@@ -18,9 +18,9 @@ interface Slot {
 interface ProposerOptions {
   readonly wantBody: (blockHash: Hex) => void;
   readonly onNewView: (newView: NewView) => void;
-  /** A proposal is signed: it goes to the group, and then to the replica. */
+  /** Called after a proposal is signed and before the replica gets it. */
   readonly onProposed: (prePrepare: PrePrepare) => void;
-  /** The replica has it: votes of the group for it may have been here before. */
+  /** Called after the replica has the proposal. The group may already have voted for the block. */
   readonly onFollowed: (prePrepare: PrePrepare) => void;
 }
 
@@ -28,7 +28,7 @@ export class Proposer {
   readonly #parts: Parts;
   readonly #options: ProposerOptions;
   #building: Slot | null = null;
-  /** Until when it waits for blocks that an earlier leader may have proposed here. */
+  /** The deadline for fetching blocks that an earlier leader may have proposed. */
   #waitsUntil = 0;
 
   constructor(parts: Parts, options: ProposerOptions) {
@@ -36,13 +36,13 @@ export class Proposer {
     this.#options = options;
   }
 
-  /** Another height, view or leader. Only a new leader may find votes for a block that it does not have: whoever else votes for one delays it. */
+  /** Handles a new height, view or leader. Only a new leader waits for unknown blocks, or a false vote could delay every proposal. */
   onSlot(now: number, isNewLeader: boolean): void {
     this.#building = null;
     this.#waitsUntil = isNewLeader ? now + pollMs / tickMs : now;
   }
 
-  /** Does what is due. */
+  /** Sends the NEW-VIEW or the next proposal if one is due. */
   lead(now: number): void {
     if (
       !this.#parts.raft.isLeader ||
@@ -68,14 +68,14 @@ export class Proposer {
       return;
     }
     if (this.#building !== null) return;
-    // V4: after NEW-VIEW the primary proposes at once, empty if need be.
+    // V4: after a NEW-VIEW the primary proposes at once, even an empty block.
     const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.hasPendingWork;
     if (!this.#parts.replica.hasExecutable && !mayBeEmpty) return;
     this.#building = slot;
     this.#parts.out.apply({ kind: 'build', ...slot, parentHash: this.#parts.replica.final.blockHash, mayBeEmpty });
   }
 
-  /** What the group voted for or was offered under an earlier leader: a new one goes on with it. */
+  /** Finds a valid block that an earlier leader proposed for this slot. */
   #blockToAdopt(slot: Slot, now: number): ProposedBlock | 'wait' | null {
     const prePrepares = this.#parts.prePrepares.at(slot.height, slot.view);
     const hashes = new Set([
@@ -85,7 +85,7 @@ export class Proposer {
     for (const hash of hashes) {
       const block = this.#parts.replica.body(hash) ?? prePrepares.find(({ proposal }) => proposal.blockHash === hash)?.block;
       if (block === undefined) {
-        // Perhaps there is no such block: one member alone may have voted for it.
+        // The block may not exist, because a faulty member can vote for any hash.
         if (now >= this.#waitsUntil) continue;
         this.#options.wantBody(hash);
         return 'wait';
@@ -98,11 +98,11 @@ export class Proposer {
     return null;
   }
 
-  /** The ledger built a block for a place, or had nothing to put into one. */
+  /** Handles the result of a `build` action. */
   onBuilt({ height, view }: Slot, block: ProposedBlock | null, now: number): void {
     if (this.#building?.height !== height || this.#building.view !== view) return;
     this.#building = null;
-    // Nothing to put into a block: the ledger tells when that changes.
+    // The ledger reports when it has executable transactions again.
     if (block === null) this.#parts.replica.setExecutable(false);
     if (
       block === null ||

@@ -1,4 +1,4 @@
-/** Gathers what follows from a step, until it is taken over: records first, then messages by receiver, then actions. */
+/** Buffers the effects of a step until the runtime takes them. */
 import type { MemberId } from '../committee.ts';
 import type { DurableRecord } from '../record.ts';
 import type { Action, Ready } from './effects.ts';
@@ -26,7 +26,7 @@ export class StepOutput {
     this.#apply = [];
   }
 
-  /** Whether something goes to a member. */
+  /** Whether a message is queued for the member. */
   hasFor(member: MemberId): boolean {
     return this.#send.has(member);
   }

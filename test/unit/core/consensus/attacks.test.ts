@@ -1,7 +1,4 @@
-/**
- * One honest member against everybody else: the test holds all other keys, and tries to have it sign what would fork the chain. Each of the
- * rules V1 to V4 is attacked by hand, at the machine's own door.
- */
+/** Attacks rules V1 to V4 on one honest member. The test holds all other keys and tries to make the member sign a fork. */
 import { describe, expect, test } from 'vitest';
 import { tickMs } from '../../../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../../../core/consensus/proposal.ts';
@@ -33,7 +30,7 @@ const epochStart = { height: 0, blockHash: genesisHash };
 const self = 11;
 const trust = { committee, verify, epochStart, isWellFormed: () => true };
 
-/** The member under attack: what it signs is gathered, whatever it asks of the ledger is answered with yes. */
+/** The member under attack. Its signatures are recorded, and its ledger accepts every block. */
 class Victim {
   machine: RbftMachine;
   readonly records: DurableRecord[] = [];
@@ -45,7 +42,7 @@ class Victim {
     this.machine = this.#boot();
   }
 
-  /** Gives it what an honest runtime would: only what is authentic. */
+  /** Delivers only authentic messages, as the runtime does. */
   hear(...messages: Message[]): this {
     this.machine.step({ kind: 'messages', from: 0, messages: messages.filter((message) => isAuthentic(trust, 0, self, message)) });
     return this.#pump();
@@ -76,7 +73,7 @@ class Victim {
     return this.#pump();
   }
 
-  /** Power loss: it starts from its records. */
+  /** Restarts the member from its records. */
   restart(): this {
     this.machine = this.#boot();
     return this.#pump();
@@ -125,7 +122,7 @@ function prove(phase: Phase, block: ProposedBlock, view: number): Certificate {
   return certificate(committee, phase, { height: block.height, view, blockHash: block.hash });
 }
 
-/** A NEW-VIEW by members of groups 0 to 2: none of them is the victim's. */
+/** A NEW-VIEW from groups 0 to 2, which exclude the victim. */
 function enter(view: number, lock: Certificate | null = null, final: Certificate | null = null): Message {
   const viewChanges = quorumOf(committee).map((member) => viewChange(committee, member, view, final, lock));
   return { kind: 'new-view', newView: newViewOf(view, viewChanges, { finalCertificate: final, lockCertificate: lock }) };
@@ -135,7 +132,7 @@ const a = blockOf(1, 1);
 const b = blockOf(2, 1, 1);
 const c = blockOf(3, 1, 2);
 
-describe('V1: a NEW-VIEW that hides', () => {
+describe('V1: NEW-VIEW', () => {
   const lock = prove('prepare', a, 0);
   const honest = quorumOf(committee).map((member) => viewChange(committee, member, 1, null, lock));
 
@@ -152,25 +149,25 @@ describe('V1: a NEW-VIEW that hides', () => {
       'a final height',
       newViewOf(1, [viewChange(committee, 0, 1, prove('commit', a, 0), null), ...honest.slice(1)], { lockCertificate: lock }),
     ],
-  ])('%s is not entered, and its block not prepared', (_, newView) => {
+  ])('refuses the view and its block if it hides %s', (_, newView) => {
     const victim = new Victim().prePrepare(a, 0).certify('prepare', a, 0).hear({ kind: 'new-view', newView }).prePrepare(b, 1);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
     expect(victim.machine.status.lock?.blockHash).toBe(a.hash);
   });
 
-  test('the block that it locks is prepared, and no other', () => {
+  test('prepares only the locked block', () => {
     const victim = new Victim().hear(enter(1, lock)).prePrepare(b, 1);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
     expect(new Victim().hear(enter(1, lock)).prePrepare(a, 1).vote('prepare', 1, 1)).toBe(a.hash);
   });
 
-  test('a block dated back to escape the clock is not prepared', () => {
+  test('does not prepare a block that is backdated to evade the clock check', () => {
     expect(new Victim().hear(enter(1)).prePrepare(a, 1).vote('prepare', 1, 1)).toBeUndefined();
     expect(new Victim().hear(enter(1)).prePrepare(b, 1).vote('prepare', 1, 1)).toBe(b.hash);
   });
 
-  test('below the height that others have, nothing is prepared', () => {
+  test('prepares nothing below the final height of the NEW-VIEW', () => {
     const victim = new Victim().hear(enter(1, null, prove('commit', a, 0))).prePrepare(b, 1);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
@@ -178,7 +175,7 @@ describe('V1: a NEW-VIEW that hides', () => {
 });
 
 describe('V2: votes and locks', () => {
-  test('after a VIEW-CHANGE for a view nothing is signed below it, also after a restart', () => {
+  test('signs nothing below the view of its VIEW-CHANGE, even after a restart', () => {
     const victim = new Victim().expect().prePrepare(a, 0).wait(1_600);
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([1]);
     for (const attacked of [victim, victim.restart()]) {
@@ -188,23 +185,23 @@ describe('V2: votes and locks', () => {
     }
   });
 
-  test('a certificate of its own view or a higher one is committed to, without a NEW-VIEW', () => {
+  test('commits on a certificate from its own or a higher view, without a NEW-VIEW', () => {
     const victim = new Victim().expect().wait(1_600).certify('prepare', b, 1);
     expect(victim.vote('commit', 1, 1)).toBe(b.hash);
     victim.certify('prepare', c, 4);
     expect(victim.vote('commit', 1, 4)).toBe(c.hash);
     expect(victim.machine.status.view).toBe(4);
-    // And never back.
+    // The view never decreases.
     expect(victim.certify('prepare', a, 2).vote('commit', 1, 2)).toBeUndefined();
     expect(victim.machine.status.lock?.view).toBe(4);
   });
 
-  test('that certificate permits no PREPARE there', () => {
+  test('does not prepare in a view that it entered through a PREPARE certificate', () => {
     const victim = new Victim().certify('prepare', b, 1);
     expect(victim.prePrepare(blockOf(8, 1, 1), 1).vote('prepare', 1, 1)).toBeUndefined();
   });
 
-  test('a NEW-VIEW permits PREPARE against its own lock, and does not clear it', () => {
+  test('prepares against its lock after a NEW-VIEW, but keeps the lock', () => {
     const victim = new Victim().certify('prepare', a, 0).hear(enter(1)).prePrepare(b, 1);
     expect(victim.vote('prepare', 1, 1)).toBe(b.hash);
     expect(victim.machine.status.lock?.blockHash).toBe(a.hash);
@@ -212,7 +209,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test('without a NEW-VIEW nothing is prepared in a view above 0, unless a block became final in it', () => {
+  test('prepares after view 0 only with a NEW-VIEW or a final block from that view', () => {
     const next = blockOf(5, 2, 1, b.hash);
     expect(new Victim().prePrepare(b, 1).vote('prepare', 1, 1)).toBeUndefined();
     const victim = new Victim().hear({ kind: 'blocks', blocks: [{ block: b, certificate: prove('commit', b, 1) }] });
@@ -222,13 +219,13 @@ describe('V2: votes and locks', () => {
     expect(other.machine.status.view).toBe(2);
   });
 
-  test('having prepared one hash does not forbid to commit to another', () => {
+  test('can commit one hash after preparing another', () => {
     const victim = new Victim().prePrepare(a, 0).certify('prepare', blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
     expect(victim.vote('commit', 1, 0)).toBe(hashOf(7));
   });
 
-  test('a second proposal for a place is not prepared, before or after a restart', () => {
+  test('does not prepare a second proposal for a slot, even after a restart', () => {
     const victim = new Victim().prePrepare(a, 0).prePrepare(blockOf(7, 1), 0).restart().prePrepare(blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
   });
@@ -238,7 +235,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test('a block becomes final by a certificate of any view, and clears the lock of its height only', () => {
+  test("finalizes on a certificate from any view, and clears only that height's lock", () => {
     const next = blockOf(5, 2, 0, a.hash);
     const victim = new Victim().prePrepare(a, 0).certify('commit', a, 0).prePrepare(next, 0).certify('prepare', next, 0);
     expect(victim.machine.status.final.height).toBe(1);
@@ -249,7 +246,7 @@ describe('V2: votes and locks', () => {
 });
 
 describe('a leader', () => {
-  /** The first member of a group, elected by the second; the third lies. */
+  /** Elects a group's first member with the vote of the second. The third is Byzantine. */
   function elect(group: number) {
     const [self = 0, follower = 0, liar = 0] = committee.members(group);
     const machine = new RbftMachine({ committee, self, epochStart, sign: signerOf(self), random: () => 0, restored: [] });
@@ -271,7 +268,7 @@ describe('a leader', () => {
     return { machine, follower, liar, hear, take };
   }
 
-  test("passes its group's vote on, although a member put it together and showed it to the leader alone", () => {
+  test('forwards a group vote that a follower assembled', () => {
     const { follower, liar, hear, take } = elect(1);
     const vote = groupVote(committee, 1, { phase: 'prepare', height: 1, view: 0, blockHash: a.hash }, [follower, liar]);
     hear(liar, { kind: 'group-vote', vote });
@@ -279,7 +276,7 @@ describe('a leader', () => {
     expect(others.flatMap(({ messages }) => messages)).toContainEqual({ kind: 'group-vote', vote });
   });
 
-  test('does not wait for a block that a member votes for and nobody proposed', () => {
+  test('does not wait for an unproposed block that a member voted for', () => {
     const { machine, liar, hear, take } = elect(0);
     hear(liar, { kind: 'vote', vote: memberVote(committee, liar, { phase: 'prepare', height: 2, view: 0, blockHash: hashOf(99) }) });
     hear(liar, { kind: 'blocks', blocks: [{ block: a, certificate: prove('commit', a, 0) }] });
@@ -288,7 +285,7 @@ describe('a leader', () => {
   });
 });
 
-test('who polls is sent the blocks of the present view, not those that a group proposes for views to come, and not as often as it asks', () => {
+test('answers polls only with blocks of the current view, at a limited rate', () => {
   const victim = new Victim().prePrepare(a, 0);
   for (let view = 1; view < 20; view += 4) victim.prePrepare(blockOf(100 + view, 1, view), view);
   let offered: string[] = [];
@@ -305,11 +302,11 @@ test('who polls is sent the blocks of the present view, not those that a group p
   expect(offered).toEqual(Array.from({ length: 4 }, () => a.hash));
 });
 
-describe('V3: who is followed', () => {
+describe('V3: joining a view change', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
     members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
-  test('F groups that left are not, F + 1 are', () => {
+  test('joins F + 1 groups, but not F groups', () => {
     const victim = new Victim().hear(...leave([0, 1, 2], 7));
     expect(victim.machine.status.view).toBe(0);
     victim.hear(...leave([3], 7));
@@ -319,13 +316,13 @@ describe('V3: who is followed', () => {
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([7]);
   });
 
-  test('alone it leaves for the next view, and no further', () => {
+  test('moves only one view ahead when alone', () => {
     const victim = new Victim().expect().wait(120_000);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.machine.status.isEntered).toBe(false);
   });
 
-  test('with a quorum it goes on, later each time', () => {
+  test('keeps changing views with a quorum, with growing timeouts', () => {
     const victim = new Victim().expect().wait(1_600);
     victim.hear(...leave(quorumOf(committee), 1)).wait(2_900);
     expect(victim.machine.status.view).toBe(1);
@@ -333,14 +330,14 @@ describe('V3: who is followed', () => {
     expect(victim.machine.status.view).toBe(2);
   });
 
-  test('an older VIEW-CHANGE of a member does not take the place of its highest', () => {
+  test("keeps a member's highest VIEW-CHANGE when an older one arrives", () => {
     const victim = new Victim().hear(...leave([0, 1], 5), ...leave([0, 1], 2), ...leave([3, 4], 5));
     expect(victim.machine.status.view).toBe(5);
   });
 });
 
 describe('V4: the view timer', () => {
-  test('does not run while nothing is owed', () => {
+  test('does not run without pending work', () => {
     expect(new Victim().wait(60_000).machine.status.view).toBe(0);
   });
 
@@ -360,7 +357,7 @@ describe('V4: the view timer', () => {
     expect(victim.wait(200).machine.status.view).toBe(2);
   });
 
-  test('a final block resets it', () => {
+  test('restarts after a final block', () => {
     const victim = new Victim().expect().wait(1_400).prePrepare(a, 0).certify('commit', a, 0).wait(1_400);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.wait(200).machine.status.view).toBe(1);
@@ -368,7 +365,7 @@ describe('V4: the view timer', () => {
 });
 
 describe('epochs', () => {
-  test('after the block that ends the epoch nothing is signed any more', () => {
+  test("signs nothing after the epoch's last block", () => {
     const last = { ...a, nextMembers: committee.keys };
     const next = blockOf(5, 2, 0, a.hash);
     const victim = new Victim().prePrepare(last, 0).certify('commit', last, 0);

@@ -1,4 +1,4 @@
-/** What a member keeps and sends is bounded by bytes, also where every entry and every block is as large as may be. */
+/** Checks that a member's memory and messages stay within their size limits, even with the largest entries and blocks. */
 import { describe, expect, test } from 'vitest';
 import { appendBytesMax, bodiesBytesMax, logBytesMax } from '../../../../core/consensus/limits.ts';
 import { Replica } from '../../../../core/consensus/pbft/replica.ts';
@@ -10,7 +10,7 @@ const committee = committeeOf(1, 3);
 const signature = new Uint8Array(64);
 const blockBytes = 4_194_304;
 
-/** A leader of three, whose entries say how many bytes they have. */
+/** The leader of a group of three. Each entry is a number that gives its size. */
 function leader(): { readonly raft: Raft<number>; readonly take: () => Extract<RaftMessage<number>, { kind: 'append' }>[] } {
   let sent: RaftMessage<number>[] = [];
   const raft = new Raft<number>({
@@ -41,7 +41,7 @@ function leader(): { readonly raft: Raft<number>; readonly take: () => Extract<R
 }
 
 describe('a leader', () => {
-  test('sends as many entries at a time as fit a message, and one at least', () => {
+  test('sends as many entries as fit into a message, and at least one', () => {
     const { raft, take } = leader();
     for (let count = 0; count < 6; count++) raft.append(blockBytes + 1_000);
     for (let count = 0; count < 40; count++) raft.append(100_000);
@@ -72,7 +72,7 @@ describe('a leader', () => {
     expect(take().at(-1)).toMatchObject({ fresh: true, previous: raft.log.base });
   });
 
-  test('says again what a follower missed once a tick, however often it asks', () => {
+  test('retransmits to a follower at most once per tick', () => {
     const { raft, take } = leader();
     raft.append(1);
     raft.tick();
@@ -81,7 +81,7 @@ describe('a leader', () => {
     expect(take()).toHaveLength(1);
   });
 
-  test('of another term begins a log of its own: what a liar said of places before counts for nothing', () => {
+  test('starts a new log in its term, ignoring the indexes of an earlier leader', () => {
     const { raft } = leader();
     raft.append(1);
     const far = 2 ** 47;
@@ -93,7 +93,7 @@ describe('a leader', () => {
   });
 });
 
-test('bodies of blocks that are not final are kept up to a size together', () => {
+test('limits the total size of block bodies that are not final', () => {
   const replica = new Replica({
     committee,
     epochStart: { height: 0, blockHash: genesisHash },

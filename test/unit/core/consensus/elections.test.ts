@@ -1,4 +1,4 @@
-/** A group elects whoever works, although one of its members campaigns for ever: by hoarded pre-votes, leaps of terms and idle leadership. */
+/** Checks that a group elects a working leader while one member attacks with saved pre-votes, term jumps or idle leadership. */
 import { describe, expect, test } from 'vitest';
 import { electionMs, heartbeatMs, tickMs } from '../../../../core/consensus/limits.ts';
 import { Raft, type RaftMessage, type RaftState } from '../../../../core/consensus/raft/raft.ts';
@@ -10,21 +10,21 @@ type Said = RaftMessage<number>;
 const signature = new Uint8Array(64);
 const liar = 0;
 
-/** Members of one group on a virtual network; the test speaks for member 0 if it lies. Who checks signatures is not here. */
+/** One group on a virtual network, without signature checks. The test controls member 0 if it is Byzantine. */
 class Group {
   readonly size: number;
   readonly #hasLiar: boolean;
   readonly members = new Map<number, Raft<number>>();
   readonly #random: Seeded;
   readonly #states = new Map<number, RaftState>();
-  /** Those who had nothing of their leader but heartbeats, and no other since. */
-  readonly #aggrieved = new Set<number>();
+  /** Members that suspect their leader because it sent only heartbeats. */
+  readonly #suspecting = new Set<number>();
   #sent: { readonly from: number; readonly to: number; readonly message: Said; readonly at: number }[] = [];
   #now = 0;
   delayTicks = 1;
-  /** Whoever owes something that it does not do, as the dead do. */
-  owing: number | undefined;
-  /** What the liar got, by term. */
+  /** A leader that misses its deadlines, as a crashed one does. */
+  lateLeader: number | undefined;
+  /** The signatures that the Byzantine member collected, by term. */
   readonly preVotes = new Map<number, MemberSignature[]>();
   readonly votes = new Map<number, MemberSignature[]>();
 
@@ -43,7 +43,7 @@ class Group {
     return Math.max(...[...this.members.values()].map(({ term }) => term));
   }
 
-  /** The honest leader whom a majority answers. */
+  /** The honest leader that has a majority. */
   get leader(): number | undefined {
     return [...this.members].find(([, { isLeader, hasMajority }]) => isLeader && hasMajority)?.[0];
   }
@@ -63,7 +63,7 @@ class Group {
     this.members.set(self, raft);
   }
 
-  /** The liar says something, to all if nobody is named. */
+  /** Sends a message from the Byzantine member, to all members by default. */
   lie(message: Said, to: readonly number[] = [...this.members.keys()]): void {
     for (const member of to) this.#sent.push({ from: liar, to: member, message, at: this.#now + this.delayTicks });
   }
@@ -92,18 +92,18 @@ class Group {
       if (!signers.some(({ member }) => member === from)) got.set(message.term, [...signers, { member: from, signature }]);
     }
     for (const [member, raft] of this.members) {
-      if (this.#hasLiar && raft.leader === liar) this.#aggrieved.add(member);
-      else if (raft.leader !== null) this.#aggrieved.delete(member);
-      raft.setLeaderSuspected(this.#aggrieved.has(member) || (raft.leader !== null && raft.leader === this.owing));
+      if (this.#hasLiar && raft.leader === liar) this.#suspecting.add(member);
+      else if (raft.leader !== null) this.#suspecting.delete(member);
+      raft.setLeaderSuspected(this.#suspecting.has(member) || (raft.leader !== null && raft.leader === this.lateLeader));
       raft.tick();
       raft.flushAck();
     }
   }
 }
 
-/** What the liar does each tick; it beats as a leader whenever it was elected. */
+/** The Byzantine member's strategies, run on each tick. It sends heartbeats whenever it is elected. */
 const campaigns: Readonly<Record<string, (group: Group) => void>> = {
-  'hoards pre-votes while nobody leads, and shows them to depose whoever is elected': (group) => {
+  'saves pre-votes to depose the next leader': (group) => {
     if (group.leader === undefined)
       for (let ahead = 1; ahead <= 20; ahead++) group.lie({ kind: 'pre-vote-request', term: group.term + ahead });
     const held = group.held(group.preVotes, group.term + 1);
@@ -124,7 +124,7 @@ const campaigns: Readonly<Record<string, (group: Group) => void>> = {
 };
 
 describe.each(Object.entries(campaigns))('a member that %s', (_, campaign) => {
-  test.each([3, 4, 5])('does not keep a group of %i from its work, however often its leader restarts', (size) => {
+  test.each([3, 4, 5])('cannot stall a group of %i whose leader keeps restarting', (size) => {
     for (let seed = 1; seed <= 3; seed++) {
       const group = new Group(
         size,
@@ -147,7 +147,7 @@ describe.each(Object.entries(campaigns))('a member that %s', (_, campaign) => {
   });
 });
 
-test.each([3, 4, 5])('who waits for a leader to be late for a moment has its turn in a group of %i, and not again and again', (size) => {
+test.each([3, 4, 5])('a member that exploits short leader delays cannot keep winning in a group of %i', (size) => {
   for (let seed = 1; seed <= 3; seed++) {
     const group = new Group(
       size,
@@ -155,7 +155,7 @@ test.each([3, 4, 5])('who waits for a leader to be late for a moment has its tur
       Array.from({ length: size - 1 }, (_, index) => index + 1),
     );
     for (let now = 1; now <= 8_000; now++) {
-      group.owing = now % 160 < 4 ? group.leader : undefined;
+      group.lateLeader = now % 160 < 4 ? group.leader : undefined;
       group.lie({ kind: 'pre-vote-request', term: group.term + 1 });
       const held = group.held(group.preVotes, group.term + 1);
       if (held !== undefined) group.lie({ kind: 'vote-request', term: held[0], preVotes: held[1] });
@@ -168,12 +168,12 @@ test.each([3, 4, 5])('who waits for a leader to be late for a moment has its tur
   }
 });
 
-test('whose own election came to nothing follows the leader that the others kept', () => {
+test("a member returns to the group's leader after a failed campaign", () => {
   const group = new Group(3, 1, [0, 1, 2]);
   while (group.leader === undefined) group.turn();
   const { leader, term } = group;
   const [lonely = 0, other = 0] = [0, 1, 2].filter((member) => member !== leader);
-  // It hears nobody, and is given a pre-vote; what it asks for then is lost.
+  // The isolated member gets one pre-vote, and its vote requests are lost.
   const raft = group.members.get(lonely);
   while (raft?.leader !== null) raft?.tick();
   raft.step(other, { kind: 'pre-vote', term: term + 1, signature });
@@ -187,28 +187,28 @@ test('whose own election came to nothing follows the leader that the others kept
 });
 
 test.each([
-  ['and has not been back for long', 20],
-  ['and has just been back for as long as bars last', 60],
-  ['and everybody had time to prove themselves', 180],
-])('a leader that is killed is replaced within one timeout, however often that happens, %s', (_, ticksBetween) => {
+  ['soon after the last restart', 20],
+  ['around the end of the cooldown', 60],
+  ['after a stable period', 180],
+])('replaces a repeatedly killed leader within one timeout %s', (_, ticksBetween) => {
   for (let seed = 1; seed <= 20; seed++) {
     const group = new Group(3, seed, [0, 1, 2]);
     for (let kill = 1; kill <= 50; kill++) {
       for (let now = 0; now < ticksBetween || group.leader === undefined; now++) group.turn();
       const dead = group.leader;
       group.members.delete(dead);
-      group.owing = dead;
+      group.lateLeader = dead;
       let taken = 0;
       for (; group.leader === undefined; taken++) group.turn();
-      // The longest timeout, and some ticks for asking, for a rival to give way, and for asking again.
+      // The maximum timeout, plus ticks for a request, a competing candidate and a retry.
       expect(taken, `seed ${seed}, kill ${kill}`).toBeLessThanOrEqual((2 * electionMs + 2 * heartbeatMs) / tickMs + 8);
-      group.owing = undefined;
+      group.lateLeader = undefined;
       group.start(dead);
     }
   }
 });
 
-test.each([3, 5])("members of %i that are a tenth of a second apart do not stand in each other's way", (size) => {
+test.each([3, 5])('a group of %i avoids split votes with a delay of 100 ms', (size) => {
   const delayTicks = 100 / tickMs;
   for (let seed = 1; seed <= 10; seed++) {
     const group = new Group(
@@ -223,7 +223,7 @@ test.each([3, 5])("members of %i that are a tenth of a second apart do not stand
       group.members.delete(dead);
       let taken = 0;
       for (; group.leader === undefined; taken++) group.turn();
-      // The longest timeout, and there and back for pre-votes, votes and the first append, with one more for a rival to give way.
+      // The maximum timeout, plus round trips for pre-votes, votes, the first append and one competing candidate.
       expect(taken, `seed ${seed}, kill ${kill}`).toBeLessThanOrEqual((2 * electionMs) / tickMs + 8 * delayTicks);
       group.start(dead);
     }

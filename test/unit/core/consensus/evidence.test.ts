@@ -1,4 +1,4 @@
-/** Proofs of misbehaviour: what proves it, and that nobody is framed with what an honest member signs. */
+/** Checks that proofs of misbehaviour convict faulty members and never honest ones. */
 import { describe, expect, test } from 'vitest';
 import { accusedBy, type Evidence, isProof } from '../../../../core/consensus/evidence.ts';
 import { certificate, committeeOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
@@ -14,7 +14,7 @@ const ballot = (phase: 'prepare' | 'commit', height: number, view: number, numbe
 const vote = (member: number, ...[phase, height, view, number]: Parameters<typeof ballot>) =>
   memberVote(committee, member, ballot(phase, height, view, number));
 
-describe('two votes for one key', () => {
+describe('two votes for one slot', () => {
   const first = vote(4, 'commit', 2, 1, 1);
 
   test('prove that their member is faulty', () => {
@@ -33,12 +33,12 @@ describe('two votes for one key', () => {
     ['a signature under another hash', { ...first, blockHash: hashOf(2) }],
     ['another network', memberVote(committeeOf(4, 3, 0, hashOf(9)), 4, ballot('commit', 2, 1, 2))],
     ['another epoch', memberVote(committeeOf(4, 3, 1), 4, ballot('commit', 2, 1, 2))],
-  ])('but not with %s', (_, second) => {
+  ])('prove nothing with %s', (_, second) => {
     expect(holds({ kind: 'two-votes', first, second })).toBe(false);
   });
 });
 
-describe('two proposals for one key', () => {
+describe('two proposals for one slot', () => {
   const first = proposal(committee, 3, 2, 1, hashOf(1));
 
   test('prove that their proposer is faulty', () => {
@@ -50,7 +50,7 @@ describe('two proposals for one key', () => {
     ['another view', proposal(committee, 3, 2, 5, hashOf(2))],
     ['another leader of the group', proposal(committee, 4, 2, 1, hashOf(2))],
     ['a member that is not of the primary group', proposal(committee, 0, 2, 1, hashOf(2))],
-  ])('but not with %s', (_, second) => {
+  ])('prove nothing with %s', (_, second) => {
     expect(holds({ kind: 'two-proposals', first, second })).toBe(false);
   });
 });

@@ -1,4 +1,4 @@
-/** The bytes that members sign, as docs/formats.md lays them out: a change of them would void every certificate. */
+/** Pins the signed bytes to docs/formats.md. Changing them would invalidate every certificate. */
 import { describe, expect, test } from 'vitest';
 import { toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { proposalBytes } from '../../../../core/consensus/proposal.ts';
@@ -26,7 +26,7 @@ describe('signed bytes', () => {
     expect(toHex(proposalBytes(committee, { height: 7, view: 9, blockHash: hashOf(0xbb) }))).toBe(expected);
   });
 
-  test('statements, with a lock and without', () => {
+  test('VIEW-CHANGEs with and without a lock', () => {
     const said = { member: 4, newView: 3, finalHeight: 6, finalHash: hashOf(0xcc) };
     const start = `0x${inNetwork('vouchsafe:rbft:statement:1')}${u16(1)}${u16(4)}${u64(3)}${u64(6)}${hash(0xcc)}`;
     expect(toHex(viewChangeBytes(committee, 1, { ...said, lock: null }))).toBe(`${start}00`);

@@ -1,4 +1,4 @@
-/** A member whose vote log was cut: what it asks, whom it believes, when it signs again and in which views, and when never. */
+/** The recovery of a member whose vote log was truncated. */
 import { describe, expect, test } from 'vitest';
 import { resendMs, tickMs, viewTimeoutMaxMs } from '../../../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../../../core/consensus/proposal.ts';
@@ -30,7 +30,7 @@ type Known = Extract<Message, { kind: 'votes-known' }>;
 const place = (block: ProposedBlock, view: number) => ({ height: block.height, view, blockHash: block.hash });
 const block = blockOf(1, 1);
 
-/** The member that asks, on the records that are left of its log. */
+/** The recovering member, started from its remaining records. */
 class Forgetful {
   readonly machine: RbftMachine;
   readonly records: DurableRecord[];
@@ -58,7 +58,7 @@ class Forgetful {
     return this.#pump();
   }
 
-  /** What a member answers that knows nothing of it. */
+  /** The reply of a peer that holds none of its signatures. */
   known(of: Partial<Known> = {}): Known {
     return {
       kind: 'votes-known',
@@ -124,8 +124,8 @@ class Forgetful {
 /** A majority of each of the first three groups. */
 const quorum = quorumOf(committee);
 
-describe('a member whose log was cut', () => {
-  test('asks everybody, again and again, and signs nothing', () => {
+describe('a member with a truncated log', () => {
+  test('keeps asking all peers and signs nothing', () => {
     const member = new Forgetful();
     const asked = () => member.sent.filter(({ message }) => message.kind === 'votes-wanted').map(({ to }) => to);
     expect(asked()).toEqual(Array.from({ length: 11 }, (_, to) => to));
@@ -137,13 +137,13 @@ describe('a member whose log was cut', () => {
     expect(member.machine.status.isMute).toBe(true);
   });
 
-  test('needs answers to its own question of a quorum of groups, a majority of members each', () => {
+  test('needs replies with its nonce from majorities in a quorum of groups', () => {
     const member = new Forgetful().answered(quorum.slice(1)).answered([0], { nonce: 8 });
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2]).machine.status.isMute).toBe(false);
   });
 
-  test('signs nothing in a view that it may have been in, and goes on in a later one', () => {
+  test('resumes only above the views that it may have voted in', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     expect(member.machine.status).toMatchObject({ isMute: false, view: 5, isEntered: false });
     expect(member.records.at(-1)).not.toMatchObject({ kind: 'view-change' });
@@ -153,7 +153,7 @@ describe('a member whose log was cut', () => {
     expect(member.signed).toEqual(['prepare 8']);
   });
 
-  test('leaves for the view after, by itself, if something is owed', () => {
+  test('starts a view change if work is pending', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     member.wait(60_000);
     expect(member.signed).toEqual([]);
@@ -162,7 +162,7 @@ describe('a member whose log was cut', () => {
     expect(member.signed).toEqual(['VIEW-CHANGE 6']);
   });
 
-  test('stands there after a restart, too', () => {
+  test('keeps its new view after a restart', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     for (const left of [member.records, neededRecords(member.records, 0)]) {
       const again = new Forgetful(left, false);
@@ -172,19 +172,19 @@ describe('a member whose log was cut', () => {
     }
   });
 
-  test('does not believe a view that one member claims, once the others have answered', () => {
+  test("ignores one member's claimed view once the others have replied", () => {
     const member = new Forgetful().answered([0], { view: 2 ** 40 }).answered([1, 3, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2, 5, 8, 9, 10]).machine.status).toMatchObject({ isMute: false, view: 1 });
   });
 
-  test('goes on by what it was told if others do not answer for long', () => {
+  test('uses the replies that it has after a timeout', () => {
     const member = new Forgetful().answered([0, 3], { view: 9 }).answered([1, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject({ isMute: false, view: 10 });
   });
 
-  test('takes over the highest lock before it signs', () => {
+  test('adopts the highest lock before it signs', () => {
     const lock = certificate(committee, 'prepare', place(block, 2));
     const member = new Forgetful()
       .hear(0, new Forgetful().known({ nonce: 7, view: 2, lockCertificate: lock }))
@@ -197,7 +197,7 @@ describe('a member whose log was cut', () => {
     });
   });
 
-  test('first becomes as high as whoever answered is', () => {
+  test('catches up with the highest reported block first', () => {
     const final = certificate(committee, 'commit', place(block, 0));
     const member = new Forgetful().answered(quorum, { finalCertificate: final });
     expect(member.machine.status.isMute).toBe(true);
@@ -205,7 +205,7 @@ describe('a member whose log was cut', () => {
     expect(member.machine.status).toMatchObject({ isMute: false, final: { height: 1 } });
   });
 
-  test('calls its log whole two blocks later', () => {
+  test('finishes recovery two blocks later', () => {
     const member = new Forgetful().answered(quorum);
     let parent = genesisHash;
     for (let height = 1; height <= 3; height++) {
@@ -216,20 +216,20 @@ describe('a member whose log was cut', () => {
     }
   });
 
-  test('answers others while it asks itself', () => {
+  test('answers other members during its own recovery', () => {
     const member = new Forgetful().hear(3, { kind: 'votes-wanted', nonce: 5 });
     expect(member.sent.findLast(({ to }) => to === 3)?.message).toMatchObject({ kind: 'votes-known', nonce: 5, view: 0 });
   });
 });
 
-describe('a vote that others know of', () => {
+describe('a signature that a peer reports', () => {
   const vote = memberVote(committee, self, { phase: 'prepare', ...place(block, 0) });
   const left = viewChange(committee, self, 3, null, null);
 
   test.each<[string, Partial<Known>]>([
     ['a vote', { votes: [vote] }],
     ['a VIEW-CHANGE', { viewChange: left.viewChange }],
-  ])('and that is not in the log: %s. Then nothing is signed any more', (_, known) => {
+  ])('stops all signing if the log lacks it: %s', (_, known) => {
     const member = new Forgetful().answered([4], known).answered(quorum);
     expect(member.actions).toContain('votes-lost');
     expect(member.machine.status.isMute).toBe(true);
@@ -241,7 +241,7 @@ describe('a vote that others know of', () => {
     expect(neededRecords(member.records, 10).filter(({ kind }) => kind === 'lost')).toHaveLength(1);
   });
 
-  test('and that is in the log, is no reason to stop', () => {
+  test('does not stop the member if the log has it', () => {
     const log: DurableRecord[] = [
       { kind: 'vote', vote },
       { kind: 'view-change', proven: left },
@@ -252,7 +252,7 @@ describe('a vote that others know of', () => {
     expect(member.actions).not.toContain('votes-lost');
   });
 
-  test('is believed with its signature only', () => {
+  test('counts only if it is valid', () => {
     const forged = { ...vote, signature: signerOf(4)(new Uint8Array(1)) };
     const others = memberVote(committee, 4, { phase: 'prepare', ...place(block, 0) });
     for (const false_ of [forged, others]) {

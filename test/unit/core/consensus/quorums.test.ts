@@ -1,11 +1,11 @@
-/** Quorums at many sizes: they meet where they must, exist without those that may fail, and are no larger than that. */
+/** Checks for many sizes that quorums intersect, survive the tolerated failures and are minimal. */
 import { describe, expect, test } from 'vitest';
 import { english, type Sentence } from '../../../../core/base/sentence.ts';
 import { Committee } from '../../../../core/consensus/committee.ts';
 import { changeMembers, type Members, membershipFault } from '../../../../core/consensus/membership.ts';
 import { genesisHash } from '../../../kit/consensus-scene.ts';
 
-/** A key that is only told apart. */
+/** A unique dummy key. */
 function key(number: number): Uint8Array {
   const bytes = new Uint8Array(32);
   new DataView(bytes.buffer).setUint32(0, number);
@@ -28,9 +28,9 @@ describe('groups', () => {
     expect(3 * unsafeGroupsMax).toBeLessThan(k);
     // Two quorums share a group that is safe.
     expect(2 * quorum - k).toBeGreaterThan(unsafeGroupsMax);
-    // Without the unsafe groups there is still one.
+    // The safe groups alone form a quorum.
     expect(quorum).toBeLessThanOrEqual(k - unsafeGroupsMax);
-    // One fewer would not do.
+    // A smaller quorum would be unsafe.
     expect(2 * (quorum - 1) - k).toBeLessThanOrEqual(unsafeGroupsMax);
   });
 
@@ -57,7 +57,7 @@ describe('members', () => {
     expect(committee.has(committee.size)).toBe(false);
   });
 
-  test('the primary goes round', () => {
+  test('the primary rotates', () => {
     const committee = new Committee(genesisHash, 0, membersOf(3, 3, 3, 3));
     expect([0, 1, 2, 3, 4, 7].map((view) => committee.primaryOf(view))).toEqual([0, 1, 2, 3, 0, 3]);
   });
@@ -74,7 +74,7 @@ describe('membership', () => {
     expect(inWords(membershipFault([...smallest.slice(0, 3), [key(90), key(91), new Uint8Array(31)]]))).toMatch(/32 bytes/);
   });
 
-  test('there a member is replaced in one step, and not removed', () => {
+  test('the smallest network can replace a member but not remove one', () => {
     expect(refusalOf(changeMembers(smallest, { kind: 'remove', key: key(1) }))).toMatch(/3 to 64 members/);
     const outcome = changeMembers(smallest, { kind: 'replace', key: key(5), by: key(99) });
     expect(outcome).toEqual({ members: [smallest[0], [key(4), key(99), key(6)], smallest[2], smallest[3]] });
@@ -86,7 +86,7 @@ describe('membership', () => {
     expect('members' in added && changeMembers(added.members, { kind: 'remove', key: key(99) })).toEqual({ members: smallest });
   });
 
-  test('a change that names nobody, a known key or no group is refused', () => {
+  test('refuses an unknown member, a duplicate key and an unknown group', () => {
     expect(changeMembers(smallest, { kind: 'replace', key: key(77), by: key(99) })).toHaveProperty('fault');
     expect(refusalOf(changeMembers(smallest, { kind: 'replace', key: key(1), by: key(2) }))).toMatch(/named once/);
     expect(changeMembers(smallest, { kind: 'add', group: 4, key: key(99) })).toHaveProperty('fault');

@@ -1,4 +1,4 @@
-/** What a network can still bear: compared with every way in which members can fail. */
+/** Compares the computed fault tolerance with every combination of failed members. */
 import { describe, expect, test } from 'vitest';
 import { majorityOf, quorumOf, unsafeGroupsOf } from '../../../../core/consensus/committee.ts';
 import { type GroupStrength, resilienceOf } from '../../../../core/consensus/resilience.ts';
@@ -20,13 +20,13 @@ describe('four groups of three', () => {
     expect(resilienceOf(groups(0, 2, 2, 2))).toMatchObject({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 0 });
   });
 
-  test('without one group spare no other, and one member of each', () => {
+  test('can still lose one member per group, but no group, after one group fails', () => {
     const { makesBlocks, groupsToSpare, membersToSpare, groups: each } = resilienceOf(groups(3, 0, 3, 3));
     expect({ makesBlocks, groupsToSpare, membersToSpare }).toEqual({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 1 });
     expect(each[1]).toEqual({ majority: 2, canVote: false, membersToSpare: 0 });
   });
 
-  test('without two make no blocks, and two members of two groups are as good as two groups', () => {
+  test('stop when two groups fail or lose two members each', () => {
     for (const able of [
       [0, 0, 3, 3],
       [1, 1, 3, 3],
@@ -34,19 +34,19 @@ describe('four groups of three', () => {
       expect(resilienceOf(groups(...able))).toMatchObject({ makesBlocks: false, groupsThatVote: 2, groupsToSpare: 0, membersToSpare: 0 });
   });
 
-  test('are forked by two that lie, however many of the others fail', () => {
+  test('can be forked by two Byzantine members, regardless of crashes', () => {
     expect(resilienceOf(groups(0, 0, 0, 0))).toMatchObject({ makesBlocks: false, lyingGroupsMax: 1, liarsThatFork: 2 });
   });
 });
 
-test('larger committees spare more, and groups of five take three liars to be unsafe only by their numbers', () => {
+test('larger committees tolerate more crashes and more Byzantine members', () => {
   const seven = Array.from({ length: 7 }, () => ({ members: 5, able: 5 }));
-  // F = 2, Q = 5, q = 3: three groups must lose three members each, and three groups one liar each.
+  // F = 2, Q = 5, q = 3. A halt needs three crashes in each of three groups. A fork needs one Byzantine member in each of three groups.
   expect(resilienceOf(seven)).toMatchObject({ quorum: 5, groupsToSpare: 2, membersToSpare: 8, lyingGroupsMax: 2, liarsThatFork: 3 });
   expect(resilienceOf([...groups(3, 3, 3), { members: 4, able: 4 }])).toMatchObject({ liarsThatFork: 2, membersToSpare: 3 });
 });
 
-test('the members to spare are as many as may fail anywhere, and one more may not: tried in every way', () => {
+test('membersToSpare matches an exhaustive search', () => {
   const makesBlocks = (able: readonly number[], sizes: readonly number[]) =>
     able.filter((count, group) => count >= majorityOf(sizes[group] as number)).length >= quorumOf(sizes.length);
   const sizes = [3, 4, 5, 3];
@@ -55,7 +55,7 @@ test('the members to spare are as many as may fail anywhere, and one more may no
       ? [[]]
       : each(group + 1).flatMap((rest) => Array.from({ length: (sizes[group] as number) + 1 }, (_, able) => [able, ...rest]));
   for (const able of each(0)) {
-    // The most that stay able in any way to make no blocks.
+    // The largest number of running members with which the chain can halt.
     const left = each(0)
       .filter((later) => later.every((count, group) => count <= (able[group] as number)) && !makesBlocks(later, sizes))
       .map((later) => later.reduce((sum, count, group) => sum + (able[group] as number) - count, 0));

@@ -1,4 +1,4 @@
-/** The runtime against a ledger and a log of its own: what it writes at the turn of an epoch, how it starts again, and how much it sends at a time. */
+/** Tests the runtime's epoch changes, restarts, rate limits and log lines, with an in-memory ledger and vote log. */
 
 import { describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
@@ -32,17 +32,17 @@ const committee = committeeOf(4, 3);
 const self = 11;
 const own = committee.nameOf(self);
 
-/** A node whose ledger takes everything, on a log that it can be started from again. */
+/** A node whose ledger accepts everything. Another node can restart from its log. */
 class Node {
   readonly runtime: Runtime;
   readonly sent: { readonly to: Hex; readonly envelope: Envelope }[] = [];
   readonly log: DurableRecord[];
   readonly reads: number[] = [];
-  /** Ends a read that takes long; null where they are over at once. */
+  /** Completes a slow read. If null, reads complete at once. */
   endRead: (() => void) | null = null;
   readonly lines: string[] = [];
   readonly refused: Hex[] = [];
-  /** What had its signatures checked. */
+  /** The kinds of the messages that were verified. */
   readonly checked: Message['kind'][] = [];
   executable: readonly Uint8Array[] = [];
   height = 0;
@@ -122,14 +122,14 @@ function prePrepare(node: Node, of: typeof committee, block: ProposedBlock): voi
 const votesIn = (log: readonly DurableRecord[]) => log.flatMap((record) => (record.kind === 'vote' ? [record.vote.blockHash] : []));
 
 describe('a crash between the block that ends an epoch and the record of the next', () => {
-  test('the record is made up for, before anything of the new epoch is written', () => {
+  test('writes the missing record before any record of the new epoch', () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     expect(node.runtime.committee.epoch).toBe(1);
     expect(node.log.at(-1)).toEqual({ kind: 'epoch', epoch: 1, start: { height: 1, blockHash: last.hash }, members: committee.keys });
     expect(node.height).toBe(1);
   });
 
-  test('votes of the new epoch are found at the next start, also after the log was compacted', () => {
+  test("restores the new epoch's votes, even after compaction", () => {
     const { log, runtime } = new Node([{ kind: 'body', block: last }, final]);
     const next = blockOf(2, 2, 0, last.hash);
     const rival = blockOf(3, 2, 0, last.hash);
@@ -146,7 +146,7 @@ describe('a crash between the block that ends an epoch and the record of the nex
     }
   });
 
-  test('the body of a later height is not lost with that of an earlier one', () => {
+  test('keeps the body of a later height when an earlier block becomes final', () => {
     const first = blockOf(7, 1);
     const ends = { ...blockOf(8, 2, 0, first.hash), nextMembers: committee.keys };
     const commit = (block: ProposedBlock): DurableRecord => ({
@@ -161,7 +161,7 @@ describe('a crash between the block that ends an epoch and the record of the nex
   });
 });
 
-describe('what is submitted', () => {
+describe('a submitted transaction', () => {
   const transactionsTo = (node: Node, to: Hex) =>
     node.sent
       .filter((packet) => packet.to === to)
@@ -169,7 +169,7 @@ describe('what is submitted', () => {
       .filter(({ length }) => length > 0);
   const target = committee.nameOf(0);
 
-  test('goes out with what else is submitted before the next tick', () => {
+  test('is sent in a batch at the next tick', () => {
     const node = new Node([]);
     for (let number = 0; number < 5; number++) node.runtime.submit(new Uint8Array([number]));
     expect(node.sent).toEqual([]);
@@ -179,7 +179,7 @@ describe('what is submitted', () => {
     expect(transactionsTo(node, target)).toHaveLength(1);
   });
 
-  test('goes out at once where it fills a message, by number or by size', () => {
+  test('is sent at once if the batch is full by count or size', () => {
     const node = new Node([]);
     for (let number = 0; number < messageTransactionsMax; number++) node.runtime.submit(new Uint8Array(2));
     expect(transactionsTo(node, target).map(({ length }) => length)).toEqual([messageTransactionsMax]);
@@ -190,7 +190,7 @@ describe('what is submitted', () => {
   });
 });
 
-describe('what others gave to this node, perhaps to no other', () => {
+describe('a transaction from a peer', () => {
   const waiting = [new Uint8Array([1]), new Uint8Array([2])];
   const everybody = Array.from({ length: committee.size }, (_, member) => committee.nameOf(member)).filter((name) => name !== own);
   const told = (node: Node): Set<Hex> =>
@@ -199,7 +199,7 @@ describe('what others gave to this node, perhaps to no other', () => {
     for (let passed = 0; passed < milliseconds; passed += tickMs) node.runtime.tick();
   };
 
-  test('goes to those who propose if they do not, and to everybody, before a view is left for it', () => {
+  test('is sent to the leaders and then to all members before a view change', () => {
     const node = new Node([]);
     node.runtime.receive(committee.nameOf(3), { epoch: 0, messages: [{ kind: 'transactions', transactions: waiting }] });
     node.executable = waiting;
@@ -212,7 +212,7 @@ describe('what others gave to this node, perhaps to no other', () => {
     expect(node.runtime.machine?.status.view).toBe(0);
   });
 
-  test('goes out when blocks leave it out', () => {
+  test('is forwarded when blocks leave it out', () => {
     const node = new Node([]);
     node.executable = waiting;
     node.runtime.notifyLeftOut();
@@ -221,7 +221,7 @@ describe('what others gave to this node, perhaps to no other', () => {
   });
 });
 
-describe('a node that is no member', () => {
+describe('an observer', () => {
   const outsider: Hex = `0x${'99'.repeat(32)}`;
   const poll = (finalHeight: number): Message => ({ kind: 'poll', finalHeight, view: 0, isEntered: true });
   const blocks = (block: ProposedBlock): Message => ({
@@ -229,7 +229,7 @@ describe('a node that is no member', () => {
     blocks: [{ block, certificate: { phase: 'commit', height: block.height, view: 0, blockHash: block.hash, groups: [] } }],
   });
 
-  test('is given blocks when it asks, and not as often as it asks', () => {
+  test('gets blocks at a limited rate', () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     const ask = (...heights: number[]) => node.runtime.receive(outsider, { epoch: 0, messages: heights.map(poll) });
     ask(...Array.from({ length: 100 }, () => 0));
@@ -241,7 +241,7 @@ describe('a node that is no member', () => {
     expect(node.reads).toEqual([1, 1]);
   });
 
-  test('and all others together leave the ledger half of its time, however long reading takes and however many ask', () => {
+  test("shares at most half of the ledger's time with all other observers", () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     let asked = 0;
     const askFor = (ticks: number) => {
@@ -261,7 +261,7 @@ describe('a node that is no member', () => {
     expect(node.reads).toEqual([1, 1]);
   });
 
-  test('says nothing that counts, and pays for blocks that are none', () => {
+  test('cannot affect voting, and is reported for invalid blocks', () => {
     const node = new Node([]);
     const place = { height: 1, view: 0, blockHash: last.hash };
     const offered = {
@@ -272,7 +272,7 @@ describe('a node that is no member', () => {
     const certified: Message = { kind: 'certificate', certificate: certificate(committee, 'prepare', place) };
     node.runtime.receive(outsider, { epoch: 0, messages: [{ kind: 'pre-prepare', prePrepare: offered }, certified] });
     expect(node.log).toEqual([]);
-    // A block that is of no use is not even looked at; one that would be is looked at, and counts against who sent it.
+    // An irrelevant block is not verified. A relevant one is verified, and counts against its sender if invalid.
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 9))] });
     expect(node.refused).toEqual([]);
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 1))] });
@@ -280,7 +280,7 @@ describe('a node that is no member', () => {
   });
 });
 
-test('what is settled, or was not asked for, is not checked again, whoever repeats it', () => {
+test('does not verify stale or unrequested messages', () => {
   const node = new Node([{ kind: 'body', block: blockOf(1, 1) }, final]);
   const place = { phase: 'commit' as const, height: 1, view: 0, blockHash: last.hash };
   const say = (...messages: Message[]) => node.runtime.receive(committee.nameOf(0), { epoch: 0, messages });
@@ -296,7 +296,7 @@ test('what is settled, or was not asked for, is not checked again, whoever repea
 });
 
 describe('a key whose votes are lost', () => {
-  test('signs nothing after a restart either, and follows', () => {
+  test('only follows the chain, even after a restart', () => {
     const node = new Node([{ kind: 'lost' }, { kind: 'body', block: last }, final]);
     expect(node.lost).toBe(1);
     expect(node.runtime.isMute).toBe(true);
@@ -315,7 +315,7 @@ describe('a key whose votes are lost', () => {
   });
 });
 
-test('what fits is bounded by number and by bytes, and one value always fits', () => {
+test('firstFitting limits count and size, and always returns one value', () => {
   const fitting = (values: readonly number[], count: number, bytes: number) => firstFitting(values, { count, bytes }, (value) => value);
   expect(fitting([], 3, 10)).toEqual([]);
   expect(fitting([50, 1], 3, 10)).toEqual([50]);

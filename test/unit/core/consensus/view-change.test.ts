@@ -1,4 +1,4 @@
-/** Statements and NEW-VIEWs (rule V1), attacked by hand: what is not proven does not count, and no honest lock can be made to vanish. */
+/** Attacks rule V1: unproven VIEW-CHANGEs must not count, and a NEW-VIEW must not hide an honest lock. */
 import { describe, expect, test } from 'vitest';
 import { isNewView, isProvenViewChange, type NewView, type ProvenViewChange } from '../../../../core/consensus/view-change.ts';
 import { isCertificate, isGroupVote } from '../../../../core/consensus/vote.ts';
@@ -25,7 +25,7 @@ const next = certificate(committee, 'prepare', { height: 2, view: 1, blockHash: 
 
 const holds = (newView: NewView) => isNewView(committee, verify, start, newView);
 const isProven = (proven: ProvenViewChange) => isProvenViewChange(committee, verify, start, proven);
-/** Statements of a quorum for view 2; `special` in the place of the first. */
+/** A quorum's VIEW-CHANGEs for view 2. `special` replaces the first. */
 const viewChanges = (
   special: ProvenViewChange,
   others: (member: number) => ProvenViewChange = (member) => viewChange(committee, member, 2, null, null),
@@ -36,7 +36,7 @@ describe('votes and certificates', () => {
   const vote = groupVote(committee, 1, ballot);
   const [first, second] = vote.signatures;
 
-  test('a majority of distinct members of the group, no fewer and no other', () => {
+  test('need a majority of distinct members from the right group', () => {
     expect(isGroupVote(committee, verify, vote)).toBe(true);
     const bad = [
       { ...vote, signatures: first === undefined ? [] : [first] },
@@ -53,20 +53,20 @@ describe('votes and certificates', () => {
     expect(bad.filter((forged) => isGroupVote(committee, verify, forged))).toEqual([]);
   });
 
-  test('a quorum of distinct groups', () => {
+  test('need a quorum of distinct groups', () => {
     expect(isCertificate(committee, verify, final)).toBe(true);
     expect(isCertificate(committee, verify, { ...final, groups: final.groups.slice(1) })).toBe(false);
     expect(isCertificate(committee, verify, { ...final, groups: [...final.groups.slice(1), ...final.groups.slice(1, 2)] })).toBe(false);
     expect(isCertificate(committee, verify, { ...final, blockHash: hashOf(2) })).toBe(false);
   });
 
-  test('of one network and one epoch', () => {
+  test('are valid in only one network and epoch', () => {
     expect(isCertificate(committeeOf(4, 3, 1), verify, final)).toBe(false);
     expect(isCertificate(committeeOf(4, 3, 0, hashOf(9)), verify, final)).toBe(false);
   });
 });
 
-describe('a statement with any field that is not proven does not count', () => {
+describe('a VIEW-CHANGE with an unproven field is invalid', () => {
   test.each([
     ['nothing final, no lock', viewChange(committee, 0, 2, null, null), true],
     ['a final block', viewChange(committee, 0, 2, final, null), true],
@@ -97,7 +97,7 @@ describe('a statement with any field that is not proven does not count', () => {
     expect(isProvenViewChange(committeeOf(4, 3, 1), verify, start, viewChange(committee, 0, 2, null, null))).toBe(false);
   });
 
-  test('of the epoch before nothing is said again', () => {
+  test('it cannot claim a height below the start of the epoch', () => {
     expect(isProvenViewChange(committee, verify, { height: 1, blockHash: hashOf(1) }, viewChange(committee, 0, 2, null, null))).toBe(false);
   });
 });
@@ -110,7 +110,7 @@ describe('a NEW-VIEW', () => {
   );
   const ahead = viewChanges(viewChange(committee, 0, 2, final, null));
 
-  test('holds with nothing, with a lock, with the higher of two locks, with a final height and a lock after it', () => {
+  test('is valid with no lock, one lock, the higher of two locks, or a lock after a final block', () => {
     expect(holds(newViewOf(2, free))).toBe(true);
     expect(holds(newViewOf(2, locked, { lockCertificate: lockA }))).toBe(true);
     expect(holds(newViewOf(2, twice, { lockCertificate: lockB }))).toBe(true);
@@ -119,13 +119,13 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(2, both, { finalCertificate: final, lockCertificate: next }))).toBe(true);
   });
 
-  test('cannot make an honest lock vanish', () => {
+  test('cannot omit an honest lock', () => {
     expect(holds(newViewOf(2, locked))).toBe(false);
     expect(holds(newViewOf(2, twice, { lockCertificate: lockA }))).toBe(false);
     expect(holds(newViewOf(2, twice))).toBe(false);
   });
 
-  test('cannot hide a lock behind one that is claimed and not proven, of the same view or above', () => {
+  test('cannot hide a lock behind an unproven lock of the same or a higher view', () => {
     for (const lock of [
       { view: 0, blockHash: hashOf(2) },
       { view: 1, blockHash: hashOf(2) },
@@ -152,7 +152,7 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(2, mixed, { finalCertificate: final }))).toBe(true);
   });
 
-  test('takes a quorum of groups with a majority of distinct members each, all of exactly its view', () => {
+  test('needs majorities of distinct members in a quorum of groups, all for exactly its view', () => {
     expect(holds(newViewOf(2, free.slice(1)))).toBe(false);
     expect(holds(newViewOf(2, [...free.slice(1), ...free.slice(1, 2)]))).toBe(false);
     expect(holds(newViewOf(3, free))).toBe(false);

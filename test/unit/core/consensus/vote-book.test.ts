@@ -1,4 +1,4 @@
-/** The one place that signs: it refuses a second hash for a key, and everything that a statement or an entered view forbids. */
+/** Checks that the vote book never signs two hashes for a slot, and never signs in an earlier view. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { forgets } from '../../../../core/consensus/evidence.ts';
@@ -14,19 +14,19 @@ function outcomeOf(signed: Signed<unknown>): string {
 }
 
 describe('vote book', () => {
-  test('a second hash for a key is refused, the first is given again', () => {
+  test('refuses a second hash for a slot, and returns the first vote again', () => {
     const votes = book();
     const ballot = { phase: 'prepare', height: 1, view: 0, blockHash: hashOf(1) } as const;
     const first = votes.vote(ballot);
     expect(first.outcome).toBe('new');
     expect(votes.vote(ballot)).toEqual({ ...first, outcome: 'known' });
     expect(votes.vote({ ...ballot, blockHash: hashOf(2) }).outcome).toBe('refused');
-    // Another key: another phase, view or height.
+    // Another phase, view or height is another slot.
     expect(votes.vote({ ...ballot, phase: 'commit', blockHash: hashOf(2) }).outcome).toBe('new');
     expect(votes.vote({ ...ballot, view: 1, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('a statement forbids PREPARE, COMMIT and PROPOSE in the views below it (V2)', () => {
+  test('refuses votes and proposals below the view of its VIEW-CHANGE (V2)', () => {
     const votes = book();
     expect(votes.signViewChange(3, 0, genesisHash, null).outcome).toBe('new');
     for (const phase of ['prepare', 'commit'] as const)
@@ -40,7 +40,7 @@ describe('vote book', () => {
     expect(votes.propose(1, 3, hashOf(2)).outcome).toBe('refused');
   });
 
-  test('a statement exceeds the own view, whether stated, voted in or entered (V1)', () => {
+  test('signs a VIEW-CHANGE only for a view above the current one (V1)', () => {
     const votes = book();
     votes.vote({ phase: 'commit', height: 1, view: 2, blockHash: hashOf(1) });
     expect(votes.signViewChange(2, 0, genesisHash, null).outcome).toBe('refused');
@@ -52,7 +52,7 @@ describe('vote book', () => {
     expect(votes.view).toBe(5);
   });
 
-  test('nothing is signed at a height that is final', () => {
+  test('signs nothing at a final height', () => {
     const votes = book();
     votes.vote({ phase: 'commit', height: 1, view: 0, blockHash: hashOf(1) });
     votes.settle(1);
@@ -61,7 +61,7 @@ describe('vote book', () => {
     expect(votes.vote({ phase: 'prepare', height: 2, view: 0, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('whatever is asked for, in any order and over restarts, no two signatures contradict each other', () => {
+  test('never signs conflicting messages, for any order of requests and restarts', () => {
     const ask = fc.record({
       what: fc.constantFrom('prepare', 'commit', 'state', 'propose', 'enter', 'settle', 'restart'),
       height: fc.integer({ min: 1, max: 3 }),
@@ -118,7 +118,7 @@ describe('vote book', () => {
     );
   });
 
-  test('a COMMIT that is followed by a statement without its lock would be amnesia; the book leaves locks to the replica', () => {
+  test('leaves it to the replica to put the lock into a VIEW-CHANGE', () => {
     const votes = book();
     const commit = votes.vote({ phase: 'commit', height: 1, view: 0, blockHash: hashOf(1) });
     const bare = votes.signViewChange(1, 0, genesisHash, null);

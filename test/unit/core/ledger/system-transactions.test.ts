@@ -204,7 +204,7 @@ describe('a membership order', () => {
         'every transport key is named once',
         await send(ledger, { validators: replaced(4, { ...listed(20), transportKey: listed(0).transportKey }) }),
       ],
-      ['whoever stays keeps its group and place', await send(ledger, { validators: [...validators].reverse() })],
+      ['remaining members must keep their group and position', await send(ledger, { validators: [...validators].reverse() })],
     ];
     for (const [why, raw] of cases) {
       expect(await ledger.submit(raw)).toMatchObject({ ok: false, quota: false, reason: expect.stringContaining(why) });
