@@ -121,7 +121,7 @@ class CrashRun {
         if (line.startsWith('ready: ') && ++ready === homes.length) this.#ready.add(name);
         const [, event, data] = /^\S+ ([a-z-]+) (\{.*\})$/.exec(line) ?? [];
         if (event !== undefined && data !== undefined) this.#acknowledged.push({ service: name, event, data: JSON.parse(data) });
-        if (line.includes('request-failed') || line.includes('was given up')) this.#violation(`${name} says: ${line}`);
+        if (/request-failed|was given up|copy-given-up/.test(line)) this.#violation(`${name} says: ${line}`);
       },
       onEnd: (code, signal, tail) => {
         this.#violation(`${name} ended by itself with ${signal ?? code}: ${tail}`);
