@@ -1,7 +1,7 @@
 /**
- * Compiles circuits to build/circuits/<name>/: `circuit.r1cs`, `circuit.wasm` (the witness calculator), `circuit.sym` and `circuit.json` (what
- * they were made of, and their SHA-256). Without arguments the default circuits; `--circuit NAME` others; tests compile the small ones that they need. A circuit whose sources, parameters and compiler are unchanged is left alone.
- * Invariant: a folder build/circuits/<name> is complete or absent.
+ * Compiles changed circuits to build/circuits/<name>/: `circuit.r1cs`, `circuit.wasm` (the witness calculator), `circuit.sym` and
+ * `circuit.json`. `--circuit NAME` selects circuits other than the default ones.
+ * Invariant: each output folder is complete or absent.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -24,7 +24,7 @@ export interface CircuitDescription {
   readonly parameters: readonly number[];
   /** SHA-256 of everything that the output depends on. */
   readonly sources: string;
-  /** SHA-256 of circuit.r1cs: the hash by which keys belong to a circuit. */
+  /** SHA-256 of circuit.r1cs. Keys are looked up by this hash. */
   readonly r1cs: string;
   /** SHA-256 of circuit.wasm. */
   readonly wasm: string;
@@ -41,12 +41,12 @@ export function readDescription(name: string): CircuitDescription | null {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as CircuitDescription) : null;
 }
 
-/** Whether a circuit is compiled from the sources that are here. */
+/** Whether the compiled circuit matches the current sources. */
 export function isCompiled(name: string): boolean {
   return readDescription(name)?.sources === sourcesHash(circuitNamed(name));
 }
 
-/** Compiles what is out of date of the named circuits. */
+/** Compiles the named circuits that are out of date. */
 export async function buildCircuits(names: readonly string[], report: (text: string) => void = () => undefined): Promise<void> {
   for (const name of names) {
     if (isCompiled(name)) continue;
@@ -97,7 +97,7 @@ async function compile(circuit: CircuitEntry, sources: string): Promise<void> {
   }
 }
 
-/** Removes what killed processes left half made in a folder. Its names end in the process id and `.partial`. */
+/** Removes the temporary files of killed processes. Their names end in the process id and `.partial`. */
 export function removeLeftovers(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const maker = /\.(\d+)\.partial$/.exec(name)?.[1];
@@ -113,7 +113,7 @@ function isRunning(processId: number): boolean {
   }
 }
 
-/** Runs the circom compiler in a process of its own: it ends its process when it is done. */
+/** Runs circom in a child process, because the compiler exits its process when it is done. */
 function runCompiler(compilerArguments: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [compiler, ...compilerArguments], {
@@ -167,7 +167,7 @@ function sourcesHash(circuit: CircuitEntry): string {
     .digest('hex');
 }
 
-/** A template and all that it includes of ours, in order: a change of another circuit's templates does not concern this one. */
+/** Lists a template and the project templates that it includes. Only changes to these trigger a rebuild. */
 function templatesOf(first: string): readonly string[] {
   const found = new Set([first]);
   for (const file of found) {

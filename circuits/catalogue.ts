@@ -1,4 +1,4 @@
-/** What circuits.json lists: every statement, and every circuit made from one. */
+/** Typed access to the statements and circuits in circuits.json. */
 import catalogue from './circuits.json' with { type: 'json' };
 
 /** One of the two kinds of statement. */
@@ -19,7 +19,6 @@ const circuits = catalogue.circuits as readonly CircuitEntry[];
 /** The circuits of every network. */
 export const defaultCircuits: readonly string[] = ['requirement', 'readings'];
 
-/** A circuit by its name. */
 export function circuitNamed(name: string): CircuitEntry {
   const circuit = circuits.find((entry) => entry.name === name);
   if (circuit === undefined) throw new Error(`circuits.json has no circuit "${name}"`);

@@ -1,8 +1,7 @@
 /**
- * DEVELOPMENT proving keys: made by one party on this machine, kept in the user's cache folder by the hash of the circuit, and good for
- * development networks only. Without arguments it makes those of the default circuits; `--circuit NAME` others.
- * Writes build/keys/<circuit>.json, which holds the proving key's hash and the verifying key for the contracts.
- * Invariant: a key file in the cache is complete, and its record holds its SHA-256.
+ * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY, and caches them per user by circuit hash. `--circuit NAME` selects circuits.
+ * build/keys/<circuit>.json gets the proving key's hash and the verifying key.
+ * Invariant: a cached key file is complete, and its record holds its SHA-256.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -38,7 +37,7 @@ interface KeyRecord {
 
 const recordsFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', 'build', 'keys');
 
-/** Where the keys of a compiled circuit are, or will be. */
+/** The cache paths for the keys of a compiled circuit. */
 function placesOf(circuit: string) {
   const r1cs = readDescription(circuit)?.r1cs;
   if (r1cs === undefined) throw new Error(`${circuit} was not compiled`);
@@ -46,14 +45,14 @@ function placesOf(circuit: string) {
   return { r1cs, folder, provingKeyPath: path.join(folder, `${r1cs}.zkey`), recordPath: path.join(folder, `${r1cs}.json`) };
 }
 
-/** Whether {@link developmentKeys} has nothing to make. */
+/** Whether the circuit is compiled and its keys are cached. */
 export function areKeysMade(circuit: string): boolean {
   if (!isCompiled(circuit)) return false;
   const { provingKeyPath, recordPath } = placesOf(circuit);
   return existsSync(recordPath) && existsSync(provingKeyPath);
 }
 
-/** The development keys of a circuit, compiled and made if they are not there. Takes a few seconds for 100,000 constraints. */
+/** Returns a circuit's development keys, and compiles and generates them if needed. This takes a few seconds for 100,000 constraints. */
 export async function developmentKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
   await buildCircuits([circuit], report);
   const { r1cs, folder, provingKeyPath, recordPath } = placesOf(circuit);
@@ -66,7 +65,7 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
       const thread = new Worker(new URL('./proving-key-thread.ts', import.meta.url), { workerData: job });
       const [verifyingKey] = await once(thread, 'message');
       const record: KeyRecord = { kind: 'DEVELOPMENT', sha256: await fileHash(partial), verifyingKey };
-      // The record comes last: while it is missing the key is made again.
+      // The record is written last, so an interrupted run generates the key again.
       rmSync(recordPath, { force: true });
       renameSync(partial, provingKeyPath);
       writeAtomically(recordPath, record);
@@ -83,7 +82,7 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
     verifyingKey: parseVerifyingKey(record.verifyingKey),
     sha256: record.sha256,
   };
-  // What is listed is the same for whoever uses this checkout; where the key lies is each user's own cache.
+  // Omit the path, because each user of this checkout has a different cache.
   const { provingKeyPath: _, ...shared } = keys;
   const listed = path.join(recordsFolder, `${circuit}.json`);
   if (!existsSync(listed) || readFileSync(listed, 'utf8') !== `${JSON.stringify(shared, null, 2)}\n`) {

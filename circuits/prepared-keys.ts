@@ -1,6 +1,6 @@
 /**
- * The DEVELOPMENT keys of a circuit for everybody who needs them on this machine, made by one process at a time. A second process waits and
- * hears what the first one reports. If the first one ends early, the second one goes on. Run as a program, it prepares the default circuits.
+ * Generates DEVELOPMENT keys in one process at a time. Other processes wait and relay its progress. One of them takes over if it dies.
+ * Run as a program, this file prepares the default circuits.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -13,11 +13,11 @@ import { areKeysMade, type DevelopmentKeys, developmentKeys } from './developmen
 
 const retryMs = 200;
 
-/** The keys of a circuit, when this or another process has made them. */
+/** Returns a circuit's keys once this or another process has generated them. */
 export async function preparedKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
-  // Another checkout may be busy with its own circuits.
+  // Skip the lock if possible. Another checkout may hold it for its own circuits.
   if (areKeysMade(circuit)) return developmentKeys(circuit);
-  // The lock is in the user's cache, as the keys are: a checkout whose circuits are compiled may be read-only.
+  // The lock is in the user's cache, because the checkout may be read-only.
   const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'vouchsafe');
   const turns = path.join(cache, 'circuits');
   mkdirSync(turns, { recursive: true });
@@ -36,7 +36,7 @@ export async function preparedKeys(circuit: string, report: (text: string) => vo
   }
 }
 
-/** Waits until no other process holds the lock, and passes on what that process writes into `reports`. */
+/** Waits for the lock, and relays the progress that its holder writes to `reports`. */
 async function ownTurn(lock: string, reports: string, report: (text: string) => void): Promise<HomeLock> {
   for (let heard = 0; ; await wait(retryMs)) {
     try {

@@ -1,4 +1,4 @@
-/** The thread of development-keys.ts in which a proving key is made: two circuits use two cores, and the process stays responsive. */
+/** The worker thread that generates a proving key. It keeps the main thread responsive and lets two circuits use two cores. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';

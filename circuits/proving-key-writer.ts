@@ -32,7 +32,7 @@ export function writeProvingKey(r1cs: Uint8Array, secrets: Uint8Array, file: str
     new Uint8Array(memory.buffer).set(secrets, secretsAt);
     secrets.fill(0);
     new Uint8Array(memory.buffer).set(r1cs, r1csAt);
-    // Numbers above 2^31 come out of WebAssembly as negative ones.
+    // WebAssembly returns values of 2^31 and above as negative numbers.
     const length = module.make(secretsAt, r1csAt, r1cs.length) >>> 0;
     if (length === 0) throw new Error('This is not an r1cs file of BN254, or it is damaged.');
     const key = Buffer.from(new Uint8Array(memory.buffer, module.address() >>> 0, length));
@@ -43,7 +43,7 @@ export function writeProvingKey(r1cs: Uint8Array, secrets: Uint8Array, file: str
   }
 }
 
-/** The verifying key: the points in sections 2 and 3 of a proving key, out of Montgomery form. */
+/** Extracts the verifying key from sections 2 and 3 of a proving key, and converts it from Montgomery form. */
 function verifyingKey(key: Buffer): VerifyingKey {
   const number = (at: number): bigint => [24, 16, 8, 0].reduce((value, word) => (value << 64n) | key.readBigUInt64LE(at + word), 0n);
   const header = 12 + (12 + 4) + 12;

@@ -54,7 +54,7 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
 
     Entity storage held = _entities[enrolment.pseudonym];
     if (held.revoked) revert PseudonymRevoked(enrolment.pseudonym);
-    // An older enrolment brought again would restore keys and roles that the PKG has replaced.
+    // Replaying an older enrolment would restore keys and roles that the PKG has replaced.
     if (enrolment.expiry <= held.expiry) revert EnrolmentStale(enrolment.expiry, held.expiry);
     if (enrolment.expiry <= block.timestamp) revert EnrolmentStale(enrolment.expiry, uint64(block.timestamp));
 

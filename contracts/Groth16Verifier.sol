@@ -9,11 +9,11 @@ import {CodeData} from './libraries/CodeData.sol';
 /// @title Groth16 over an allow-list of verifying keys
 /// @notice Source: Groth, "On the Size of Pairing-based Non-interactive Arguments" (EUROCRYPT 2016). A proof (A, B, C) holds when
 /// e(A, B) = e(alpha, beta) e(L, gamma) e(C, delta), with L the sum of the public signals' points.
-/// A verifying key is kept as the code of a contract of its own: reading it costs a twentieth of reading storage.
+/// Each verifying key is stored as contract code, which is twenty times cheaper to read than storage.
 contract Groth16Verifier is IGroth16Verifier {
   /// @notice Words of a key before its `ic`: alpha 2, beta 4, gamma 4, delta 4.
   uint256 private constant WORDS_BEFORE_IC = 14;
-  /// @notice Most public signals: keeps a key far below the limit of a contract's code.
+  /// @notice Keeps a key far below the code size limit.
   uint256 private constant PUBLIC_SIGNALS_MAX = 256;
 
   /// @inheritdoc IGroth16Verifier
@@ -35,7 +35,7 @@ contract Groth16Verifier is IGroth16Verifier {
     if (key.ic.length < 2 || key.ic.length > PUBLIC_SIGNALS_MAX + 1) revert PublicSignalCountInvalid(key.ic.length);
     if (!Bn254.isPoint(key.alpha[0], key.alpha[1])) revert PointInvalid();
     if (!Bn254.isTwistPoint(key.beta) || !Bn254.isTwistPoint(key.gamma) || !Bn254.isTwistPoint(key.delta)) revert PointInvalid();
-    // With delta = gamma, or its negative, C cancels L and anything "verifies". Equal x means one of the two.
+    // If delta is gamma or its negative, C can cancel L and any statement verifies. Comparing x catches both cases.
     if (key.delta[0][0] == key.gamma[0][0] && key.delta[0][1] == key.gamma[0][1]) revert DeltaEqualsGamma();
 
     uint256[] memory words = new uint256[](WORDS_BEFORE_IC + 2 * key.ic.length);

@@ -4,11 +4,11 @@ pragma solidity 0.8.37;
 import {IMisbehaviourRecords} from './interfaces/IMisbehaviourRecords.sol';
 
 /// @title Proofs that validators broke the rules of the consensus
-/// @dev In the genesis state, at the address that is reserved for it. Contracts cannot check Ed25519: no validator takes a block with a
-/// transaction to this address unless its data are a call of `record` whose arguments are what follows from a proof that holds, which is
-/// not recorded yet. A call from a contract is no such transaction, so it is refused here; with code an account sends none (EIP-3607).
+/// @dev Deployed in the genesis state at a reserved address. The EVM cannot check Ed25519, so validators check every transaction to this
+/// address. They accept only a `record` call that matches a valid, new proof. Calls from contracts would bypass that check and are refused.
+/// An account with code cannot send transactions (EIP-3607).
 contract MisbehaviourRecords is IMisbehaviourRecords {
-  /// @dev The first slot: validators look into it. Numbers from 1.
+  /// @dev Must stay in the first storage slot, because validators read it directly. Numbers start at 1.
   mapping(bytes32 id => uint256 number) private _numberOf;
   Misbehaviour[] private _records;
 

@@ -1,7 +1,7 @@
 /**
- * Compiles the deployed contracts to build/contracts/<Name>.json: `{ abi, bytecode, deployedBytecode, immutables }`. The compiler is the npm package
- * `solc`, the settings are those of foundry.toml, so tests and deployments run the same bytecode. Nothing is compiled while sources,
- * compiler and library are unchanged. Invariant: build/contracts is complete or absent, and depends on nothing but its inputs.
+ * Compiles the contracts to build/contracts/<Name>.json if their inputs have changed. The settings match foundry.toml, so tests and
+ * deployments run the same bytecode.
+ * Invariant: build/contracts is reproducible, and either complete or absent.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,33 +15,33 @@ const stampFile = path.join(outputFolder, 'stamp.json');
 /** The contracts that are deployed, in the order of their deployment (docs/formats.md, "Contracts"). */
 export const deployedContracts = ['EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
 
-/** Those that old networks have: only their interface is known. */
+/** Contracts of version 1. Only their interfaces are needed. */
 const firstContracts = ['ISharingMarket'] as const;
 
-/** Those that are in the genesis state of a chain of our own, and are compiled with them. */
+/** Contracts in the genesis state of a network's own chain. */
 const genesisContracts = ['MisbehaviourRecords'] as const;
 const allContracts = [...deployedContracts, ...genesisContracts, ...firstContracts];
 
 const sourceOf = (name: string): string => `contracts/${/^I[A-Z]/.test(name) ? 'interfaces/' : ''}${name}.sol`;
 
-/** A compiled contract as it lies in build/contracts. Bytecode is hexadecimal with `0x`. */
+/** A file in build/contracts. Bytecode is hexadecimal with `0x`. */
 export interface CompiledContract {
   readonly abi: readonly object[];
   /** Creation code, without constructor arguments. */
   readonly bytecode: string;
   /** Code on chain, immutables as zeros. */
   readonly deployedBytecode: string;
-  /** Where the immutables are: first byte and length. */
+  /** Offset and length of each immutable. */
   readonly immutables: readonly (readonly [number, number])[];
 }
 
-/** What EIP-170 allows on a chain. */
+/** The code size limit of EIP-170. */
 const deployedBytesMax = 24_576;
 
 const settings = {
   optimizer: { enabled: true, runs: 200 },
   evmVersion: 'cancun',
-  // Without the hash of its sources the bytecode depends on the code alone.
+  // Omit the source hash, so comments do not change the bytecode.
   metadata: { bytecodeHash: 'none', appendCBOR: false },
   remappings: ['@openzeppelin/contracts/=node_modules/@openzeppelin/contracts/'],
   outputSelection: {

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * The npm package `solc` behind the command line that forge expects of a Solidity compiler (`--version`, `--standard-json`), so that
- * forge and build.ts compile with one and the same compiler and nothing is downloaded.
+ * Wraps the npm package `solc` in the command line that forge expects (`--version`, `--standard-json`). Forge then uses the same
+ * compiler as build.ts and downloads nothing.
  */
 import solc from 'solc';
 

@@ -1,4 +1,4 @@
-// What both statements use.
+// Templates shared by both statements.
 pragma circom 2.1.6;
 include "circomlib/circuits/bitify.circom";
 include "circomlib/circuits/poseidon.circom";
@@ -33,7 +33,7 @@ template Tree(LEAVES) {
     }
 }
 
-// The root of a tree of LEVELS levels with `leaf` at `position`. `children` are the nodes beside the way, from the leaves up.
+// The root of a tree of LEVELS levels with `leaf` at `position`. `children` are the siblings along the path, from the leaves up.
 template Path(LEVELS) {
     signal input leaf;
     signal input position;

@@ -2,12 +2,12 @@
 pragma circom 2.1.6;
 include "basics.circom";
 
-// Steps of which every integer from 0 to `distance`, and no other, is a subset's sum: step k = floor((distance + 2^k) / 2^(k+1))
+// Steps whose subset sums are exactly the integers from 0 to `distance`: step k = floor((distance + 2^k) / 2^(k+1))
 // (Lipmaa, Asokan, Niemi 2002, section 4). distance <= 2^32 - 3 leaves room for the cells 0 and 1.
 template Steps() {
     signal input distance;
     signal output steps[32];
-    // 1, by quadratic constraints. The compiler would otherwise write each step out as a sum of bits in every cell.
+    // Quadratic constraints force `unit` to 1. With a constant, the compiler would inline each step as a sum of bits in every cell.
     signal unit;
     signal inverse;
     unit <-- 1;
@@ -23,7 +23,7 @@ template Steps() {
     }
 }
 
-// A cell is 0 (absent), 1 (empty) or 2 + a subset's sum of the steps (a value).
+// A cell is 0 (absent), 1 (empty) or 2 + a subset sum of the steps (a value).
 template Cell() {
     signal input u;
     signal input steps[32];
@@ -91,7 +91,7 @@ template Readings(CELLS) {
     signal emptyAfter <== emptyBefore + rowCount - valueCount;
     signal sumAfter <== sumBefore + total - rowCount - valueCount;
 
-    // before = 0 starts with nothing counted. No state hashes to 0.
+    // before = 0 marks the first segment, whose totals start at 0. No state hashes to 0.
     signal first <-- before == 0 ? 1 : 0;
     first * (first - 1) === 0;
     signal from <== Poseidon(7)([TAG_STATE(), summary, salt, hashBefore, valuesBefore, emptyBefore, sumBefore]);
@@ -101,7 +101,7 @@ template Readings(CELLS) {
     first * emptyBefore === 0;
     first * sumBefore === 0;
 
-    // after = 0 ends with the hash and the totals of the summary.
+    // after = 0 marks the last segment. Hash and totals must then match the summary.
     signal last <-- after == 0 ? 1 : 0;
     last * (last - 1) === 0;
     signal to <== Poseidon(7)([TAG_STATE(), summary, salt, hashAfter, valuesAfter, emptyAfter, sumAfter]);

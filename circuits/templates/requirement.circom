@@ -34,7 +34,7 @@ template Requirement() {
     signal input original;
 
     R === 1;
-    // Nothing computes with the binding; this keeps it in the constraints.
+    // The binding is otherwise unused. Squaring it keeps it in the constraint system.
     signal bound2 <== binding * binding;
     signal root <== Poseidon(4)([TAG_ROOT(), columnsRoot, original, datasetId]);
     root === datasetRoot;
@@ -72,7 +72,7 @@ template Requirement() {
     asked.out === h;
     answered.out === answer;
 
-    // Used positions differ. An unused slot counts as a place of its own beyond the tree.
+    // Used slots must have distinct positions. Each unused slot gets a unique position outside the tree.
     signal inverse[28];
     for (var s = 0; s < 8; s++) {
         for (var t = 0; t < s; t++) {

@@ -2,11 +2,11 @@
 pragma solidity 0.8.37;
 
 /// @title The data records (paper, section 6.5, figure 3)
-/// @notice What an owner commits to for one dataset. Invariant: one record for a datasetId, hence one header for an identity, for ever, and
-/// only the owner from whose address the datasetId derives can make it: nobody can take an id that was seen before it was recorded.
-/// Re-encryption keys do not depend on the header, so a second header under one identity would open to every earlier receiver.
+/// @notice Stores an owner's commitment to a dataset. The datasetId derives from the owner's address, so no other account can claim it.
+/// Invariant: each datasetId has one permanent record, and so one header. Re-encryption keys do not depend on the header, so earlier buyers
+/// could open a second one.
 interface IDataRecords {
-  /// @notice One record. All zero: none.
+  /// @notice All fields are zero if there is no record.
   struct DataRecord {
     address owner; // the pseudonym that signed it
     uint256 datasetRoot; // commitment, a field element
@@ -14,7 +14,7 @@ interface IDataRecords {
     bytes32 ciphertextHash; // SHA-256 of the encrypted file
     uint64 ciphertextSize; // bytes
     uint64 recordedAt; // Unix seconds as the owner states them
-    uint64 blockTime; // Unix seconds of the block that took it in
+    uint64 blockTime; // Unix seconds of the block that includes the record
   }
 
   /// @notice A dataset was recorded.
@@ -39,7 +39,7 @@ interface IDataRecords {
   /// @notice A hash is zero or the ciphertext is empty.
   error RecordInvalid();
 
-  /// @notice Records a dataset for the account `owner` that signed the EIP-712 struct `DataRecord`. Anyone may bring it.
+  /// @notice Records a dataset. `owner` must have signed the EIP-712 struct `DataRecord`. Anyone may submit it.
   /// @param salt chosen by the owner: datasetId = uint256(keccak256(abi.encode(owner, salt))) >> 8, 31 bytes after a zero byte
   function record(
     bytes32 salt,
@@ -55,6 +55,6 @@ interface IDataRecords {
   /// @notice The record of a dataset.
   function dataRecord(bytes32 datasetId) external view returns (DataRecord memory);
 
-  /// @notice The EIP-712 struct hash of a dataset's record, which an acceptance names; 0 when there is none.
+  /// @notice The EIP-712 struct hash of a dataset's record, or 0 if there is none. Buyers of version 1 pass it to `accept`.
   function recordHash(bytes32 datasetId) external view returns (bytes32);
 }

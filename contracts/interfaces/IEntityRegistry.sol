@@ -2,21 +2,20 @@
 pragma solidity 0.8.37;
 
 /// @title The enrolled pseudonyms (paper, section 6.1)
-/// @notice Who may act, as which role, until when, and under which public keys. Every entry was signed by the enrolment account of the
-/// private key generator (PKG); real names never reach the chain. Invariant: an enrolment only moves forward (its expiry grows), and a
-/// revoked pseudonym never comes back.
+/// @notice Stores the roles, expiry and public keys of each pseudonym. The enrolment account of the private key generator (PKG) signs every
+/// entry. Real names never reach the chain. Invariant: an expiry only increases, and a revocation is permanent.
 interface IEntityRegistry {
-  /// @notice What the PKG signs for one pseudonym; the EIP-712 struct of the same name.
+  /// @notice The EIP-712 struct that the PKG signs for one pseudonym.
   struct Enrolment {
     address pseudonym; // chain address
     bytes32 requestKey; // Ed25519, signs HTTP requests
     bytes32 messageKey; // X25519, receives sealed messages
     uint32 roles; // bits of libraries/Roles.sol
     uint64 expiry; // last second at which it is live, Unix time
-    uint256 secretCommitment; // commitment to the person's secret for exclusivity; 0 until that is built
+    uint256 secretCommitment; // reserved, always 0
   }
 
-  /// @notice What the registry holds for one pseudonym. All zero: never enrolled.
+  /// @notice The stored state of a pseudonym. All fields are zero if it was never enrolled.
   struct Entity {
     bytes32 requestKey;
     bytes32 messageKey;
@@ -35,14 +34,14 @@ interface IEntityRegistry {
     uint64 expiry,
     uint256 secretCommitment
   );
-  /// @notice A pseudonym was revoked, for good.
+  /// @notice A pseudonym was revoked permanently.
   event Revoked(address indexed pseudonym);
 
-  /// @notice The signature is not the enrolment account's over exactly these fields, on this chain, for this contract.
+  /// @notice The enrolment account did not sign exactly these fields, on this chain, for this contract.
   error SignatureInvalid();
   /// @notice The enrolment names no pseudonym, an empty key, no role or an unknown role.
   error EnrolmentInvalid();
-  /// @notice The enrolment ends at or before the present block, or not later than the one already held (a replay).
+  /// @notice The enrolment has expired, or does not extend the stored one (a replay).
   error EnrolmentStale(uint64 expiry, uint64 floor);
   /// @notice A revoked pseudonym is not enrolled again; the PKG enrols a fresh one.
   error PseudonymRevoked(address pseudonym);
@@ -51,13 +50,13 @@ interface IEntityRegistry {
   /// @notice The constructor was given no enrolment account or no parameters' hash.
   error ParametersInvalid();
 
-  /// @notice Enrols or renews. Anyone may bring what the PKG signed.
+  /// @notice Enrols or renews a pseudonym. Anyone may submit the PKG's signed enrolment.
   function enrol(Enrolment calldata enrolment, bytes calldata signature) external;
 
-  /// @notice Revokes a pseudonym, enrolled or not yet; the caller is the enrolment account.
+  /// @notice Revokes a pseudonym, even before it is enrolled. Only the enrolment account may call this.
   function revoke(address pseudonym) external;
 
-  /// @notice Revokes a pseudonym by the PKG's signature over `Revocation(address pseudonym)`. Anyone may bring it.
+  /// @notice Revokes a pseudonym by the PKG's signature over `Revocation(address pseudonym)`. Anyone may submit it.
   function revoke(address pseudonym, bytes calldata signature) external;
 
   /// @notice The PKG's chain address, fixed at deployment.
@@ -69,7 +68,7 @@ interface IEntityRegistry {
   /// @notice Whether the network runs on single-party development keys. Cannot change.
   function development() external view returns (bool);
 
-  /// @notice What is held for a pseudonym.
+  /// @notice The stored state of a pseudonym.
   function entity(address pseudonym) external view returns (Entity memory);
 
   /// @notice Whether the pseudonym is enrolled with every role bit of `role`, not expired and not revoked.

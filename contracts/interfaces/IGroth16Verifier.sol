@@ -3,9 +3,9 @@ pragma solidity 0.8.37;
 
 import {IProofVerifier} from './IProofVerifier.sol';
 
-/// @title The allow-list of verifying keys, and Groth16 over it
-/// @notice The deployer registers the network's verifying keys and seals the list; before that nothing verifies, after that nothing
-/// changes.
+/// @title A Groth16 verifier with an allow-list of verifying keys
+/// @notice The deployer registers the network's verifying keys and then seals the list. Verification works only after sealing, and a sealed
+/// list cannot change.
 interface IGroth16Verifier is IProofVerifier {
   /// @notice A verifying key; points of G2 have the imaginary parts first (EIP-197). `ic` has one point more than there are public signals.
   struct VerifyingKey {
@@ -31,7 +31,7 @@ interface IGroth16Verifier is IProofVerifier {
   error CircuitAlreadyRegistered(bytes32 circuitId);
   /// @notice The circuit is not on the list.
   error UnknownCircuit(bytes32 circuitId);
-  /// @notice The key has no point beyond the first, so no public signal, or more than fit.
+  /// @notice The key has no public signals, or too many.
   error PublicSignalCountInvalid(uint256 points);
   /// @notice A point is the point at infinity, not canonical, not on its curve or not in its subgroup.
   error PointInvalid();
@@ -39,7 +39,7 @@ interface IGroth16Verifier is IProofVerifier {
   error DeltaEqualsGamma();
   /// @notice The number of public signals is not the circuit's.
   error PublicSignalsMismatch(uint256 given, uint256 expected);
-  /// @notice A public signal is not below the scalar field's order, so it would stand for another one.
+  /// @notice A public signal is not below the scalar field's order, so it would alias a smaller value.
   error PublicSignalOutOfField(uint256 index);
 
   /// @notice Puts a verifying key on the list.
@@ -48,7 +48,7 @@ interface IGroth16Verifier is IProofVerifier {
   /// @notice Closes the list.
   function seal() external;
 
-  /// @notice Who may fill the list until it is closed.
+  /// @notice The account that may register keys until the list is sealed.
   function deployer() external view returns (address);
 
   /// @notice Whether the list is closed.

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 /// @title Proofs that validators broke the rules of the consensus
 interface IMisbehaviourRecords {
-  /// @notice What was proven: signatures of one key that no honest validator gives both.
+  /// @notice Each kind is a pair of conflicting signatures that an honest validator never makes.
   enum Kind {
     TwoPrepares,
     TwoCommits,
@@ -11,7 +11,7 @@ interface IMisbehaviourRecords {
     Amnesia
   }
 
-  /// @notice One record. Of amnesia, height and view are those of the COMMIT that was forgotten.
+  /// @notice For amnesia, height and view refer to the forgotten COMMIT.
   struct Misbehaviour {
     bytes32 accused;
     Kind kind;
@@ -44,6 +44,6 @@ interface IMisbehaviourRecords {
   /// @notice Number of records.
   function count() external view returns (uint256);
 
-  /// @notice At most `max` records from position `from` (the first is 0) on, the oldest first.
+  /// @notice Up to `max` records, oldest first, starting at the zero-based index `from`.
   function records(uint256 from, uint256 max) external view returns (Misbehaviour[] memory);
 }

@@ -8,8 +8,8 @@ struct Proof {
   uint256[2] c;
 }
 
-/// @title What the market asks of a proof system
-/// @notice A proof is never identified by its bytes: (-A, -B, C) proves the same, and proofs can be re-randomized.
+/// @title The market's interface to a proof system
+/// @notice Never identify a proof by its bytes: anyone can turn it into a different valid proof, such as (-A, -B, C).
 interface IProofVerifier {
   /// @notice Whether the proof shows the circuit's statement for these public signals.
   /// @param circuitId keccak256 of the circuit's name

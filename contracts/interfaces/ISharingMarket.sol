@@ -3,17 +3,16 @@ pragma solidity 0.8.37;
 
 import {Proof} from './IProofVerifier.sol';
 
-/// @title The market: requirements, offers, proofs, grants and money (paper, sections 6.3 and 6.6 to 6.9)
-/// @notice One offer is one dataset offered once for one requirement. Its states, who is waited for, and the way out by time alone
-/// (open to anyone once `dueAt` has passed, so that nobody gains by silence):
+/// @title The market of version 1 (paper, sections 6.3 and 6.6 to 6.9)
+/// @notice An offer is one dataset offered once for one requirement. After `dueAt`, anyone may call the function in the last column.
 ///
 ///   state       waits for          until (dueAt)            then
 ///   Proving     owner              the offer's deadline     expire: bond back to the owner
 ///   Verified    consumer           the offer's deadline     expire: bond back to the owner
 ///   Accepted    owner              grantWindow              refund: price and the owner's bond to the consumer
-///   Granted     consumer or owner  deliverWindow            refund: price to the consumer; the owner's bond to whom {refund} says
+///   Granted     consumer or owner  deliverWindow            refund: price to the consumer; see {refund} for the owner's bond
 ///   Delivered   consumer           confirmWindow            claim: price and bonds to the owner
-///   Disputed    arbiters           (entered by a later version of the market; its place in the list is fixed)
+///   Disputed    arbiters           (reserved, never entered)
 ///   Paid, Refunded, Expired, Revoked are final: no money is left in the offer.
 ///
 /// Invariants: the contract's balance is the sum of the requirements' escrow, the offers' prices and bonds, and the credits; money
@@ -63,7 +62,7 @@ interface ISharingMarket {
 
   /// @notice The conditions of trade, fixed when the requirement is published.
   struct Terms {
-    uint128 price; // wei an offer is paid
+    uint128 price; // wei per offer
     uint128 bond; // wei: the owner's for an offer, and the consumer's for {notDelivered}; at least 1, at most the price
     uint64 deadline; // Unix seconds: offers are made, proved and accepted until then
     uint32 grantWindow; // seconds from acceptance
@@ -74,7 +73,7 @@ interface ISharingMarket {
     bytes32 arbitersHash; // names the arbiters of later disputes; 0: none
   }
 
-  /// @notice A published requirement. The fields are in the event of its publication; here is what later steps compare.
+  /// @notice The parts of a requirement that later steps check. Its fields are in the publication event.
   struct Requirement {
     RequirementState state;
     address publisher; // the consumer
@@ -90,7 +89,7 @@ interface ISharingMarket {
     OfferState state;
     address owner;
     uint64 deadline; // the offer's own: proofs and acceptance until then
-    uint64 dueAt; // last second of whoever is waited for; after it the state's way out is open
+    uint64 dueAt; // last second for the next party to act
     uint64 provedRows; // rows of the segments proved so far
     uint32 provedSegments; // their number
     bytes32 requestId;
@@ -119,7 +118,7 @@ interface ISharingMarket {
     bytes signature;
   }
 
-  /// @notice What the consumer has checked and holds when it accepts.
+  /// @notice The values that the consumer has checked before accepting.
   struct Acceptance {
     bytes32 recordHash; // EIP-712 struct hash of the data record
     bytes32 headerHash;
@@ -128,8 +127,8 @@ interface ISharingMarket {
     bytes32 arbitersHash;
   }
 
-  /// @notice Everything the consumer needs besides the ciphertext, on chain. The contract compares the hashes; whether the group
-  /// elements are good is computable by anyone, but not by the EVM.
+  /// @notice Everything the consumer needs except the ciphertext. The contract checks only the hashes. Anyone can verify the group elements
+  /// off-chain.
   struct Delivery {
     bytes header; // the bytes whose SHA-256 is the record's headerHash: ctx, C1, C2, C4
     bytes grant; // the bytes whose SHA-256 is the grantHash: grantCtx, t, n, proxies, K1, W, R
@@ -204,7 +203,7 @@ interface ISharingMarket {
     uint256 forfeitedBond
   );
   event OfferExpired(uint256 indexed offerId, bytes32 indexed requestId, address indexed owner);
-  /// @notice The owner withdrew: the offer before it was accepted (nothing forfeited), or its promise before delivery.
+  /// @notice The owner revoked the offer before delivery. Before acceptance this costs nothing.
   event OfferRevoked(
     uint256 indexed offerId,
     bytes32 indexed requestId,
@@ -220,9 +219,9 @@ interface ISharingMarket {
 
   /// @notice The caller is not enrolled for this role, or no longer.
   error NotLive(address account, uint32 role);
-  /// @notice The caller is not the one whom this step belongs to.
+  /// @notice Only another account may take this step.
   error NotAllowed(address caller);
-  /// @notice The step does not belong to the offer's state.
+  /// @notice The offer's state does not allow this step.
   error WrongState(uint256 offerId, OfferState state);
   /// @notice There is no open requirement of this id.
   error RequirementNotOpen(bytes32 requestId);
@@ -234,9 +233,9 @@ interface ISharingMarket {
   error TermsInvalid();
   /// @notice The time for this step has passed.
   error TooLate(uint64 dueAt);
-  /// @notice The time of somebody else has not passed yet.
+  /// @notice The other party still has time to act.
   error TooEarly(uint64 dueAt);
-  /// @notice The payment is not what the step asks.
+  /// @notice The call sent the wrong amount.
   error WrongPayment(uint256 given, uint256 expected);
   /// @notice The requirement's words are longer than the market takes.
   error WordsTooLong(uint256 length, uint256 max);
@@ -244,7 +243,7 @@ interface ISharingMarket {
   error EscrowTooSmall(uint256 escrow, uint256 price);
   /// @notice The dataset is not recorded for the caller.
   error DatasetNotRecorded(bytes32 datasetId);
-  /// @notice The template is none of those for the requirement's columns and width.
+  /// @notice The template does not match the requirement's columns and width.
   error WrongTemplate(bytes32 templateId);
   /// @notice The offer's deadline has passed already or is later than the requirement's.
   error DeadlineInvalid(uint64 deadline);
@@ -269,16 +268,16 @@ interface ISharingMarket {
   error SegmentsIncomplete(uint256 segmentIndex);
   /// @notice The segments' rows do not add up to totalRows.
   error RowsMismatch(uint256 proved, uint256 total);
-  /// @notice challenge or evaluation is not what follows from the stored partials.
+  /// @notice The challenge or evaluation does not match the stored partials.
   error PartialsMismatch();
 
-  /// @notice The acceptance names another record, header, ciphertext, price or arbiters than the chain.
+  /// @notice The record, header, ciphertext, price or arbiters in the acceptance differ from the chain.
   error AcceptanceMismatch();
   /// @notice threshold, number of proxies, grantHash or life time of the grant is out of range.
   error GrantInvalid();
-  /// @notice What is posted does not hash to what the chain names, or has fewer fragments than the threshold.
+  /// @notice The delivery does not match the recorded hashes, or has fewer fragments than the threshold.
   error DeliveryMismatch();
-  /// @notice The consumer declared it before.
+  /// @notice The consumer has already called {notDelivered}.
   error AlreadyDeclared();
   /// @notice Nothing is credited to the caller.
   error NothingCredited(address account);
@@ -288,8 +287,7 @@ interface ISharingMarket {
   /// @notice Publishes a requirement with its proof and escrow (the payment: at least one price). The contract builds the public
   /// signals from the fields itself, with R' = 1, and computes the binding.
   /// @param requirementHash h', Poseidon of the fields
-  /// @param words the requirement as its author wrote it (docs/formats.md), since a colHash names no column to a reader. The contract
-  /// does not interpret them; a reader computes the fields from them and compares.
+  /// @param words the requirement in readable form. The contract does not interpret it. Readers must check it against the fields.
   /// @return requestId keccak256(abi.encode(publisher, salt))
   function publish(
     bytes32 salt,
@@ -303,7 +301,7 @@ interface ISharingMarket {
   /// @notice Adds escrow, so that more offers can be accepted. Publisher only.
   function fund(bytes32 requestId) external payable;
 
-  /// @notice After the requirement's deadline: credits the unused escrow to the publisher and closes the requirement. Anyone.
+  /// @notice After the requirement's deadline: credits the unused escrow to the publisher and closes the requirement. Anyone may call.
   function reclaim(bytes32 requestId) external;
 
   /// @notice Offers the caller's recorded dataset; the payment is the bond.
@@ -316,11 +314,12 @@ interface ISharingMarket {
     uint64 deadline
   ) external payable returns (uint256 offerId);
 
-  /// @notice Proves one or several segments: for each first the owner's signature, then the proof, then R and h, then everything else
-  /// that the contract knows. Anyone may bring what the owner signed; the payee is the signer.
+  /// @notice Proves one or more segments. Checks the owner's signature, the proof, R and h, and then the remaining signals. Anyone may
+  /// submit them. The signer is the payee.
   function submitSegments(uint256 offerId, SegmentSubmission[] calldata submissions) external;
 
-  /// @notice Proves the whole, once every segment is proved (its challenge needs all partials). Same order of checks.
+  /// @notice Proves the whole dataset, with the same order of checks. All segments must be proved first, because the challenge depends on
+  /// them.
   function submitAggregate(
     uint256 offerId,
     uint256[11] calldata publicSignals,
@@ -328,10 +327,10 @@ interface ISharingMarket {
     bytes calldata signature
   ) external;
 
-  /// @notice The consumer accepts a verified offer, whose record it names in full: the price is locked for it.
+  /// @notice The consumer accepts a verified offer. This locks the price.
   function accept(uint256 offerId, Acceptance calldata acceptance) external;
 
-  /// @notice Records the owner's grant, by the owner's signature. Anyone may bring it.
+  /// @notice Records the owner's grant, by the owner's signature. Anyone may submit it.
   function grant(
     uint256 offerId,
     bytes32 grantHash,
@@ -341,32 +340,31 @@ interface ISharingMarket {
     bytes calldata signature
   ) external;
 
-  /// @notice The consumer says that what it needs has arrived: the clock of its silence starts.
+  /// @notice The consumer acknowledges the delivery. This starts confirmWindow.
   function acknowledge(uint256 offerId) external;
 
-  /// @notice The consumer says that nothing has arrived; the payment is the bond. Once; gives the owner a full deliverWindow to post.
+  /// @notice The consumer reports no delivery and pays the bond. This works once, and gives the owner a full deliverWindow to post.
   function notDelivered(uint256 offerId) external payable;
 
-  /// @notice The owner or a live proxy puts the delivery on chain, asked or not: the clock of the consumer's silence starts. After
-  /// delivery it may be posted again (a better fragment), which changes no clock.
+  /// @notice The owner or a live proxy posts the delivery on the chain. This starts confirmWindow. Posting again, for example to correct a
+  /// fragment, does not change the deadline.
   function post(uint256 offerId, Delivery calldata delivery) external;
 
-  /// @notice The consumer is content: the price and the owner's bond are credited to the owner, the consumer's bond returned.
+  /// @notice The consumer confirms the data. The owner is credited the price, and both get their bonds back.
   function confirm(uint256 offerId) external;
 
-  /// @notice After confirmWindow of silence following delivery: price and both bonds are credited to the owner. Anyone.
+  /// @notice After confirmWindow of silence following delivery: price and both bonds are credited to the owner. Anyone may call.
   function claim(uint256 offerId) external;
 
-  /// @notice After grantWindow without a grant, or deliverWindow without delivery: the price and the consumer's bond are credited to the
-  /// consumer. The owner's bond goes to the consumer if the owner did not grant, or did not answer {notDelivered}; else back to the
-  /// owner. Anyone.
+  /// @notice Credits the price and the consumer's bond to the consumer, after grantWindow or deliverWindow has expired. The consumer also
+  /// gets the owner's bond if the owner did not grant or did not answer {notDelivered}. Otherwise the owner gets it back. Anyone may call.
   function refund(uint256 offerId) external;
 
-  /// @notice After the offer's deadline without acceptance: the bond is credited to the owner. Anyone.
+  /// @notice After the offer's deadline without acceptance: the bond is credited to the owner. Anyone may call.
   function expire(uint256 offerId) external;
 
-  /// @notice The owner takes back the offer (before acceptance: its bond returns), its promise (before delivery: price and both bonds go
-  /// to the consumer), or further re-encryption (after delivery: no money moves).
+  /// @notice The owner revokes the offer. Before acceptance, its bond is returned. Before delivery, the consumer gets the price and both
+  /// bonds. After delivery, re-encryption stops and no money moves.
   function revoke(uint256 offerId) external;
 
   /// @notice Pays out everything credited to the caller, to any address.
@@ -378,7 +376,7 @@ interface ISharingMarket {
 
   function grantOf(uint256 offerId) external view returns (Grant memory);
 
-  /// @notice Whether proxies may transform for this offer now: granted, not revoked, not over, and the money not on its way back.
+  /// @notice Whether proxies may re-encrypt now: the grant is not revoked or expired, and no refund is under way.
   function isGrantLive(uint256 offerId) external view returns (bool);
 
   /// @notice Bit i of word w: segment 256 w + i is proved.

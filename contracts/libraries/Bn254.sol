@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @title BN254 by the precompiled contracts of EIP-196 and EIP-197
-/// @notice The precompiled contracts refuse points that are not canonical or not on their curve, and points of the twist outside the
-/// subgroup; here a refusal is `false`.
+/// @title BN254 operations on the precompiles of EIP-196 and EIP-197
+/// @notice The precompiles refuse points that are non-canonical, off their curve or outside the subgroup. This library then returns
+/// `false`.
 library Bn254 {
   /// @notice Order r of the groups: the scalar field.
   uint256 internal constant SCALAR_FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @notice A contract that is nothing but data: a STOP byte, so that it cannot be called into anything, then the words.
+/// @notice A contract whose code is data. A leading STOP byte prevents the data from being executed.
 contract CodeDataHolder {
   constructor(uint256[] memory words) {
     bytes memory code = abi.encodePacked(hex'00', words);
@@ -13,7 +13,7 @@ contract CodeDataHolder {
 
 /// @title Words kept as the code of a contract: written once, never changed, cheap to read
 library CodeData {
-  /// @notice Stores the words; returns where.
+  /// @notice Stores the words and returns the holder's address.
   function store(uint256[] memory words) internal returns (address) {
     return address(new CodeDataHolder(words));
   }

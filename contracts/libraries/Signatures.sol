@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {ECDSA} from '@openzeppelin/contracts/utils/cryptography/ECDSA.sol';
 
 /// @title Signatures by pseudonyms
-/// @notice Pseudonyms are accounts with a key, so only ECDSA counts; a contract that answers for an account (EIP-1271) does not.
+/// @notice Only ECDSA is accepted, because every pseudonym has a key. Contract signatures (EIP-1271) are not.
 library Signatures {
   /// @notice Whether `account` signed the EIP-712 digest.
   function isBy(address account, bytes32 digest, bytes calldata signature) internal pure returns (bool) {

@@ -40,5 +40,5 @@ interface Cheatcodes {
   function assertFalse(bool condition) external pure;
 }
 
-// Where forge answers them.
+// Forge's fixed address for cheat codes.
 Cheatcodes constant vm = Cheatcodes(address(uint160(uint256(keccak256('hevm cheat code')))));

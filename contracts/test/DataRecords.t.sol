@@ -31,7 +31,7 @@ contract DataRecordsTest is Scene {
     records.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, again);
   }
 
-  /// @dev The id of a dataset is public before its record is: in the header that proxies keep, and in the transaction that waits.
+  /// @dev A dataset's id is visible before it is recorded, in the header at the proxies and in the pending transaction.
   function testNobodyElseTakesAnIdThatWasSeen() public {
     enrol(stranger, 1);
     bytes memory byAnother = signFor(address(records), STRANGER_KEY, recordStructHash(dataset, stranger, ROOT));
@@ -43,7 +43,7 @@ contract DataRecordsTest is Scene {
     vm.assertEq(records.dataRecord(dataset).owner, owner);
   }
 
-  function testFuzzIdsAreOfTheirOwnersAndBeginWithAZeroByte(bytes32 salt) public {
+  function testFuzzIdsDependOnTheOwnerAndBeginWithAZeroByte(bytes32 salt) public {
     record(salt, OWNER_KEY, ROOT);
     bytes32 datasetId = bytes32(uint256(keccak256(abi.encode(owner, salt))) >> 8);
     vm.assertEq(records.dataRecord(datasetId).owner, owner);
@@ -73,7 +73,7 @@ contract DataRecordsTest is Scene {
     records.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, signature);
   }
 
-  function testRefusesWhoIsNotALiveOwner() public {
+  function testRequiresALiveOwner() public {
     expectRefused(CONSUMER_KEY, ROOT, abi.encodeWithSelector(IDataRecords.OwnerNotLive.selector, consumer));
     expectRefused(STRANGER_KEY, ROOT, abi.encodeWithSelector(IDataRecords.OwnerNotLive.selector, stranger));
     vm.prank(pkg);

@@ -23,7 +23,7 @@ contract Groth16VerifierTest {
     verifier.seal();
   }
 
-  function testFuzzAcceptsWhatHolds(uint256[9] memory values, uint256 a) public view {
+  function testFuzzAcceptsValidProofs(uint256[9] memory values, uint256 a) public view {
     uint256[] memory signals = inField(values);
     vm.assertTrue(verifier.verify(CIRCUIT, signals, Trapdoor.prove(signals, a)));
   }
@@ -41,14 +41,14 @@ contract Groth16VerifierTest {
     Proof memory proof = Trapdoor.prove(signals, a);
     change = 1 + (change % type(uint128).max);
     word = word % 8;
-    // Another y of the same x in A and C, or any change of B, is another point or none.
+    // Any change gives a different point or an invalid one.
     if (word < 2) proof.a[word] ^= change;
     else if (word < 6) proof.b[(word - 2) / 2][word % 2] ^= change;
     else proof.c[word - 6] ^= change;
     vm.assertFalse(verifier.verify(CIRCUIT, signals, proof));
   }
 
-  /// @dev Known and accepted: therefore no proof is identified by its bytes.
+  /// @dev Groth16 proofs are malleable, so no code may identify a proof by its bytes.
   function testAcceptsTheNegatedProof() public view {
     uint256[] memory signals = countUp(9);
     Proof memory proof = Trapdoor.prove(signals, 11);

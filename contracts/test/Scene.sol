@@ -24,7 +24,7 @@ abstract contract Scene {
   bytes internal constant HEADER = 'ctx, C1, C2, C4';
   bytes internal constant GRANT = 'grantCtx, t, n, proxies, K1, W, R';
 
-  // Kept, because computing one is a call, and a call after expectRevert is the one that must revert.
+  // Precomputed, because sha256 is an external call and would consume a preceding expectRevert.
   bytes32 internal immutable headerHash = sha256(HEADER);
   bytes32 internal immutable ciphertextHash = sha256('ciphertext');
   bytes32 internal immutable grantHash = sha256(GRANT);

@@ -50,7 +50,7 @@ library Trapdoor {
     for (uint256 i = 0; i < signals.length; i++) sum = addmod(sum, mulmod(signals[i], i + 2, Bn254.SCALAR_FIELD), Bn254.SCALAR_FIELD);
     uint256 rest = addmod(mulmod(7, a, Bn254.SCALAR_FIELD), Bn254.SCALAR_FIELD - 4, Bn254.SCALAR_FIELD);
     rest = addmod(rest, Bn254.SCALAR_FIELD - mulmod(3, sum, Bn254.SCALAR_FIELD), Bn254.SCALAR_FIELD);
-    // A fifth of it, by an inverse of 5 modulo r.
+    // Divide by 5 modulo r.
     uint256 fifth = mulmod(rest, (2 * Bn254.SCALAR_FIELD + 1) / 5, Bn254.SCALAR_FIELD);
     proof.a = multiple(a);
     proof.b = [
