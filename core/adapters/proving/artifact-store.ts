@@ -1,6 +1,6 @@
 /**
- * Circuits and proving keys of networks, kept by SHA-256 in one folder for all profiles of a user. What a network
- * file names is fetched from its proxies and kept only when its hash is right.
+ * Caches circuits and proving keys by SHA-256, in one folder for all of a user's profiles. Missing files are downloaded from the
+ * network's proxies and kept only if their hash matches.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
@@ -18,7 +18,7 @@ import { writing } from '../system/atomic-file.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import type { ProvingFiles } from './prover.ts';
 
-/** Where artifacts are kept: `$XDG_CACHE_HOME` or `~/.cache`, then `vouchsafe/artifacts`. */
+/** Returns `vouchsafe/artifacts` under `$XDG_CACHE_HOME` or `~/.cache`. */
 export function defaultArtifactFolder(): string {
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'vouchsafe', 'artifacts');
 }
@@ -30,7 +30,7 @@ export async function sha256OfFile(path: string): Promise<Hex> {
   return toHex(hash.digest());
 }
 
-/** Finds the files of a network's circuits, fetching what is missing from the first proxy that answers and has it. */
+/** Finds the files of a network's circuits. Downloads a missing file from the first proxy that has it. */
 export class ArtifactStore {
   readonly #folder: string;
   readonly #network: Network;
@@ -43,8 +43,8 @@ export class ArtifactStore {
   }
 
   /**
-   * With `compare`, files that are here are compared with their hashes, and fetched again if they are damaged.
-   * @throws AppError `NETWORK_CIRCUIT_UNKNOWN`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and those of the download
+   * With `compare`, checks the hashes of cached files and downloads damaged ones again. @throws AppError `NETWORK_CIRCUIT_UNKNOWN`,
+   * `DISK_FULL`, `DISK_NOT_WRITABLE`, and download errors
    */
   async filesOf(circuit: string, options: TransferOptions & { readonly compare?: boolean }): Promise<ProvingFiles> {
     const entry = this.#network.circuits[circuit];
@@ -68,14 +68,14 @@ export class ArtifactStore {
   ): Promise<ArtifactFile> {
     const path = join(this.#folder, sha256.slice(2));
     const file = { path, sha256, bytes };
-    // Files arrive here whole and checked, under their hash; the length guards against a disk that lost the end.
+    // Cached files were verified on arrival. The size check detects later truncation.
     if (!compare && existsSync(path) && (await stat(path)).size === bytes) return file;
     await writing(this.#folder, () => mkdir(this.#folder, { recursive: true }));
     let failure: unknown;
     for await (const answer of answersOf(this.#proxies, (proxy, _, signal) => proxy.info(signal))) {
       try {
         if ('failure' in answer) throw answer.failure;
-        // A whole file that is there already is not fetched again.
+        // The download is skipped if the cached file is intact.
         await this.#proxies[answer.position]?.downloadArtifact({ ...transfer, sha256, bytes, destination: path });
         return file;
       } catch (error) {

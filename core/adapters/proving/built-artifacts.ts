@@ -1,9 +1,7 @@
 /**
- * Where the contracts, circuits and keys are that were built before this program ran. A checkout has them in build/, where
- * its set-up made them on this machine. A package has them in a folder beside its archive of code, and in the archive a
- * manifest with their SHA-256.
- *
- * Invariant: of a package, nothing is used whose bytes are not those of the manifest.
+ * Locates the prebuilt contracts, circuits and keys. A checkout has them in build/. A package has them beside its code archive, which
+ * holds a manifest with their SHA-256.
+ * Invariant: a packaged file is used only if it matches the manifest.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -25,39 +23,37 @@ export const manifestName = join('build', 'artifacts.json');
 
 const manifestSchema = z.strictObject({
   version: z.literal(1),
-  /** By name: path below the folder, with slashes. */
+  /** Keyed by relative path, with forward slashes. */
   files: z.record(
     z.string().regex(/^[\w-]+(?:[/.][\w-]+)*$/),
     z.strictObject({ sha256: z.string().regex(/^0x[0-9a-f]{64}$/), bytes: z.int() }),
   ),
 });
-/** What a package's artifacts are. */
 export type ArtifactManifest = z.infer<typeof manifestSchema>;
 
-/** A file of an artifact. */
 export interface ArtifactFile {
   readonly path: string;
   readonly sha256: Hex;
   readonly bytes: number;
 }
 
-/** A folder of artifacts, and what a manifest says of them. */
+/** A folder of artifacts with an optional manifest. */
 class BuiltArtifacts {
   readonly #folder: string;
   readonly #manifest: ArtifactManifest | null;
 
-  /** Without a manifest the files are taken as they are. */
+  /** Without a manifest, the files are not verified. */
   constructor(folder: string, manifest: ArtifactManifest | null) {
     this.#folder = folder;
     this.#manifest = manifest === null ? null : manifestSchema.parse(manifest);
   }
 
-  /** Whether they came in a package: then there is what the manifest lists, and nothing can be built. */
+  /** Whether the artifacts came in a package. A package cannot build missing artifacts. */
   get packaged(): boolean {
     return this.#manifest !== null;
   }
 
-  /** Whether the manifest lists it. */
+  /** Whether the manifest lists this artifact. */
   lists(name: string): boolean {
     return this.#manifest !== null && Object.hasOwn(this.#manifest.files, name);
   }
@@ -93,8 +89,8 @@ class BuiltArtifacts {
       'RESOURCES_CHANGED',
       {
         what: say`The file ${name} that came with Vouchsafe was changed after it was published, or is damaged.`,
-        consequence: 'It was not used, and what needs it was not done.',
-        remedy: 'Install Vouchsafe again, from where you trust it.',
+        consequence: 'The file was not used, and the action was not completed.',
+        remedy: 'Install Vouchsafe again from a source that you trust.',
       },
       { data: { name } },
     );
@@ -106,19 +102,19 @@ function missing(name: string, cause: unknown): AppError {
     'RESOURCES_MISSING',
     {
       what: say`The file ${name}, which belongs to Vouchsafe, is not there.`,
-      consequence: 'What needs it was not done; nothing was changed.',
+      consequence: 'The action was not completed. Nothing was changed.',
       remedy: 'Run the set-up again (npm start) or reinstall Vouchsafe.',
     },
     { data: { name }, cause },
   );
 }
 
-/** Those of the program whose code is at `root`: a checkout, or the archive of a package. */
+/** Returns the artifacts of the program at `root`, which is a checkout or a package's archive. */
 export function artifactsOf(root: string): BuiltArtifacts {
   if (basename(root) !== archiveName) return new BuiltArtifacts(join(root, 'build'), null);
   const manifest = JSON.parse(readFileSync(join(root, manifestName), 'utf8')) as ArtifactManifest;
   return new BuiltArtifacts(join(dirname(root), packagedFolderName), manifest);
 }
 
-/** Those of this program. */
+/** The artifacts of the running program. */
 export const builtArtifacts = artifactsOf(fileURLToPath(new URL('../../..', import.meta.url)));

@@ -1,4 +1,4 @@
-/** The part of circomlibjs that is used; the package brings no types. */
+/** The part of circomlibjs that the project uses. The package has no types. */
 declare module 'circomlibjs' {
   /** A field element in Montgomery form inside WASM's layout. */
   type FieldElement = Uint8Array;

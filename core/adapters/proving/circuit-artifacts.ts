@@ -1,6 +1,6 @@
 /**
- * What a network needs of a circuit: the witness calculator and the keys. A package has those of some circuits; a
- * checkout compiles what it has not yet, and makes the keys, which are of a single party and good for development only.
+ * Provides a circuit's witness calculator and keys. A package ships them for some circuits, and a checkout builds them on demand. A
+ * single party makes these keys, so they are for development only.
  */
 import { stat } from 'node:fs/promises';
 import { z } from 'zod';
@@ -29,9 +29,8 @@ export const circuitArtifactNames = (circuit: string) => ({
 const keysSchema = z.object({ verifyingKey: z.unknown() });
 
 /**
- * In a checkout, makes what is missing of these circuits, or waits for the process that is making it; a package has what it has. Tells each
- * step in words, and which part of the whole is done. Whoever cancels waits no longer; a circuit that was begun is finished all the same, for
- * the next time. @throws AppError `CIRCUIT_NOT_MADE`; the signal's reason
+ * Builds missing circuits in a checkout, or waits for another process that is building them. Does nothing in a package. Cancelling
+ * stops the wait, but a started circuit is still finished for later use. @throws AppError `CIRCUIT_NOT_MADE`; the signal's reason
  */
 export async function makeMissingCircuits(
   circuits: readonly string[],
@@ -43,7 +42,7 @@ export async function makeMissingCircuits(
   const done = new Map<string, number>();
   const making = twoAtATime(circuits, async (circuit) => {
     await madeHere(circuit, (text) => {
-      // A step is told of when it begins. Nobody knows how many there will be, but the first ones take longest.
+      // Steps are reported when they begin. Their number is unknown, but the first ones take longest.
       const before = done.get(circuit);
       done.set(circuit, before === undefined ? 0 : before + 0.7 * (1 - before));
       onProgress(text, [...done.values()].reduce((sum, part) => sum + part, 0) / circuits.length);
@@ -56,7 +55,7 @@ export async function makeMissingCircuits(
   });
 }
 
-/** Finds those of a package or a checkout. @throws AppError `CIRCUIT_NOT_PACKAGED`, `RESOURCES_*`, and those of {@link makeMissingCircuits} */
+/** Finds a circuit's artifacts. @throws AppError `CIRCUIT_NOT_PACKAGED`, `RESOURCES_*`, and the errors of {@link makeMissingCircuits} */
 export async function circuitArtifacts(circuit: string): Promise<CircuitArtifacts> {
   const names = circuitArtifactNames(circuit);
   if (!builtArtifacts.packaged) {
@@ -96,8 +95,8 @@ async function madeHere(circuit: string, report?: (text: string) => void): Promi
       'CIRCUIT_NOT_MADE',
       {
         what: say`The proving keys of the circuit ${circuit} could not be made: ${verbatim(error.message)}`,
-        consequence: 'The network was not made. What was finished of the keys is kept.',
-        remedy: 'Check the free disk space and memory, then try again. It goes on where it stopped.',
+        consequence: 'The network was not made. Finished keys are kept.',
+        remedy: 'Check the free disk space and memory, then try again. The work resumes where it stopped.',
       },
       { data: { circuit }, cause: error },
     );

@@ -37,7 +37,7 @@ export function loadKey(file: ArtifactFile, key: KeyFunctions, range: MemoryRang
     const end = readSections(reader, key, range, address);
     reader.skip(reader.left);
     reader.checkHash();
-    if (end === undefined) throw new Error('this prover does not take the proving key');
+    if (end === undefined) throw new Error('the fast prover cannot use this proving key');
     return end;
   } finally {
     reader.close();

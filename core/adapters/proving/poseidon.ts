@@ -1,6 +1,6 @@
 /**
- * The field hash on circomlibjs' WebAssembly: 0.6 ms for 16 inputs against 6.6 ms in plain JavaScript. Converting the integers is a twelfth of
- * that, so they are passed as they are.
+ * The field hash, using circomlibjs' WebAssembly. It hashes 16 inputs in 0.6 ms, where plain JavaScript takes 6.6 ms. Converting the
+ * integers takes only a twelfth of the time, so callers pass plain bigints.
  */
 import { assert } from '../../base/assert.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
@@ -8,14 +8,14 @@ import type { FieldHash } from '../../dataset/field.ts';
 
 let loading: Promise<FieldHash> | undefined;
 
-/** circomlib's Poseidon over BN254. The WebAssembly module is compiled once a process. */
+/** circomlib's Poseidon over BN254. The WebAssembly module is compiled once per process. */
 export function loadPoseidon(): Promise<FieldHash> {
   loading ??= compilePoseidon();
   return loading;
 }
 
 async function compilePoseidon(): Promise<FieldHash> {
-  // The package's own entry also loads ethers 5 and the other hashes, which takes four times as long.
+  // The package's entry point also loads ethers 5 and the other hashes, which takes four times as long.
   const file = new URL('src/poseidon_wasm.js', import.meta.resolve('circomlibjs'));
   const { buildPoseidon } = (await import(file.href)) as typeof import('circomlibjs');
   const poseidon = await buildPoseidon();

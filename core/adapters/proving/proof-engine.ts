@@ -1,32 +1,32 @@
-/** What the two provers have in common: the fast one (wasm-prover.ts) and snarkjs (snarkjs-prover.ts). */
+/** The interface and helpers shared by the fast prover (wasm-prover.ts) and snarkjs (snarkjs-prover.ts). */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { ProofEngineName } from '../../proofs/proof.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 
-/** Makes proofs, one at a time, in threads of its own. */
+/** Makes one proof at a time, in worker threads. */
 export interface ProofEngine {
   readonly name: ProofEngineName;
-  /** Why the engine is of no use any more; undefined while it works. */
+  /** The reason why the engine stopped. Undefined while it is usable. */
   readonly ended: unknown;
-  /** Reads a proving key and compares its hash, unless it is the one that was read last. @throws DamagedFileError */
+  /** Loads a proving key and checks its hash, unless that key is already loaded. @throws DamagedFileError */
   load(provingKey: ArtifactFile): Promise<void>;
-  /** Gives the proof in snarkjs' JSON. `witness` is a file in snarkjs' format "wtns". @throws the signal's reason */
+  /** Returns the proof in snarkjs' JSON. `witness` is a file in snarkjs' format "wtns". @throws the signal's reason */
   prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown>;
   close(): Promise<void>;
 }
 
-/** What stands before the values in a witness of snarkjs' format "wtns": its header, the header's section, and the start of the values' section. */
+/** The offset of the first value in a "wtns" file. */
 export const WITNESS_HEADER_BYTES = 76;
 
-/** A file is missing, or its bytes are not those that its hash names. */
+/** A file is missing or does not match its hash. */
 export class DamagedFileError extends Error {
   constructor(path: string, cause?: unknown) {
     super(`the file ${path} is missing or damaged`, { cause });
   }
 }
 
-/** The bytes of a file, compared with its hash. @throws DamagedFileError */
+/** Reads a file and checks its hash. @throws DamagedFileError */
 export async function readArtifact({ path, sha256 }: ArtifactFile): Promise<Uint8Array<ArrayBuffer>> {
   const bytes = await readFile(path).catch((cause: unknown) => {
     throw new DamagedFileError(path, cause);
@@ -35,7 +35,7 @@ export async function readArtifact({ path, sha256 }: ArtifactFile): Promise<Uint
   return bytes;
 }
 
-/** Frees the memory of bytes that nobody uses any more. V8 collects such large ones late: after ten proofs, they came to 30 MB. */
+/** Frees a buffer immediately. V8 collects large buffers late, which wastes about 30 MB over ten proofs. */
 export function freeAtOnce(bytes: Uint8Array): void {
   (bytes.buffer as ArrayBuffer).transfer(0);
 }

@@ -1,19 +1,20 @@
 /**
- * The work of the prover's process: witnesses, proofs, and their verification. The command line forks the process (prover-process.ts); in the
- * desktop app it is a service.
- *
- * Invariant: no proof leaves that does not verify against the public signals that were asked for.
+ * Computes witnesses, makes proofs and verifies them in the prover's process. The command line forks this process (prover-process.ts),
+ * and the desktop app runs it as a service.
+ * Invariant: every returned proof verifies against the requested public signals.
  */
 
-import type { ProofEngineName } from '../../proofs/proof.ts';
+import type { Groth16Proof, ProofEngineName } from '../../proofs/proof.ts';
+import type { VerifyingKey } from '../../proofs/verifying-key.ts';
 import { keepHeapSmall, releaseGarbage } from '../system/small-heap.ts';
+import { hidesWitness, rerandomised } from './blinding.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { DamagedFileError, freeAtOnce, type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
-import { SnarkjsProver, verifyingKeyOf, verifyProof } from './snarkjs-prover.ts';
+import { SnarkjsProver, singleThreadedCurve, verifyingKeyOf, verifyProof } from './snarkjs-prover.ts';
 import { createWasmProver } from './wasm-prover.ts';
 import { StatementFalseError, WitnessCalculator } from './witness-calculator.ts';
 
-/** Longest time of one proof. snarkjs takes 15 s on an idle machine of 2026; more than this is a fault. */
+/** The time limit of one proof. snarkjs takes about 15 s on an idle machine. */
 const PROOF_SECONDS_MAX = 900;
 
 interface ProveJob {
@@ -24,7 +25,7 @@ interface ProveJob {
   readonly provingKey: ArtifactFile;
 }
 
-/** What is asked. Field elements are decimal text. */
+/** Field elements are decimal strings. */
 export type ProofJob =
   | ProveJob
   | { readonly kind: 'verify'; readonly verifyingKey: unknown; readonly publicSignals: readonly string[]; readonly proof: unknown }
@@ -42,13 +43,13 @@ export type ProofAnswer =
   | { readonly kind: 'no-memory' }
   | { readonly kind: 'failed'; readonly reason: string };
 
-/** Does the jobs of one process. While one proof is made, it computes the witness of the next. */
+/** Runs the jobs of one process. Computes the next witness while the current proof runs. */
 export class ProofJobs {
   readonly #calculator = new WitnessCalculator();
   readonly #witnessLock = new Lock();
   readonly #proofLock = new Lock();
   readonly #snarkjs = new SnarkjsProver();
-  /** Null where it does not work. */
+  /** Null if this machine cannot run the fast prover. */
   #fast: ProofEngine | null | undefined;
   #lastEngine: ProofEngineName | undefined;
   #verifyingKey: { readonly sha256: string; readonly key: unknown } | undefined;
@@ -103,14 +104,14 @@ export class ProofJobs {
     }
   }
 
-  /** Proves; if that fails, once more with snarkjs, which reads the key again. */
+  /** Makes a proof. After a failure, retries once with snarkjs, which reads the key again. */
   async #proofOf(job: ProveJob, witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const engine = this.#engine();
     try {
       return await this.#verifiedProof(engine, job, witness, signal);
     } catch (error) {
       signal.throwIfAborted();
-      // A second try needs the same files and more memory.
+      // A retry would fail too: snarkjs needs the same files and more memory.
       if (error instanceof DamagedFileError || error instanceof RangeError) throw error;
       await engine.close();
       return await this.#verifiedProof(this.#snarkjs, job, witness, signal);
@@ -125,8 +126,13 @@ export class ProofJobs {
         this.#verifyingKey = { sha256: provingKey.sha256, key: await verifyingKeyOf(provingKey.path) };
         releaseGarbage();
       }
-      const proof = await engine.prove(witness, AbortSignal.any([signal, limit.signal]));
-      if (!(await verifyProof(this.#verifyingKey.key, publicSignals, proof))) throw new Error('the proof does not verify');
+      const key = this.#verifyingKey.key as VerifyingKey;
+      const made = (await engine.prove(witness, AbortSignal.any([signal, limit.signal]))) as Groth16Proof;
+      const curve = await singleThreadedCurve();
+      // snarkjs blinds A with a point of the key that verification does not check.
+      const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
+      if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
+      if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
       this.#lastEngine = engine.name;
       return proof;
     } finally {
@@ -140,11 +146,11 @@ export class ProofJobs {
   }
 }
 
-/** Lets one in at a time, in the order of asking. */
+/** A first-in, first-out mutex. */
 class Lock {
   #last = Promise.resolve();
 
-  /** Resolves to the function that lets the next one in; calling it again does nothing. */
+  /** Resolves to the function that releases the lock. Releasing twice is harmless. */
   async take(): Promise<() => void> {
     const before = this.#last;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -154,7 +160,7 @@ class Lock {
   }
 }
 
-/** Aborts `signal` after some seconds, not counting those in which the computer slept. */
+/** Aborts `signal` after a timeout that pauses while the computer sleeps. */
 class AwakeLimit {
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;

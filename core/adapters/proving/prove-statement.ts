@@ -1,7 +1,7 @@
-/** Proves a statement in the form in which workflows store it. */
+/** Proves a statement that a workflow has stored. */
 import { contractProof, type ProvedStatement, type Prover, type Statement } from '../../proofs/proof.ts';
 
-/** Integers in decimal text. @throws AppError those of `Prover.prove` */
+/** Integers are decimal strings. @throws the errors of `Prover.prove` */
 export async function proveStatement(
   prover: Prover,
   circuit: string,

@@ -1,7 +1,7 @@
-/** The prover's own process, which prover.ts starts. It ends with its parent. */
+/** The entry point of the process that prover.ts starts. It exits with its parent. */
 import { type ProofAnswer, type ProofJob, ProofJobs } from './proof-jobs.ts';
 
-/** A job under a number, or the number of a job that is not wanted any more. */
+/** A job with its id, or the id of a job to cancel. */
 export type ProverRequest = { readonly id: number; readonly job: ProofJob } | { readonly cancelled: number };
 export interface ProverResponse {
   readonly id: number;

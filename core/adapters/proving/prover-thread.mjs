@@ -1,6 +1,6 @@
 /**
- * One thread of the fast prover (wasm-prover.ts): takes part in each proof until it is terminated. Plain JavaScript, because Node's loader of
- * TypeScript takes 9 MB and 0.1 s in every thread.
+ * A worker thread of the fast prover (wasm-prover.ts). It is plain JavaScript, because Node's TypeScript loader costs 9 MB and 0.1 s
+ * per thread.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 

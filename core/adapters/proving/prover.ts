@@ -1,6 +1,6 @@
 /**
- * The prover as others use it. By default it works in a child process (prover-process.ts): proving never blocks the caller, and a crash is an
- * error of the jobs that were being done.
+ * The prover's public interface. By default, jobs run in a child process (prover-process.ts). Proving never blocks the caller, and a
+ * crash fails only the pending jobs.
  */
 import type { ChildProcess } from 'node:child_process';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -12,7 +12,7 @@ import type { ArtifactFile } from './built-artifacts.ts';
 import type { ProofAnswer, ProofJob } from './proof-jobs.ts';
 import type { ProverRequest, ProverResponse } from './prover-process.ts';
 
-/** Most jobs that wait. */
+/** The maximum number of pending jobs. */
 const JOBS_MAX = 1024;
 const STDERR_TAIL = 2048;
 
@@ -22,17 +22,16 @@ export interface ProvingFiles {
   readonly provingKey: ArtifactFile;
 }
 
-/** Finds a circuit's files and may fetch them first. With `compare` it replaces those whose bytes are wrong. */
+/** Finds a circuit's files, downloading them if needed. With `compare`, it also replaces damaged files. */
 export type FilesOfCircuit = (circuit: string, options?: TransferOptions & { readonly compare?: boolean }) => Promise<ProvingFiles>;
 
-/** Does the jobs. */
 export interface JobRunner {
   /** @throws AppError `PROOF_PROVER_CRASHED`, `PROOF_QUEUE_FULL`; the signal's reason */
   run(job: ProofJob, signal?: AbortSignal): Promise<ProofAnswer>;
   close(): Promise<void>;
 }
 
-/** Creates a prover. Without a `runner` it starts a process of its own with the first job. */
+/** Creates a prover. Without a `runner`, the first job starts a child process. */
 export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new ChildRunner()): Prover {
   return {
     prove: (circuit, statement, { signal } = {}) =>
@@ -58,7 +57,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
   };
 }
 
-/** Proves; if a file is damaged, once more with files that were compared with their hashes. */
+/** Calls `prove`. If a file is damaged, retries once with `compare`, which replaces that file. */
 export async function withSoundFiles<Result>(prove: (options?: { readonly compare: true }) => Promise<Result>): Promise<Result> {
   try {
     return await prove();
@@ -98,7 +97,7 @@ class ChildRunner implements JobRunner {
     }
   }
 
-  /** Ends the process at once: it holds nothing that must be saved. */
+  /** Kills the process, which has no state to save. */
   async close(): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
@@ -148,7 +147,7 @@ function proofOf(answer: ProofAnswer, circuit: string): Groth16Proof {
   throw crashed(answer.kind === 'failed' ? verbatim(answer.reason) : say`it gave no proof`);
 }
 
-/** Inputs as jobs carry them: field elements in decimal text. */
+/** Converts the field elements to decimal strings for a job. */
 export function decimalInputs(inputs: WitnessInputs): Record<string, unknown> {
   const decimal = (input: WitnessInput): unknown => (typeof input === 'bigint' ? input.toString() : input.map(decimal));
   return Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, decimal(input)]));
@@ -160,13 +159,13 @@ function witnessRefused(circuit: string, reason: string): AppError<'PROOF_WITNES
     {
       what: say`The circuit ${circuit} refuses the statement: it is not true of this data.`,
       consequence: 'No proof exists, and none was made.',
-      remedy: 'Run the dry run to see which predicate fails and where.',
+      remedy: 'Run the dry run to see which condition fails and where.',
     },
     { data: { circuit, reason } },
   );
 }
 
-/** The prover's end, or what it gave instead of a proof, as an error of the one job. */
+/** The error for a job whose prover exited or returned no proof. */
 export function crashed(reason: Sentence, cause?: unknown): AppError<'PROOF_PROVER_CRASHED'> {
   return new AppError(
     'PROOF_PROVER_CRASHED',
@@ -185,7 +184,7 @@ function filesDamaged(circuit: string, reason: string): AppError<'PROOF_FILES_DA
     {
       what: say`A file that proofs of the circuit ${circuit} need is missing or damaged.`,
       consequence: 'This proof was not made; proofs made before are kept.',
-      remedy: "Connect to the network and prove again: the file is then fetched from the network's proxies.",
+      remedy: 'Connect to the network and prove again. The file is then downloaded from a storage node.',
     },
     { data: { circuit, reason } },
   );

@@ -1,14 +1,14 @@
 /**
- * The prover of snarkjs: it proves where the fast one does not work, and verifies every proof. It blocks for seconds and crashes inside worker
- * threads, so it runs in the prover's own process.
+ * Uses snarkjs to verify every proof, and to prove when the fast prover cannot. snarkjs blocks for seconds and crashes inside worker
+ * threads, so it runs in the prover's process.
  */
-import { buildBn128 } from 'ffjavascript';
+import { buildBn128, type Curve } from 'ffjavascript';
 import type { groth16, zKey } from 'snarkjs';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { type ProofEngine, readArtifact } from './proof-engine.ts';
 
-/** Where snarkjs keeps its curve arithmetic; it makes one with threads if there is none. */
-const shared = globalThis as { curve_bn128?: Awaited<ReturnType<typeof buildBn128>> | null };
+/** snarkjs caches its curve engine here. If the cache is empty, it creates an engine with threads. */
+const shared = globalThis as { curve_bn128?: Curve | null };
 
 export class SnarkjsProver implements ProofEngine {
   readonly name = 'snarkjs';
@@ -17,15 +17,12 @@ export class SnarkjsProver implements ProofEngine {
 
   async load(provingKey: ArtifactFile): Promise<void> {
     if (this.#key?.sha256 === provingKey.sha256) return;
-    // Dropped before the next one is read: keys have a hundred megabytes and more.
+    // Release the old key first, because a key can exceed 100 MB.
     this.#key = undefined;
     this.#key = { sha256: provingKey.sha256, bytes: await readArtifact(provingKey) };
   }
 
-  /**
-   * snarkjs knows no cancelling, but the threads of one engine do all its long work. Without them it never goes on, and the next proof gets a new
-   * engine.
-   */
+  /** snarkjs cannot cancel a proof, so cancelling terminates the engine's threads. Each proof gets a new engine. */
   async prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const prove = await snarkjsFunction<typeof groth16.prove>('groth16_prove');
     signal.throwIfAborted();
@@ -36,6 +33,7 @@ export class SnarkjsProver implements ProofEngine {
     const onAbort = (): void => void engine.terminate().then(() => ended.reject(signal.reason), ended.reject);
     signal.addEventListener('abort', onAbort, { once: true });
     try {
+      signal.throwIfAborted();
       const proving = prove({ type: 'mem', data: this.#key?.bytes as Uint8Array }, { type: 'mem', data: witness });
       return (await Promise.race([proving, ended.promise])).proof;
     } finally {
@@ -49,21 +47,22 @@ export class SnarkjsProver implements ProofEngine {
   }
 }
 
-/** Whether a proof shows these public signals. @throws Error when it is malformed, for example when a point is not on the curve */
+/** Whether a proof is valid for these public signals. @throws Error if the proof is malformed */
 export async function verifyProof(verifyingKey: unknown, publicSignals: readonly string[], proof: unknown): Promise<boolean> {
-  await withoutThreads();
+  await singleThreadedCurve();
   return (await snarkjsFunction<typeof groth16.verify>('groth16_verify'))(verifyingKey, publicSignals, proof);
 }
 
 /** The verifying key that belongs to a proving key. */
 export async function verifyingKeyOf(provingKey: string): Promise<unknown> {
-  await withoutThreads();
+  await singleThreadedCurve();
   return (await snarkjsFunction<typeof zKey.exportVerificationKey>('zkey_export_verificationkey'))(provingKey);
 }
 
 /** Verifying needs no threads, which take memory and time to start. */
-async function withoutThreads(): Promise<void> {
+export async function singleThreadedCurve(): Promise<Curve> {
   shared.curve_bn128 ??= await buildBn128(true);
+  return shared.curve_bn128;
 }
 
 /** Loads one function. The package's entry point would load all proof systems and ceremonies into memory. */

@@ -1,4 +1,4 @@
-/** The part of snarkjs that the project uses. Files are paths or memory. */
+/** The part of snarkjs that the project uses. A file argument is a path or an in-memory file. */
 declare module 'snarkjs' {
   interface MemoryFile {
     readonly type: 'mem';
@@ -16,7 +16,7 @@ declare module 'snarkjs' {
     calculate(inputs: unknown, wasm: string | MemoryFile, witness: MemoryFile): Promise<void>;
   };
   export const zKey: {
-    /** The verifying key that a proving key's file holds. */
+    /** Extracts the verifying key from a proving key. */
     exportVerificationKey(zkey: string): Promise<unknown>;
   };
   export const groth16: {

@@ -1,8 +1,7 @@
 /**
- * The fast prover: circuits/groth16/prover.wasm in threads that share one memory. The proving key stays in that memory, so a proof copies
- * nothing but its witness.
- *
- * Invariant: the witness and all that was computed from it are wiped when a proof ends, whatever its end.
+ * The fast prover runs circuits/groth16/prover.wasm in threads that share one memory. The proving key stays in that memory between
+ * proofs.
+ * Invariant: the witness and all derived values are wiped after every proof, including failed and cancelled ones.
  */
 
 import { randomFillSync } from 'node:crypto';
@@ -16,7 +15,7 @@ import { type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
 
 const moduleFile = new URL('../../../circuits/groth16/prover.wasm', import.meta.url);
 const PAGE_BYTES = 65_536;
-/** 4 GiB, all that the module can address. */
+/** 4 GiB, the module's whole address space. */
 const PAGES_MAX = 65_536;
 /** As in circuits/groth16/build.ts. */
 const STACK_BYTES = 262_144;
@@ -24,10 +23,10 @@ const THREADS_MAX = 16;
 /** Two blinding numbers, 64 bytes each. */
 const RANDOM_BYTES = 128;
 const FIELD_BYTES = 32;
-/** A cancelled proof ends within half a second; a thread that does not has to be ended. */
+/** A cancelled proof normally stops within half a second. After this timeout, its threads are terminated. */
 const CANCEL_MS = 10_000;
 
-/** The module's functions; addresses and sizes are bytes of the memory. */
+/** The module's exports. Addresses and sizes are in bytes. */
 interface ProverModule extends KeyFunctions {
   readonly __stack_pointer: { value: number };
   readonly __heap_base: { readonly value: number };
@@ -41,13 +40,13 @@ interface ProverModule extends KeyFunctions {
   proof(prover: number): number;
 }
 
-/** What a thread needs to begin. */
+/** The `workerData` of a thread. */
 interface ThreadData {
   readonly module: WebAssembly.Module;
   readonly memory: WebAssembly.Memory;
 }
 
-/** What a thread is asked to take part in; it answers when its part is done. */
+/** Asks a thread to work on a proof. The thread replies when it is done. */
 interface ThreadWork {
   readonly prover: number;
   readonly thread: number;
@@ -57,17 +56,17 @@ interface ThreadWork {
 
 interface Layout {
   readonly sha256: string;
-  /** Values that a witness has. */
+  /** The number of values in a witness. */
   readonly values: number;
   readonly random: number;
   readonly witness: number;
   readonly prover: number;
-  /** Of each thread: see {@link ThreadWork}. */
+  /** The top of each thread's stack. */
   readonly stacks: readonly number[];
   readonly end: number;
 }
 
-/** Starts the prover, or gives undefined where the runtime or the processor lacks what it needs. @throws RangeError when memory is short */
+/** Starts the prover. Returns undefined if the runtime or the processor cannot run it. @throws RangeError when memory is short */
 export function createWasmProver(): ProofEngine | undefined {
   const module = compileModule();
   if (module === undefined) return undefined;
@@ -139,7 +138,7 @@ class WasmProver implements ProofEngine {
     let hanging: NodeJS.Timeout | undefined;
     try {
       this.#view(layout.witness, values.length).set(values);
-      this.#view(layout.random, RANDOM_BYTES).set(randomFillSync(new Uint8Array(RANDOM_BYTES)));
+      randomFillSync(this.#view(layout.random, RANDOM_BYTES));
       this.#exports.start(layout.prover, layout.witness, layout.random);
       signal.addEventListener('abort', cancel, { once: true });
       await new Promise<void>((resolve, reject) => {
@@ -148,14 +147,14 @@ class WasmProver implements ProofEngine {
           thread.postMessage({ prover: layout.prover, thread: index, stack: layout.stacks[index] as number } satisfies ThreadWork);
       });
       signal.throwIfAborted();
-      if (this.#exports.failed(layout.prover) !== 0) throw new Error('the proving key is damaged, or the witness is not one');
+      if (this.#exports.failed(layout.prover) !== 0) throw new Error('the witness has a value outside the field');
       return this.#proofAt(this.#exports.proof(layout.prover));
     } finally {
       clearTimeout(hanging);
       signal.removeEventListener('abort', cancel);
       this.#proof = undefined;
       this.#view(layout.random, layout.end - layout.random).fill(0);
-      // The main thread's own stack, on which start() worked.
+      // start() used the main thread's stack.
       this.#view(this.#exports.__stack_pointer.value - STACK_BYTES, STACK_BYTES).fill(0);
     }
   }
@@ -164,7 +163,10 @@ class WasmProver implements ProofEngine {
     await this.#end(new Error('the prover was closed'));
   }
 
-  /** Ends all threads when one is lost, because the others would wait for it. Only then does the proof fail: a thread at work uses the memory that is wiped. */
+  /**
+   * Stops all threads, because they would wait forever for a lost one. Rejects the proof afterwards, so no thread writes to wiped
+   * memory.
+   */
   async #end(reason: unknown): Promise<void> {
     if (this.ended !== undefined) return;
     this.ended = reason;
@@ -182,7 +184,7 @@ class WasmProver implements ProofEngine {
     return Buffer.from(this.#memory.buffer, address, bytes);
   }
 
-  /** The proof's points: plain numbers of 32 bytes, the lowest byte first. */
+  /** Reads the proof's coordinates, which are 32-byte little-endian integers. */
   #proofAt(address: number): unknown {
     const words = new BigUint64Array(this.#memory.buffer, address, 32);
     const number = (index: number): string =>

@@ -1,4 +1,7 @@
-/** Computes witnesses with a circuit's own program (circuit.wasm). The last program stays ready, because compiling it takes as long as two witnesses. */
+/**
+ * Computes witnesses with a circuit's program (circuit.wasm). The last program is cached, because compiling it takes as long as two
+ * witnesses.
+ */
 
 import { setFlagsFromString } from 'node:v8';
 import { WitnessCalculatorBuilder } from 'circom_runtime';
@@ -6,7 +9,7 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { freeAtOnce, readArtifact } from './proof-engine.ts';
 
-/** The circuit's program reports what went wrong by number. This one means that a constraint fails. */
+/** The program's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
 
 /** The statement is false: a constraint of the circuit fails. */
@@ -16,14 +19,14 @@ export class StatementFalseError extends Error {}
 interface LoadedProgram {
   readonly sha256: string;
   readonly calculator: Awaited<ReturnType<typeof WitnessCalculatorBuilder>>;
-  /** What the program reported when it stopped. The calculator throws another error in its place. */
+  /** The program's own error, which the calculator replaces with another one. */
   readonly failure: () => Error | undefined;
 }
 
 export class WitnessCalculator {
   #loaded: LoadedProgram | undefined;
 
-  /** Gives the witness in snarkjs' format "wtns". @throws StatementFalseError, DamagedFileError */
+  /** Returns the witness in snarkjs' format "wtns". @throws StatementFalseError, DamagedFileError */
   async calculate(inputs: unknown, program: ArtifactFile): Promise<Uint8Array> {
     if (this.#loaded?.sha256 !== program.sha256) {
       this.#loaded = undefined;
@@ -34,7 +37,7 @@ export class WitnessCalculator {
     try {
       return await calculator.calculateWTNSBin(inputs, false);
     } catch (error) {
-      // A program that stopped in the middle of its work is not used again.
+      // An interrupted program is not reused.
       this.#loaded = undefined;
       throw failure() ?? error;
     }
@@ -42,8 +45,8 @@ export class WitnessCalculator {
 }
 
 /**
- * Compiles a circuit's program so that V8 does not optimise it while it runs. That would take 3 s of processor time and 50 MB during the first
- * proofs, and make witnesses no faster.
+ * Compiles a circuit's program without V8's later optimisation. Optimising costs 3 s of processor time and 50 MB, and does not speed up
+ * witnesses.
  */
 function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   setFlagsFromString('--wasm-tiering-budget=2000000000');
@@ -72,7 +75,7 @@ async function load(program: ArtifactFile): Promise<LoadedProgram> {
         for (let character = getCharacter(); character !== 0; character = getCharacter()) messages += String.fromCharCode(character);
         messages += '\n';
       },
-      // Circuits log for their authors only.
+      // Ignore the circuit's debug output.
       writeBufferMessage(): void {},
       showSharedRWMemory(): void {},
     },
