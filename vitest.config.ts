@@ -1,12 +1,13 @@
 /**
- * The test runner, in projects that scripts/test.mjs chooses from. Each file has a process of its own, because its tests may end services and change global state.
- * A file named `*.long.test.ts` only adds more of the same, such as further seeds: `npm run test:long` runs it, not `npm test`.
+ * The test projects that scripts/test.mjs runs. Each file gets its own process, because tests may stop services and change global
+ * state.
+ * Files named `*.long.test.ts` add more cases, such as further seeds. Only `npm run test:long` runs them.
  */
 import { defineConfig } from 'vitest/config';
 
 const long = ['test/**/*.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
-/** These tests of the set-up call programs of Linux. */
+/** These set-up tests call Linux programs. */
 const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime}.test.ts'];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];
 const network = ['test/integration/*.test.ts'];
@@ -49,7 +50,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // One file after another: a network that is stopped for a moment must find its ports free. They are below 20,000.
+          // Files run one at a time, because a restarted network needs its ports to be free. These ports are below 20,000.
           name: 'network',
           include: network,
           exclude: long,
@@ -62,7 +63,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // The same for networks to which the product gives ports, from 20,000 on. So one file of these and one of those may run side by side.
+          // These networks use the product's ports, from 20,000 up. They can therefore run alongside the `network` project.
           name: 'own-ports',
           include: ownPorts,
           fileParallelism: false,

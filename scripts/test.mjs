@@ -11,26 +11,26 @@ import { prepare } from './setup/prepare.mjs';
 import { runElectronNode } from './setup/processes.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
 
-/** Runs all that `npm test` stands for, or vitest with these arguments. Resolves to the exit code. */
-export async function runTests(words) {
-  if (words.length > 0) return printVerdict([await runVitest(['light', 'heavy', 'network', 'own-ports'], words)]);
-  // A missing display or keyring shows now, not after a quarter of an hour.
+/** Runs the whole suite, or only vitest if there are arguments. Resolves to the exit code. */
+export async function runTests(args) {
+  if (args.length > 0) return printVerdict([await runVitest(['light', 'heavy', 'network', 'own-ports'], args)]);
+  // Fail early if the display or the keyring is missing.
   await ensureSession();
   await prepare({ steps: ['windows'] });
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
   const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('types', checkTypes)];
-  // Networks wait much of the time, and leave a core to the tests that compute. Two runs at a time are what two cores bear.
+  // Network tests mostly wait, which leaves a core for the other tests. Two cores can handle two runs at a time.
   const runs = [runVitest(['light', 'heavy'], []), runVitest(['network'], [])];
   runs.push(Promise.race(runs).then(() => runVitest(['own-ports'], [])));
   return printVerdict([...checks, ...(await Promise.all(runs)), await countEndToEnd(['newcomer'])]);
 }
 
-/** Runs the long tests, or those that the arguments of vitest choose. Resolves to the exit code. */
-export async function runLongTests(words) {
-  return printVerdict([await runVitest(['long'], words)]);
+/** Runs the long tests, filtered by vitest's arguments. Resolves to the exit code. */
+export async function runLongTests(args) {
+  return printVerdict([await runVitest(['long'], args)]);
 }
 
-/** Checks the types of the three programs: what runs on Node, in a window, and beside a window in the end-to-end tests. Resolves to the exit code. */
+/** Checks the types of the Node code, the renderer and the end-to-end tests. Resolves to the exit code. */
 export async function checkTypes() {
   const codes = [];
   for (const project of ['.', 'renderer', 'test/e2e'])
@@ -44,9 +44,9 @@ async function runCheck(name, check) {
   return { passed: ok ? 1 : 0, failed: ok ? 0 : 1 };
 }
 
-async function runVitest(projects, words) {
+async function runVitest(projects, args) {
   mkdirSync(buildFolder, { recursive: true });
-  // Another run, such as one that watches, has a report of its own.
+  // Each run has its own report, because runs can overlap.
   const reportFile = path.join(buildFolder, `test-report-${process.pid}-${projects[0]}.json`);
   const code = await runElectronNode([
     'node_modules/vitest/vitest.mjs',
@@ -55,11 +55,11 @@ async function runVitest(projects, words) {
     '--reporter=default',
     '--reporter=json',
     `--outputFile.json=${reportFile}`,
-    ...words,
+    ...args,
   ]);
-  // Watching goes on until the user ends it, so its exit code says nothing.
-  const watches = words.includes('--watch') || words.includes('-w');
-  const counts = countReport(watches ? 0 : code, reportFile, words);
+  // Watch mode runs until the user stops it, so its exit code is meaningless.
+  const watches = args.includes('--watch') || args.includes('-w');
+  const counts = countReport(watches ? 0 : code, reportFile, args);
   rmSync(reportFile, { force: true });
   return counts;
 }

@@ -1,10 +1,7 @@
 /**
- * Compiles NAME.cpp of this folder to NAME.wasm, for each name given, or all. The results are committed, so that nobody needs a
- * compiler to run Vouchsafe. `--check` writes nothing and fails if a committed module differs from what the sources give.
- * Run it with: ELECTRON_RUN_AS_NODE=1 npx electron circuits/groth16/build.ts
- *
- * Needs clang 19 with its runtime for WebAssembly, and lld. On Debian: apt-get install clang-19 lld-19 libclang-rt-19-dev-wasm32.
- * Other versions give other bytes.
+ * Compiles each named NAME.cpp to NAME.wasm (default: all). The modules are committed, so users need no compiler.
+ * `--check` writes nothing, and fails if a committed module differs from the compiler's output.
+ * Use clang 19, because other versions produce other bytes. docs/proving.md lists the packages and the command.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -19,21 +16,20 @@ const options = [
   ...['--target=wasm32', '-std=c++20', '-O2', '-nostdlib', '-ffreestanding', '-fno-exceptions', '-Wall', '-Werror'],
   ...['-msimd128', '-mrelaxed-simd', '-matomics', '-mbulk-memory'],
   '-Wl,--no-entry,--import-memory,--shared-memory,--max-memory=4294967296',
-  // A thread sets the stack pointer to a stack of its own, of this size.
+  // Each thread sets the stack pointer to its own stack of this size.
   '-Wl,--export=__stack_pointer,--export=__heap_base,-z,stack-size=262144',
 ];
 
-/** Name of the module's section with the hash of what it was compiled from. */
+/** The custom section that holds the hash of a module's sources. */
 export const sourcesSection = 'sources';
 
-/** The programs of this folder. */
 export function programNames(): string[] {
   return readdirSync(folder)
     .filter((name) => name.endsWith('.cpp'))
     .map((name) => path.parse(name).name);
 }
 
-/** SHA-256 of a program's source and of all that it includes. */
+/** SHA-256 of a program's source and its included files. */
 export function hashOfSources(name: string): Uint8Array {
   const hash = createHash('sha256');
   const known = new Set<string>();
@@ -48,11 +44,11 @@ export function hashOfSources(name: string): Uint8Array {
   return hash.digest();
 }
 
-/** Runs the compiler in this folder, so that no path of this machine gets into a module. */
-function runCompiler(words: readonly string[]): string {
-  const { error, status, stdout, stderr } = spawnSync(compiler, words, { cwd: folder, encoding: 'utf8' });
-  if (error) throw new Error(`${compiler} does not start (${error.message}). Install the packages that circuits/groth16/build.ts names.`);
-  if (status !== 0) throw new Error(`${compiler} ended with code ${status}:\n${stderr}`);
+/** Runs the compiler in this folder, which keeps local paths out of the module. */
+function runCompiler(args: readonly string[]): string {
+  const { error, status, stdout, stderr } = spawnSync(compiler, args, { cwd: folder, encoding: 'utf8' });
+  if (error) throw new Error(`${compiler} does not start (${error.message}). Install the packages listed in docs/proving.md.`);
+  if (status !== 0) throw new Error(`${compiler} exited with code ${status}:\n${stderr}`);
   return stdout.trim();
 }
 
@@ -71,16 +67,16 @@ function compile(name: string): Uint8Array {
 }
 
 if (import.meta.main) {
-  const words = process.argv.slice(2);
-  const check = words.includes('--check');
-  const named = words.filter((word) => word !== '--check');
+  const args = process.argv.slice(2);
+  const check = args.includes('--check');
+  const named = args.filter((arg) => arg !== '--check');
   for (const name of named.length > 0 ? named : programNames()) {
     const made = compile(name);
     const target = path.join(folder, `${name}.wasm`);
     if (!check) writeFileSync(target, made);
     else if (!readFileSync(target).equals(made)) {
       process.stderr.write(
-        `${name}.wasm is not what its sources give. Build it again: ELECTRON_RUN_AS_NODE=1 npx electron circuits/groth16/build.ts ${name}\n`,
+        `${name}.wasm does not match its sources. Build it again: ELECTRON_RUN_AS_NODE=1 npx electron circuits/groth16/build.ts ${name}\n`,
       );
       process.exitCode = 1;
     }

@@ -1,4 +1,4 @@
-// Makes a proving key by a single party, as a WebAssembly module (circuits/proving-key-writer.ts drives it). Anyone who
+// Makes a single-party proving key, as a WebAssembly module (circuits/proving-key-writer.ts drives it). Anyone who
 // knows the secrets can forge proofs, so these keys are for development only.
 //
 // Equations: Groth 2016, section 3.2, with gamma = 1. Files: iden3's r1cs, version 1, and the zkey of snarkjs 0.7.
@@ -83,8 +83,8 @@ static bool writeMatrices(Writer &out, const System &system, const Fr *lagrange,
   out.begin(4);
   out.put(0); // the number of entries, see below
   for (u32 row = 0; row < system.count; row++) {
-    // Each entry needs two products, one in each lane: the coefficient as the key has it, in Montgomery form twice
-    // over, and coefficient * lagrange[row]. Halves, because lanes have another Montgomery form.
+    // Each entry needs two products, one in each lane: coefficient * 2^512 for the key, and
+    // coefficient * lagrange[row]. The factors are halved, because lanes use another Montgomery form.
     R factors = R::same(R::limbs((big * big).half()));
     factors.set(1, R::limbs((big * lagrange[row]).half()));
     for (u32 side = 0; side < 3; side++) {
@@ -122,10 +122,10 @@ static Jacobian<Fq2> generator2() {
 
 static char *key;
 
-// Whether this processor computes as the arithmetic needs it. Ask before anything else.
+// Whether this processor has fused multiply-add. Call this first.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
-// Makes the key of an r1cs file and returns its length; 0 if this is no such file, or a damaged one. `random` holds 64
+// Makes the key of an r1cs file and returns its length, or 0 if the file is invalid. `random` holds 64
 // bytes for each of tau, alpha, beta and delta. The module uses all memory after the r1cs file.
 EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   System system;
@@ -139,14 +139,14 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
 
   u32 domain = 1, log = 0;
   while (domain < system.count + publics + 1) domain *= 2, log++;
-  // 5 generates; r - 1 = 2^28 * odd.
+  // 5 generates the multiplicative group, and r - 1 = 2^28 * odd.
   u64 odd[4];
   for (int i = 0; i < 4; i++) odd[i] = PrimeR::p[i] >> 28 | (i < 3 ? PrimeR::p[i + 1] << 36 : 0);
   Fr root = Fr::of(5).power(odd), power = tau;
   for (u32 i = 28; i > log + 1; i--) root = root.square(); // ends with order 2 * domain
   for (u32 i = 0; i < log; i++) power = power.square();
   // The Lagrange polynomials at tau are (tau^n - 1) / n * x / (tau - x), where x are the n-th roots of unity. snarkjs
-  // gives the quotient by its values at the odd ones of the 2n-th roots.
+  // represents the quotient by its values at the odd powers of the 2n-th root.
   const Fr n = Fr::of(domain), step = root.square();
   const Fr *lagrange = fractions(domain, tau, (power - one) * n.inverse(), one, step);
   const Fr *quotient = fractions(domain, tau, (power.square() - one) * (n.twice() * delta).inverse(), root, step);
@@ -174,7 +174,7 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   out.at = g1.write(out.at, &delta, 1);
   out.at = g2.write(out.at, &delta, 1);
   out.end();
-  // The points of the public signals stand before the matrices, but follow from them.
+  // The points of the public signals precede the matrices in the file, but are computed from them.
   out.begin(3);
   char *publicPoints = out.at;
   out.at += (publics + 1) * sizeof(Point<Fq>);
@@ -194,5 +194,5 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   return out.at - key;
 }
 
-// Where make() has put the key.
+// The address of the key that make() wrote.
 EXPORT(address) const char *address() { return key; }

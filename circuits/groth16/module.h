@@ -1,4 +1,4 @@
-// What every WebAssembly module of this folder needs: there is no C++ library below it.
+// Shared definitions for the WebAssembly modules, which have no C++ standard library.
 #pragma once
 
 // Makes a function callable from JavaScript under its own name.

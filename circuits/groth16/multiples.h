@@ -31,7 +31,7 @@ public:
     }
   }
 
-  // Writes scalar[i] * point as a proving key holds it, and returns the end.
+  // Writes scalar[i] * point in the proving key's format, and returns the end.
   char *write(char *out, const Fr *scalars, u32 n) {
     const Windows windows = Windows::of(bits);
     u64 bias[4];

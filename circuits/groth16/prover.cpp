@@ -1,11 +1,11 @@
 // The prover as a WebAssembly module (core/adapters/proving/wasm-prover.ts drives it). All threads share one memory.
-// Each has an instance of its own, a stack of its own, and calls work().
+// Each has its own instance and stack, and calls work().
 #include "module.h"
 #include "prover.h"
 
 static Key key;
 
-// Whether this processor computes as the arithmetic needs it. Ask before anything else.
+// Whether this processor has fused multiply-add. Call this first.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
 // These load a proving key; see proving-key.h.
@@ -15,7 +15,7 @@ EXPORT(entriesSize) u32 entriesSize(u32 count) { return key.entriesSize(count); 
 EXPORT(addEntries) void *addEntries(const StoredEntry *in, u32 count, void *out) { return key.addEntries(in, count, out); }
 EXPORT(finishKey) int finishKey() { return key.finish(); }
 
-// The number of witness values that the key wants.
+// The number of witness values that the key expects.
 EXPORT(witnessValues) u32 witnessValues() { return key.variables; }
 
 // The bytes that start() needs at `memory`.

@@ -1,4 +1,4 @@
-// Sums of many multiples of points.
+// Multi-scalar multiplication.
 #pragma once
 #include "curve.h"
 
@@ -72,7 +72,7 @@ template <class G> class WindowSum {
     for (int g = 0; g < groups; g++) bucket[group[g].bucket] = from[g];
   }
 
-  // A point of the key, or its negative; false for infinity.
+  // Loads a point of the key, or its negative. Returns false for infinity.
   static INLINE bool load(Adder<G1>::Point &p, const char *from, bool negate) {
     return coordinates(p.x, p.y, from, from + 32, negate);
   }
@@ -92,7 +92,7 @@ template <class G> class WindowSum {
     return b[0] | b[1] | b[2] | b[3];
   }
 
-  // Reads a little of each of the next points, so that the processor fetches them side by side.
+  // Prefetches the next points by reading a few bytes of each.
   void touch(const char *points, const u32 *i, const u32 *end) {
     if (end > i + ahead) end = i + ahead;
     char t = 0;
@@ -109,8 +109,8 @@ template <class G> class WindowSum {
   }
 
   // 1*b[0] + 2*b[1] + ... + n*b[n-1]. Cuts the list into stretches and sums them from their ends, side by side: `run`
-  // is the sum so far, `total` the sum of all `run`s. The places of the stretches are weights again: the same task,
-  // 16 times smaller.
+  // is the sum so far, `total` the sum of all `run`s. A recursive call, 16 times smaller, weights each stretch
+  // by its position.
   Jacobian<F> weighted(const P *b, int n, P *space) {
     typedef Jacobian<F> J;
     if (n < 2 * stretch) {
@@ -161,7 +161,7 @@ public:
     for (int b = 1; b <= buckets; b++) {
       u32 length = 0;
       for (u32 i = b > 1 ? start[b - 1] : 0; i < start[b]; i++) {
-        if (used == pieceSize) { // the piece is full: sum it, and let the bucket's first part join its second
+        if (used == pieceSize) { // sum the full piece, and carry the bucket's partial sum into the next one
           if (length) group[groups++] = {(u32)b - 1, length};
           sumGroups(groups);
           groups = used = length = 0;

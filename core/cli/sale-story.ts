@@ -1,6 +1,6 @@
 /**
- * The trade of version 2 from the request to the payment, and a second sale that an exclusive one forbids. Every stage looks at what is there first,
- * so the story can be killed anywhere and told again.
+ * Demonstrates a version 2 trade from request to payment, then a second sale that exclusivity forbids. Each stage checks the existing
+ * state first, so the demo can resume after it is killed.
  */
 
 import { rm } from 'node:fs/promises';
@@ -38,10 +38,10 @@ export class DataNotFitting extends Error {
 
 const PRICE = 5n * 10n ** 18n;
 const DAY_SECONDS = 24 * 3600;
-/** The buyer wants to be the only one for so long after the deadline. */
+/** The buyer's exclusivity lasts this many days after the deadline. */
 const EXCLUSIVE_DAYS = 30;
 
-/** Tells the trade between two people who have joined. @throws {@link DataNotFitting}, and AppErrors of the steps */
+/** Runs and narrates a trade between two members. @throws {@link DataNotFitting}, and the AppErrors of the steps */
 export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Participant, listener: StoryListener): Promise<void> {
   listener.stage(3, 'Ask');
   away(listener, 'everybody but the buyer');
@@ -98,7 +98,7 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   await tellSecondSale(requirement, datasetId, owner, buyer, listener);
 }
 
-/** Stages 4 to 6: the dataset is encrypted, on the chain, and every reading is proved. */
+/** Stages 4 to 6: encrypts the dataset, records it on the chain and proves every reading. */
 async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant, listener: StoryListener): Promise<Hex> {
   listener.stage(4, 'Encrypt');
   away(listener, 'the buyer, two proxies of four');
@@ -126,7 +126,7 @@ async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant,
   return datasetId;
 }
 
-/** Stage 10: while the exclusive sale holds, the market takes no other offer of this dataset. */
+/** Stage 10: the market refuses other offers of this dataset during the exclusive period. */
 async function tellSecondSale(
   requirement: Requirement,
   datasetId: Hex,
@@ -161,7 +161,7 @@ function away(listener: StoryListener, who: string): void {
   listener.done(`may be offline: ${who}`);
 }
 
-/** The buyer's request of this kind, published. */
+/** Finds or publishes the buyer's request of this kind. */
 async function published(
   buyer: Participant,
   requirement: Requirement,

@@ -1,4 +1,4 @@
-/** Copies what was received to where its user wants it. */
+/** Copies received data to a file that the user chooses. */
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -8,7 +8,7 @@ import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 
-/** Copies bytes to a new file, flushed to disk, and says what was copied; what is not whole is removed. */
+/** Copies bytes to a new file and flushes it to disk. An incomplete copy is deleted. */
 export async function copyToNewFile(
   source: AsyncIterable<Uint8Array>,
   target: string,

@@ -1,4 +1,4 @@
-/** Proves the readings of recorded tables and keeps the proofs, for whoever shows them to a market: no key and no network is needed. */
+/** Proves the readings of recorded tables and stores the proofs for later submission to a market. Needs no private key and no network. */
 
 import type { FieldHash } from '../../dataset/field.ts';
 import type { Commitment } from '../../dataset/table/commitment.ts';
@@ -7,7 +7,6 @@ import type { ProvedStatement, Prover } from '../../proofs/proof.ts';
 import { proveStatement } from '../proving/prove-statement.ts';
 import type { TableFacts, TableWorkshop } from './table-datasets.ts';
 
-/** What proofs of readings are made with. */
 export interface ReadingsTools {
   readonly tables: TableWorkshop;
   readonly prover: Prover;
@@ -22,7 +21,7 @@ export interface Segments {
   readonly until: number;
 }
 
-/** Proves segments two at a time: while one is proved, the prover prepares the next. What was kept is not proved again. */
+/** Proves segments that have no stored proof. Two jobs run at a time, so the prover can prepare the next witness. */
 export async function proveSegments(
   { tables, prover }: ReadingsTools,
   { datasetId, position, proofs, from, until }: Segments,
@@ -47,7 +46,7 @@ export async function proveSegments(
   return proved;
 }
 
-/** Proves every reading of a dataset that was committed to. */
+/** Proves every reading of a committed dataset. */
 export async function proveAhead(tools: ReadingsTools, facts: TableFacts, hash: FieldHash, signal: AbortSignal): Promise<void> {
   const { datasetId } = facts;
   const { columns }: Commitment = await tools.tables.commitment(facts, { signal });

@@ -1,6 +1,6 @@
 /**
- * Reads a decrypted payload and compares it with the chain (docs/trade.md, "The judge"): buyers before they confirm, owners before they offer, and
- * the judge all run this code, so that they come to the same result.
+ * Compares a decrypted payload with the chain (docs/trade.md, "The judge"). Buyers run this code before they confirm, and owners before
+ * they offer. The judge runs it too, so all three reach the same result.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -21,29 +21,29 @@ import { decryptToFile } from '../system/encrypted-file.ts';
 import { TableFile } from './table-file.ts';
 import { describeFolder, type TableDocument, tablePaths } from './table-folder.ts';
 
-/** What the chain says of the data. */
+/** The properties of the data according to the chain. */
 export interface ExpectedTable {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
-  /** Texts that were asked for, and the columns that answer; null if nobody asked yet. */
+  /** The requirement and the columns that answer it, for comparing texts. Null if there is no request yet. */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }
 
-/** The judge's steps that a payload can fail; the first one opens the header. */
+/** The judge's steps that a payload can fail. Step 1 opens the header and runs elsewhere. */
 export type FailedStep = 2 | 3 | 4;
 
-/** The data, or at which step it fails and why. */
+/** The data, or the failed step and the reason. */
 export type PayloadVerdict =
   | { readonly ok: true; readonly document: TableDocument; readonly commitment: Commitment }
   | { readonly ok: false; readonly step: FailedStep; readonly reason: string };
 
-/** The key of a file, and what the file must be. */
+/** The key and the expected properties of an encrypted file. */
 export interface TableKey {
   readonly key: Uint8Array;
   readonly label: FileLabel;
 }
 
-/** Errors of a file that does not open with its key. */
+/** Error codes that mean the key does not decrypt the file. */
 const undecryptable: readonly string[] = [
   'FILE_NOT_ENCRYPTED',
   'FILE_NEWER_VERSION',
@@ -53,7 +53,7 @@ const undecryptable: readonly string[] = [
   'FILE_CHANGED',
 ];
 
-/** Decrypts a payload into a new folder and compares it with the chain. What does not decrypt fails at step 2. */
+/** Decrypts a payload into a new folder and compares it with the chain. A decryption error fails step 2. */
 export async function openTable(
   ciphertext: string,
   folder: string,
@@ -78,7 +78,7 @@ export async function openTable(
   }
 }
 
-/** Unpacks a payload into a new folder. If the verdict is against it, or this fails, nothing remains. */
+/** Unpacks a payload into a new folder. Deletes the folder after a negative verdict or an error. */
 async function receiveTable(
   payload: string,
   folder: string,
@@ -115,7 +115,7 @@ async function receiveTable(
   }
 }
 
-/** Puts the parts of a payload into their files. Errors: MalformedTable, UnknownPayloadVersion. */
+/** Writes the parts of a payload to their files. @throws MalformedTable, UnknownPayloadVersion */
 async function unpack(
   payload: string,
   folder: string,

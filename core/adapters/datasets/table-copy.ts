@@ -1,4 +1,4 @@
-/** Copies a stored table and its original file. Commitment and proofs cover the columns' units, so they are left out. */
+/** Copies a stored table and its original file. The commitment and the proofs are not copied, because they depend on the units. */
 import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';

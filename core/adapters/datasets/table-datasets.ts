@@ -1,4 +1,4 @@
-/** The files of a home's datasets of version 2: tables, their commitments and proofs, encrypted payloads, and what was received. */
+/** Manages a home's version 2 dataset files: tables, commitments, proofs, encrypted payloads and received data. */
 
 import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
@@ -42,7 +42,7 @@ import {
   writeTableFolder,
 } from './table-folder.ts';
 
-/** What work on a dataset's files needs to know of it. */
+/** The properties of a dataset that file operations need. */
 export interface TableFacts {
   readonly datasetId: Hex;
   readonly seed: Hex;
@@ -50,30 +50,29 @@ export interface TableFacts {
 
 const commitmentName = 'commitment.json';
 const proofsFolder = 'readings';
-/** Large integers in JSON: digits and an n. */
+/** JSON stores a bigint as digits followed by `n`. */
 const integerText = /^-?\d+n$/;
 
-/** How a file is imported. */
 export interface ImportChoices {
-  /** By the names of columns; the file's own unless given. */
+  /** Units by column name. They override the file's units. */
   readonly units: ReadonlyMap<string, string>;
-  /** Names of columns that the file must have, with numbers. */
+  /** Names of number columns that the file must have. */
   readonly numeric?: readonly string[];
-  /** What to record of the columns or series that an inspection lists: their places there, each with its unit. Everything unless given. */
+  /** The columns or series to record, by their index in the inspection, each with its unit. Default: all. */
   readonly picked?: readonly (readonly [place: number, unit: string])[];
-  /** The same by name, with the units of the file. */
+  /** Like `picked`, but by name and with the file's units. */
   readonly columns?: readonly string[];
-  /** What the buyer is told that the file is called; its own name unless given. */
+  /** The file name that the buyer sees. Default: the actual name. */
   readonly fileName?: string;
-  /** What the owner says of the file. */
+  /** The owner's answers about the file's format. */
   readonly answers?: ReadingAnswers;
-  /** Minutes east of UTC of the clock that wrote the times, unless the answers name its zone. */
+  /** The UTC offset of the file's times, in minutes east. A zone in `answers` overrides it. */
   readonly offset?: number;
-  /** Told how the file is read. */
+  /** Reports how the file is interpreted. */
   readonly onReading?: (reading: Reading) => void;
 }
 
-/** Work on tables, wherever it is done. Paths are known without it. */
+/** The interface of {@link TableDatasets}, which may run in another process. */
 export type TableWorkshop = Pick<TableDatasets, keyof TableDatasets>;
 
 /** The tables under one home. */
@@ -98,14 +97,14 @@ export class TableDatasets {
     return datasetPaths.ciphertext(this.#home, datasetId);
   }
 
-  /** Fills the folder from which an import is finished. Units by the names of columns replace those of the file. */
+  /** Imports a table into a temporary folder. `finishImport` completes the import. */
   async importTable(
     source: Inputs,
     datasetId: Hex,
     { units, numeric, fileName, picked, columns: names, answers, offset = 0, onReading }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
-    // The files are read to understand them, and again for their cells.
+    // The files are read twice: to detect their format, then to import their cells.
     let isUnderstood = false;
     const tellHalf = (done: number, total: number) => onProgress?.(isUnderstood ? total + done : done, 2 * total);
     const reading = await inspectTable(
@@ -135,17 +134,17 @@ export class TableDatasets {
     return writeTableFolder(datasetPaths.imported(this.#home, datasetId), (room) => fillTable(changed, kept, room), named, signal);
   }
 
-  /** Puts an imported dataset in its place, once its document is saved. */
+  /** Moves an imported dataset to its final folder. Save its document first. */
   finishImport(datasetId: Hex): Promise<void> {
     return finishImport(this.#home, datasetId);
   }
 
-  /** Deletes the files of an own dataset. */
+  /** Deletes the files of one of the owner's datasets. */
   remove(datasetId: Hex): Promise<void> {
     return removeDatasetFiles(this.#home, datasetId);
   }
 
-  /** The names of a file's columns, by which presets know it. */
+  /** Returns a file's column names, which select a preset. */
   header(source: string): Promise<readonly string[]> {
     return readHeader(source);
   }
@@ -170,7 +169,7 @@ export class TableDatasets {
     return withTable(this.receivedFolder(offerId), extentOf);
   }
 
-  /** The root and the file hash of received data as it is now. */
+  /** Recomputes the root and the file hash of received data from disk. */
   async recompute(
     offerId: string,
     datasetId: Hex,
@@ -184,7 +183,7 @@ export class TableDatasets {
     return { root, fileSha256: original === null ? null : await sha256OfFile(tablePaths.original(folder)) };
   }
 
-  /** Commits to an imported table. The commitment is kept: each proof needs it. */
+  /** Commits to an imported table and stores the commitment, because each proof needs it. */
   async commit(facts: TableFacts, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }> {
     const { root } = await this.commitment(facts, options);
     return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFolder(facts.datasetId), facts.seed)).bytes };
@@ -193,7 +192,7 @@ export class TableDatasets {
   async commitment({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions = {}): Promise<Commitment> {
     const folder = this.ownFolder(datasetId);
     const place = join(folder, commitmentName);
-    // Written at once, and derived from what is beside it.
+    // The file is written atomically and derived from this folder's table, so it can be reused.
     if (existsSync(place)) return JSON.parse(await readFile(place, 'utf8'), revived) as Commitment;
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const commitment = await withTable(folder, async (table, document) =>
@@ -208,7 +207,7 @@ export class TableDatasets {
     return commitment;
   }
 
-  /** The facts of each column. It writes nothing, so it need not wait for other work on the dataset. */
+  /** Returns the facts of each column. This writes nothing, so it can run during other work on the dataset. */
   async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
     const folder = this.ownFolder(dataset.datasetId);
     const columns = existsSync(join(folder, commitmentName))
@@ -217,7 +216,7 @@ export class TableDatasets {
     return columns.map(({ facts }) => facts);
   }
 
-  /** The cells of a number or time column, as proofs show them. */
+  /** Returns the cells of a number or time column, encoded for proofs. */
   cells(datasetId: Hex, position: number): Promise<Uint32Array> {
     return withTable(this.ownFolder(datasetId), async (table, { columns, rows }) => {
       const read = () => table.integers(position);
@@ -226,8 +225,8 @@ export class TableDatasets {
   }
 
   /**
-   * Encrypts the payload, then opens it again as a buyer will: a disk that damages files would otherwise cost the owner its deposit.
-   * @throws AppError `DATASET_NOT_SOUND`
+   * Encrypts the payload, then checks it as a buyer would. Otherwise a faulty disk could cost the owner the deposit. @throws AppError
+   * `DATASET_NOT_SOUND`
    */
   async encrypt(facts: TableFacts, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }> {
     const { bytes, source } = await payloadOf(this.ownFolder(facts.datasetId), facts.seed);
@@ -249,13 +248,13 @@ export class TableDatasets {
     await rm(folder, { recursive: true, force: true });
     if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     throw new AppError('DATASET_NOT_SOUND', {
-      what: say`What was encrypted does not give the dataset again: ${verbatim(verdict.reason)}.`,
+      what: say`The encrypted file does not match the dataset: ${verbatim(verdict.reason)}.`,
       consequence: 'It was not sent to anybody.',
       remedy: 'Repeat the step. If this happens again, check the disk and the memory of this computer.',
     });
   }
 
-  /** Opens what was bought. Its folder appears under its own name once everything was compared. */
+  /** Decrypts purchased data. The folder gets its final name after all checks pass. */
   async receive(
     offerId: string,
     datasetId: Hex,
@@ -267,7 +266,7 @@ export class TableDatasets {
     const folder = this.receivedFolder(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
     const verdict = await openTable(ciphertext, `${folder}.check`, { key, label }, expected, await this.#hash(), options);
-    // Only the file that the chain names speaks against its owner.
+    // A failure is the owner's fault only if the file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
       throw new AppError('RECEIVED_DATA_DAMAGED', {
@@ -282,7 +281,7 @@ export class TableDatasets {
     return verdict;
   }
 
-  /** Opens one's own data again from its encrypted file, into the folder that was lost. */
+  /** Restores the owner's lost dataset folder from the encrypted file. */
   async bringBack(
     datasetId: Hex,
     key: Uint8Array,
@@ -306,7 +305,7 @@ export class TableDatasets {
     return verdict;
   }
 
-  /** The proof of a segment of readings that was made before. */
+  /** Returns the stored proof of a segment. */
   async provedReadings(datasetId: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
     const place = this.#proofPlace(datasetId, position, segment);
     if (!existsSync(place)) return undefined;
@@ -314,7 +313,7 @@ export class TableDatasets {
     return read.success ? read.data : undefined;
   }
 
-  /** Keeps a proof: another market needs to see it again. */
+  /** Stores a proof, because another market may need it too. */
   async keepReadings(datasetId: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
     const place = this.#proofPlace(datasetId, position, segment);
     await writing(place, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
@@ -325,18 +324,18 @@ export class TableDatasets {
     return join(this.ownFolder(datasetId), proofsFolder, `${position}-${segment}.json`);
   }
 
-  /** Writes received data as a table for other programs. Errors: those of `exportTable`. */
+  /** Exports received data for other programs. @throws the errors of `exportTable` */
   async export(offerId: string, target: ExportTarget, options: TransferOptions): Promise<Exported> {
     const folder = this.receivedFolder(offerId);
     const source = `Offer ${offerId}, received with Vouchsafe`;
     if (holdsTable(folder)) return withTable(folder, (table) => exportTable(table, target, source, options));
-    // Data of version 1 is its original file.
+    // Version 1 stores only the original file.
     return exportTable(await tableOf(await inspectTable(tablePaths.original(folder), options), {}), target, source, options);
   }
 
   /**
-   * Writes received data to a new file: the original, or the table as CSV where the owner kept the original.
-   * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
+   * Saves the received original to a new file. If the owner sent no original, saves the table as CSV. @throws AppError `FILE_EXISTS`,
+   * `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
    */
   async save(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
     const folder = this.receivedFolder(offerId);
@@ -358,7 +357,7 @@ export class TableDatasets {
   }
 }
 
-/** Places of columns that are chosen by name, without a unit of their own. Errors: AppError `DATASET_NO_COLUMN`. */
+/** Finds the indexes of the named columns, without overriding their units. @throws AppError `DATASET_NO_COLUMN` */
 function placesNamed(
   found: readonly { readonly name: string }[],
   names: readonly string[] | undefined,

@@ -1,6 +1,6 @@
 /**
- * A table on disk: the frames of its payload, one after another (docs/data-and-proofs.md, "The payload"). Blocks are written and read one at a
- * time, so memory grows with neither rows nor columns.
+ * Stores a table as a sequence of payload frames (docs/data-and-proofs.md, "The payload"). Blocks are written and read one at a time,
+ * which bounds memory use.
  */
 import { open } from 'node:fs/promises';
 import { promisify } from 'node:util';
@@ -21,19 +21,19 @@ const LENGTH_BYTES = 4;
 /** Uncompressed bytes of a number or time. */
 const INTEGER_BYTES = 8;
 const INTEGER_FRAME_BYTES_MAX = INTEGER_BYTES * BLOCK_ROWS;
-/** What compression may add to bytes that do not compress. */
+/** The factor by which incompressible data may grow. */
 const COMPRESSION_GROWTH = 1.01;
 const FILE_MODE = 0o600;
 
-/** What a table is read with. */
+/** The parameters needed to read a table file. */
 export interface TableShape {
   readonly columns: readonly Column[];
   readonly rows: number;
-  /** Of the file, if it was written with one. */
+  /** The file's key, if it is encrypted. */
   readonly key?: Hex;
 }
 
-/** Writes the next block of rows to a file. Errors: AppError `DATASET_TOO_LARGE`. */
+/** Appends a block of rows. @throws AppError `DATASET_TOO_LARGE` */
 export function appendBlock(file: KeyedFile, block: readonly Cells[]): void {
   for (const cells of block) {
     const content = cells instanceof BigInt64Array ? encodeIntegers(cells) : encodeTexts(cells);
@@ -51,9 +51,9 @@ export class TableFile implements Table {
   readonly columns: readonly Column[];
   readonly rows: number;
   readonly #file: KeyedFile;
-  /** Where each frame begins, block after block, and where the last one ends. */
+  /** The offset of each frame in block order, followed by the end of the last frame. */
   readonly #places: Float64Array;
-  /** Uncompressed bytes of each column, as far as they are known. */
+  /** The uncompressed size of each column, as measured so far. */
   readonly #bytes: Float64Array;
 
   private constructor(file: KeyedFile, { columns, rows }: TableShape, places: Float64Array) {
@@ -64,7 +64,7 @@ export class TableFile implements Table {
     this.#bytes = Float64Array.from(this.columns, ({ kind }) => (kind === 'text' ? 0 : INTEGER_BYTES * rows));
   }
 
-  /** Copies the frames of a payload to a new file. Errors: MalformedTable where their lengths cannot be. */
+  /** Copies the frames of a payload to a new file. @throws MalformedTable if a frame's length is invalid */
   static async receive(path: string, { columns, rows }: TableShape, bytes: ByteSource): Promise<void> {
     requireIntegers({ columns, rows });
     const file = await open(path, 'wx', FILE_MODE);
@@ -84,7 +84,7 @@ export class TableFile implements Table {
     }
   }
 
-  /** Errors: MalformedTable if the file does not hold the frames of such a table. */
+  /** @throws MalformedTable if the file's frames do not match `shape` */
   static async open(path: string, shape: TableShape): Promise<TableFile> {
     requireIntegers(shape);
     const file = await KeyedFile.open(path, shape.key === undefined ? null : fromHex(shape.key));
@@ -125,7 +125,7 @@ export class TableFile implements Table {
       const bytes = await this.#frame(block, position, TEXT_FRAME_BYTES_MAX);
       read += bytes.length;
       this.#bytes[position] = Math.max(read, this.#bytes[position] as number);
-      // How long texts are is known once they are read: the last column that is read shows whether all are too long.
+      // The size of a text column is known only after reading it, so check the total after each column.
       requireFrames(this.#bytes.reduce((sum, each) => sum + each, 0));
       yield decodeTexts(bytes, blockRows(this.rows, block));
     }
@@ -142,20 +142,20 @@ export class TableFile implements Table {
     try {
       return await decompress(compressed, { maxOutputLength: bytesMax });
     } catch (error) {
-      // Too little memory is nobody's fault.
+      // A lack of memory does not mean that the table is malformed.
       if (!isOfFrame(error)) throw error;
       throw new MalformedTable('a frame is one of zstd, no longer than its kind allows', { cause: error });
     }
   }
 }
 
-/** Whether a frame is wrong, and not the machine that reads it. */
+/** Whether the error comes from a malformed frame rather than from this machine. */
 function isOfFrame(error: unknown): boolean {
   const { code = '' } = error as { code?: string };
   return code === 'ERR_BUFFER_TOO_LARGE' || (code.startsWith('ZSTD_error_') && code !== 'ZSTD_error_memory_allocation');
 }
 
-/** Their length follows from the manifest, so nothing has to be read. */
+/** Checks the total size of the integer columns, which follows from the manifest alone. */
 function requireIntegers({ columns, rows }: TableShape): void {
   requireFrames(INTEGER_BYTES * rows * columns.filter(({ kind }) => kind !== 'text').length);
 }

@@ -1,4 +1,4 @@
-/** A table in a folder of its own: the cells, the file that it came from, and a description. Written to the end before the folder gets its place. */
+/** Stores a table in a folder: its cells, its original file and a description. The folder gets its final name only when it is complete. */
 
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -26,16 +26,16 @@ const documentShape = z.strictObject({
   version: z.literal(2),
   columns: z.array(columnShape),
   rows: z.int().positive(),
-  /** Keys are those of the files in the folder, if these were written with some. */
+  /** The keys of the folder's files, if they are encrypted. */
   key: keyShape.exactOptional(),
   original: z
     .strictObject({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex), key: keyShape.exactOptional() })
     .nullable(),
-  /** Of a dataset that was received. */
+  /** Set for received datasets. */
   seed: z.custom<Hex>(isHex).nullable(),
 });
 
-/** What is said of the table in a folder. */
+/** The description of a stored table. */
 export type TableDocument = Omit<z.infer<typeof documentShape>, 'version'>;
 
 /** Whether a folder holds a table of version 2. */
@@ -50,8 +50,8 @@ export interface Original {
 }
 
 /**
- * Writes a table, and the file that it came from, into a new folder. If this fails, nothing remains. If the computer stops, what remains cannot be read:
- * the keys of both files are in the description, which is written last.
+ * Writes a table and its original file to a new folder, which is deleted on failure. Files left by a crash are unreadable, because the
+ * description holds their keys and is written last.
  */
 export async function writeTableFolder(
   folder: string,
@@ -108,7 +108,7 @@ async function writeOriginal(
   }
 }
 
-/** Writes the description, last: with it the folder counts as whole. */
+/** Writes the description. Call this last, because it marks the folder as complete. */
 export async function describeFolder(folder: string, document: TableDocument): Promise<void> {
   const checked = documentShape.parse({ version: 2, ...document });
   await writeFileAtomically(join(folder, documentName), utf8(`${JSON.stringify(checked, null, 2)}\n`));
@@ -128,13 +128,12 @@ export async function readTableDocument(folder: string): Promise<TableDocument> 
   return document;
 }
 
-/** Where the parts of a folder are. */
 export const tablePaths = {
   cells: (folder: string): string => join(folder, tableName),
   original: (folder: string): string => join(folder, originalName),
 } as const;
 
-/** Does work with the cells of a folder's table. */
+/** Opens a folder's table for the duration of a callback. */
 export async function withTable<Result>(
   folder: string,
   work: (table: TableFile, document: TableDocument) => Promise<Result>,
@@ -148,7 +147,7 @@ export async function withTable<Result>(
   }
 }
 
-/** The payload of a folder: its length, and its bytes as often as they are asked for. */
+/** Returns the length of a folder's payload and a function that reads it. The function can be called repeatedly. */
 export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
   const { columns, rows, original, key } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };

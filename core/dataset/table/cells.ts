@@ -1,27 +1,27 @@
 /**
- * The cells of a number or time column as the commitment has them (docs/data-and-proofs.md, "The commitment"): 32 bits each, 1 for an empty cell and
- * 2 + a distance for a value. Checks the limits of the column on the way.
+ * Encodes a number or time column for the commitment, and checks its limits (docs/data-and-proofs.md, "The commitment"). A cell has 32
+ * bits. It is 1 if empty, and otherwise 2 plus a distance.
  */
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
 
-/** What the summary of a column covers. */
+/** The encoded cells and the totals for the column's summary. */
 export interface Cells {
   readonly cells: Uint32Array;
-  /** Cells with a value. */
+  /** The number of non-empty cells. */
   readonly values: number;
   /** The least number, or the earliest time. */
   readonly least: bigint;
   /** The greatest distance in a cell. */
   readonly spread: number;
-  /** Of all distances. */
+  /** The sum of all distances. */
   readonly sum: bigint;
 }
 
 const FIRST_VALUE = 2;
 const EMPTY_CELL = 1;
 
-/** Distances of numbers from the least one. Errors: MalformedTable. */
+/** Encodes each number as its distance from the minimum. @throws MalformedTable */
 export async function numberCells(blocks: () => AsyncIterable<BigInt64Array>, rows: number): Promise<Cells> {
   let least = INTEGER_END;
   let greatest = -INTEGER_END;
@@ -39,7 +39,7 @@ export async function numberCells(blocks: () => AsyncIterable<BigInt64Array>, ro
   return { ...collected.finish(), least };
 }
 
-/** Gaps between neighbouring times. The earliest time has no cell. Errors: MalformedTable. */
+/** Encodes the gaps between neighbouring times. The earliest time has no cell. @throws MalformedTable */
 export async function timeCells(blocks: () => AsyncIterable<BigInt64Array>, rows: number): Promise<Cells> {
   const collected = new Collector(rows - 1);
   let earliest: bigint | null = null;
@@ -75,7 +75,7 @@ class Collector {
   #values = 0;
   #spread = 0;
   #sum = 0n;
-  /** Exact up to 2^53: two million distances at least. */
+  /** A partial sum. It is exact up to 2^53, which is enough for two million distances. */
   #part = 0;
 
   constructor(length: number) {
@@ -105,7 +105,7 @@ class Collector {
   }
 }
 
-/** The distances at these places among the values in ascending order, without sorting them: two rounds of counting, 16 bits each. */
+/** Returns the distances with these ranks in ascending order. Two counting passes of 16 bits each avoid a sort. */
 export function distancesAt(cells: Uint32Array, places: readonly number[]): number[] {
   const high = new Uint32Array(2 ** 16);
   for (const cell of cells) if (cell >= FIRST_VALUE) count(high, (cell - FIRST_VALUE) >>> 16);
@@ -124,7 +124,7 @@ function count(counts: Uint32Array, index: number): void {
   counts[index] = (counts[index] as number) + 1;
 }
 
-/** The counter within which a place lies, and the place within it. */
+/** Finds the bucket that contains a rank, and the rank within that bucket. */
 function placeIn(counts: Uint32Array, place: number): { readonly index: number; readonly rest: number } {
   let rest = place;
   let index = 0;

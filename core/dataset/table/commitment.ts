@@ -1,6 +1,6 @@
 /**
- * The commitment to a table (docs/data-and-proofs.md, "The commitment"): one root over the facts, the cells and the description of every column.
- * A column is committed to by itself, so a table of any width needs the memory of one column.
+ * Commits to a table with one root over every column's facts, cells and description (docs/data-and-proofs.md, "The commitment"). Only
+ * one column is in memory at a time.
  */
 import { assert } from '../../base/assert.ts';
 import { Encoder } from '../../base/codec.ts';
@@ -23,7 +23,7 @@ export interface Description {
   readonly heading: bigint;
 }
 
-/** What every reading of a column is proved to agree with. */
+/** The proofs of readings show that a column's cells match this summary. */
 export interface Summary {
   readonly cells: bigint;
   readonly values: bigint;
@@ -34,7 +34,7 @@ export interface Summary {
   readonly salt: bigint;
 }
 
-/** All that proofs need of a column besides its cells. As secret as the readings. */
+/** A column's proof inputs, except its cells. Keep them as secret as the readings. */
 export interface ColumnCommitment {
   readonly description: Description;
   readonly facts: readonly bigint[];
@@ -48,7 +48,7 @@ export interface ColumnCommitment {
   readonly segments: readonly bigint[];
 }
 
-/** All that proofs need of a table besides its cells. */
+/** A table's proof inputs, except its cells. */
 export interface Commitment {
   readonly root: bigint;
   readonly columnsRoot: bigint;
@@ -58,7 +58,7 @@ export interface Commitment {
   readonly columns: readonly ColumnCommitment[];
 }
 
-/** What a root covers besides the table. */
+/** The inputs of the root other than the table. */
 export interface CommittedFacts {
   /** 32 random bytes, known to the owner and the receivers. */
   readonly seed: Uint8Array;
@@ -67,16 +67,16 @@ export interface CommittedFacts {
   readonly datasetId: bigint;
 }
 
-/** How {@link commitTable} is watched. */
+/** Progress and cancellation for {@link commitTable}. */
 export interface CommitWatch {
   readonly signal?: AbortSignal | undefined;
-  /** Told with the cells that were hashed, of all columns. */
+  /** Reports the number of hashed cells across all columns. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
-  /** Awaited between parts of long calculations, so that others can be answered and the signal can come. */
+  /** Awaited during long calculations, so the process can handle other calls and cancellation. */
   readonly pause?: (() => Promise<unknown>) | undefined;
 }
 
-/** Commits to a table. Errors: MalformedTable; the signal's reason. */
+/** Commits to a table. @throws MalformedTable; the signal's reason */
 export async function commitTable(table: Table, facts: CommittedFacts, hash: FieldHash, watch: CommitWatch = {}): Promise<Commitment> {
   checkColumns(table.columns);
   const columns: ColumnCommitment[] = [];
@@ -153,7 +153,7 @@ async function commitColumn(
   return { ...sealed(facts, summaryHash(summary, hash)), summary, segments };
 }
 
-/** What is public of a column that answers a request. Errors: MalformedTable. */
+/** Returns the public description of an offered column. @throws MalformedTable */
 export function describe(column: Column): Description {
   const conversion = conversionOf(column);
   requireTable(conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER, 'the conversion of a unit fits the field');
@@ -181,12 +181,12 @@ export function summaryHash({ cells, values, empty, least, spread, sum, salt }: 
   return hash.hash([TAG_SUMMARY, cells, values, empty, least, spread, sum, salt].map(toField));
 }
 
-/** Proofs that show all cells of a column: at least one. */
+/** The number of proofs that cover a column's cells, at least one. */
 export function segmentCount(cells: number): number {
   return Math.max(1, Math.ceil(cells / SEGMENT_CELLS));
 }
 
-/** The cells of one segment; those beyond the end are 0. */
+/** The cells of one segment, padded with zeros. */
 export function segmentCells(cells: Uint32Array, segment: number): Uint32Array {
   const part = new Uint32Array(SEGMENT_CELLS);
   part.set(cells.subarray(segment * SEGMENT_CELLS, (segment + 1) * SEGMENT_CELLS));
@@ -203,7 +203,7 @@ function segmentRoot(cells: Uint32Array, hash: FieldHash): bigint {
   return treeRoot(hash, packs);
 }
 
-/** What was shown of a column before a segment. */
+/** The running totals of the preceding segments. */
 export interface Totals {
   readonly hash: bigint;
   readonly values: bigint;
@@ -235,12 +235,12 @@ export function runningTotals(cells: Cells['cells'], segments: readonly bigint[]
   return totals;
 }
 
-/** What the contract keeps between two proofs of a column. */
+/** The state that the contract stores between two proofs of a column. */
 export function stateHash(summary: bigint, salt: bigint, { hash: shown, values, empty, sum }: Totals, hash: FieldHash): bigint {
   return hash.hash([TAG_STATE, summary, salt, shown, values, empty, sum]);
 }
 
-/** The nodes beside a column's way to the root. */
+/** The Merkle path from a column to the root. */
 export function wayOf(levels: readonly (readonly bigint[])[], position: number): readonly (readonly bigint[])[] {
   assert(position < (levels[0]?.length ?? 0), 'the column exists');
   return levels.slice(0, -1).map((level, step) => {

@@ -1,6 +1,6 @@
 /**
- * How much two tables have in common: equal cells at equal times, or in equal rows where a table has no times. Large tables are compared by a sample of
- * their times, which is the same for both.
+ * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times. For large tables, both use
+ * the same sample of times.
  */
 import { decimalText } from './facts.ts';
 import { powerOfTen } from './integers.ts';
@@ -9,13 +9,13 @@ import { EMPTY, type Table } from './table.ts';
 /** Two columns that agree. */
 export interface CommonColumn {
   readonly titles: readonly [string, string];
-  /** Rows in which both have a value, and those of them in which it is the same. */
+  /** The number of rows where both columns have a value, and the number where the values are equal. */
   readonly compared: number;
   readonly equal: number;
 }
 
 export interface Comparison {
-  /** Rows of the two samples, and those with the same time. */
+  /** The row counts of the two samples, and the number of rows with matching times. */
   readonly rows: readonly [number, number];
   readonly common: number;
   /** Pairs of columns that agree in at least half of the rows, the closest first. */
@@ -30,7 +30,7 @@ const TIME_DECIMALS = 9;
 const MIXER = 0x9e3779b97f4a7c15n;
 
 interface Sample {
-  /** Times or row numbers, each with the place of its row in `cells`. */
+  /** Maps a time or row number to its index in `cells`. */
   readonly places: ReadonlyMap<bigint, number>;
   /** By column; null for an empty cell. */
   readonly cells: readonly (readonly (string | null)[])[];
@@ -39,7 +39,7 @@ interface Sample {
 
 export async function compareTables(first: Table, second: Table): Promise<Comparison> {
   const step = BigInt(Math.ceil(Math.max(first.rows, second.rows) / SAMPLE_ROWS));
-  // Without times in both, rows are compared by their numbers.
+  // If either table has no times, rows are matched by number.
   const byTime = [first, second].every(({ columns }) => columns.some(({ kind }) => kind === 'time'));
   const [one, other] = [await sampleOf(first, step, byTime), await sampleOf(second, step, byTime)];
   const pairs = [...one.places].flatMap(([place, row]) => {
@@ -113,7 +113,7 @@ async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sa
   return { places, cells, titles: compared.map(({ title }) => title) };
 }
 
-/** The cells of ascending rows. */
+/** Returns the cells of the given rows, which must be in ascending order. */
 async function pick<Cell>(
   blocks: AsyncIterable<ArrayLike<Cell>>,
   rows: readonly number[],

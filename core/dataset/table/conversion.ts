@@ -1,4 +1,4 @@
-/** How a column's integers become SI values in the proofs (docs/data-and-proofs.md, "Units"). */
+/** Converts a column's integers to SI values for proofs (docs/data-and-proofs.md, "Units"). */
 import { Encoder } from '../../base/codec.ts';
 import { fieldHash } from '../field.ts';
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';
@@ -38,14 +38,14 @@ export function conversionOf({ kind, unit, decimals }: Pick<Column, 'kind' | 'un
   };
 }
 
-/** The hash of what is measured. */
+/** The hash that identifies the measured quantity. */
 export function quantityOf({ si }: Pick<UnitInSi, 'si'>): bigint {
   return fieldHash('vouchsafe:quantity:2', new Encoder().text(si).finish());
 }
 
 /**
- * The unit that a number column is recorded with: in braces, as a unit of its own, where its least or greatest value or its step would not fit
- * the conversion.
+ * Returns the unit to record for a number column. If its range or step does not fit the conversion, braces turn the unit into a custom
+ * unit.
  */
 export function recordedUnit(column: Pick<Column, 'unit' | 'decimals'>, least: bigint, greatest: bigint): string {
   const { numerator, denominator, shift } = conversionOf({ ...column, kind: 'number' });

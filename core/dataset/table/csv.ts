@@ -1,4 +1,7 @@
-/** A table as CSV: ISO times with their offset and a point as decimal mark, or the way in which spreadsheets of many countries read it. */
+/**
+ * Exports a table as CSV. The default style has ISO times with offsets and a decimal point. The other style suits spreadsheets that use
+ * a decimal comma.
+ */
 
 import { utf8 } from '../../base/bytes.ts';
 import { isoOffset } from '../import/times.ts';
@@ -7,9 +10,8 @@ import { blocksOf, type Cells, exportedNames, onClock, zoneOf } from './exported
 import { decimalText } from './facts.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
-/** How numbers, times and cells are written. */
 export interface CsvStyle {
-  /** A comma as decimal mark, semicolons between cells, and times that a spreadsheet knows as such. */
+  /** Use a decimal comma, semicolons between cells, and a time format that spreadsheets recognise. */
   readonly decimalComma?: boolean;
 }
 
@@ -20,7 +22,7 @@ export async function* csvOf(table: Table, { decimalComma = false }: CsvStyle = 
   const delimiter = decimalComma ? ';' : ',';
   const zone = zoneOf(table.columns);
   const names = exportedNames(table.columns, decimalComma).map(quoted);
-  // Without the mark, a spreadsheet takes the file for one in an old encoding.
+  // Without the byte order mark, spreadsheets assume a legacy encoding.
   yield utf8(`${decimalComma ? byteOrderMark : ''}${names.join(delimiter)}\n`);
   for await (const block of blocksOf(table)) {
     const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma, zone));
@@ -40,7 +42,7 @@ function textsOf(column: Column, cells: Cells, decimalComma: boolean, zone: Zone
   return decimalComma ? texts.map((text) => text.replace('.', ',')) : texts;
 }
 
-/** The integer of a number or time column as text; nothing for an empty cell. */
+/** Formats a number or time cell. An empty cell becomes an empty string. */
 export function cellText({ kind, decimals }: Pick<Column, 'kind' | 'decimals'>, integer: bigint): string {
   if (integer === EMPTY) return '';
   return kind === 'time' ? isoText(integer, decimals) : decimalText(integer, decimals);

@@ -1,16 +1,16 @@
-/** What all exports of a table share: the names of its columns, and its cells in blocks of rows. */
+/** Column names, row blocks and time zones for all export formats. */
 import { Zone } from '../import/zones.ts';
 import { blockCount } from './payload.ts';
 import type { Column, Table } from './table.ts';
 
-/** What a table can be written as; `csv-comma` has a decimal comma and semicolons. */
+/** `csv-comma` has a decimal comma and semicolons. */
 export const exportFormats = ['csv', 'csv-comma', 'xlsx', 'parquet'] as const;
 export type ExportFormat = (typeof exportFormats)[number];
 
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
-/** A name for each column, with its unit. `tellsZone` is for formats whose times do not say their zone. */
+/** Returns each column's name with its unit. Set `tellsZone` for formats whose times carry no zone. */
 export function exportedNames(columns: readonly Column[], tellsZone: boolean): readonly string[] {
   const names = new Set<string>();
   for (const { title, unit, kind } of columns) {
@@ -33,7 +33,7 @@ export async function* blocksOf(table: Table): AsyncGenerator<readonly Cells[]> 
     yield await Promise.all(readers.map(async (reader) => (await reader.next()).value as Cells));
 }
 
-/** The zone of a table's times; null for UTC, and for one that this computer does not know. */
+/** The zone of a table's times. Null for UTC or an unknown zone. */
 export function zoneOf(columns: readonly Column[]): Zone | null {
   const name = columns.find(({ kind }) => kind === 'time')?.zone;
   return name === undefined ? null : Zone.named(name);
@@ -44,7 +44,7 @@ export function zoneName(columns: readonly Column[]): string {
   return zoneOf(columns)?.name.replace(/^[+-]/, 'UTC$&') ?? 'UTC';
 }
 
-/** A time on the clock of a zone, and the minutes that this is east of UTC. */
+/** Returns the local time in a zone and its offset in minutes east of UTC. */
 export function onClock(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
   const second = 10n ** BigInt(decimals);
   const seconds = Number(integer / second);

@@ -1,4 +1,4 @@
-/** How many rows a table has and which days they cover. Offers and the catalogue state this, and no proof shows it. */
+/** A table's row count and date range. Offers and the catalogue state both, but no proof covers them. */
 import { z } from 'zod';
 import { ROWS_MAX } from './constants.ts';
 import { floorDivide, powerOfTen } from './integers.ts';

@@ -1,4 +1,4 @@
-/** The facts of a column: 16 integers that conditions speak of (docs/data-and-proofs.md, "Facts"). */
+/** The facts of a column are the 16 integers that conditions can test (docs/data-and-proofs.md, "Facts"). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8 } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';
@@ -8,7 +8,7 @@ import { FACTS } from './constants.ts';
 import { ceilDivide, floorDivide, powerOfTen } from './integers.ts';
 import type { ColumnKind } from './table.ts';
 
-/** Names of the facts by kind, each at its place. */
+/** The fact names of each column kind, in index order. */
 const names = {
   number: {
     values: 0,
@@ -29,19 +29,19 @@ const names = {
   text: { values: 0, empty: 1, emptyPerMillion: 2, different: 3, mostFrequent: 4, share: 5 },
 } as const satisfies Record<ColumnKind, Record<string, number>>;
 
-/** Facts before this place are counts and texts; the others have the column's unit. */
+/** Facts before this index are counts and texts. The others have the column's unit. */
 export const FIRST_MEASURE = 6;
 const MILLION = 1_000_000n;
-/** Texts whose numbers are remembered, and the longest of them. */
+/** Limits of the cache of text numbers: its entries, and the length of a text. */
 const REMEMBERED_TEXTS_MAX = 1 << 16;
 const REMEMBERED_LENGTH_MAX = 1 << 8;
 
-/** The place of a fact, or undefined if columns of this kind have none with this name. */
+/** Returns a fact's index, or undefined if this column kind has no such fact. */
 export function placeOfFact(kind: ColumnKind, name: string): number | undefined {
   return Object.hasOwn(names[kind], name) ? (names[kind] as Record<string, number>)[name] : undefined;
 }
 
-/** The names of a kind's facts, in the order of their places. */
+/** Returns a kind's fact names in index order. */
 export function factNames(kind: ColumnKind): readonly string[] {
   return Object.keys(names[kind]);
 }
@@ -82,7 +82,7 @@ export function timeFacts({ cells, values, least, spread, sum }: Cells, rows: nu
   return facts;
 }
 
-/** The facts of a text column, and the hash of its texts. Memory is 8 bytes a row, however many different texts there are. */
+/** Returns the facts of a text column and the hash of its texts. Uses 8 bytes per row, regardless of the number of distinct texts. */
 export async function textFacts(
   blocks: AsyncIterable<readonly string[]>,
   rows: number,
@@ -104,7 +104,7 @@ export async function textFacts(
     const number = sorted[first] as bigint;
     while (next < values && sorted[next] === number) next++;
     different++;
-    // Of equally frequent ones the smaller number counts, which comes first.
+    // In a tie, the smaller number wins because it comes first.
     if (next - first > mostCount) [most, mostCount] = [number, next - first];
   }
   facts[3] = BigInt(different);
@@ -113,10 +113,10 @@ export async function textFacts(
   return { facts, content: fieldInteger(hash.digest()) };
 }
 
-/** What a text counts as: upper and lower case of A to Z are one. */
+/** Maps a text to a number, ignoring the case of A to Z. */
 export function textNumber(text: string): bigint {
   const folded = utf8(text);
-  // Byte by byte: replacing letters in a text of many megabytes takes gigabytes.
+  // Works on bytes, because a string replacement in a text of many megabytes takes gigabytes.
   for (let index = 0; index < folded.length; index++) {
     const byte = folded[index] as number;
     if (byte >= 0x41 && byte <= 0x5a) folded[index] = byte + 0x20;
@@ -124,7 +124,7 @@ export function textNumber(text: string): bigint {
   return fieldHash('vouchsafe:text:2', new Encoder().bytes(folded).finish()) >> 185n;
 }
 
-/** {@link textNumber} for the texts of a column, of which most come again. */
+/** A cached {@link textNumber}, because most texts of a column repeat. */
 export function textNumbers(): (text: string) => bigint {
   const known = new Map<string, bigint>();
   return (text) => {

@@ -1,6 +1,6 @@
 /**
- * The cells of one column in one block, as bytes before compression (docs/data-and-proofs.md, "The payload"). Integers are stored as distances from the
- * one before, split into planes of equal places, which compress well.
+ * Encodes one block of a column before compression (docs/data-and-proofs.md, "The payload"). Integers are delta-encoded and split into
+ * byte planes, which compress well.
  */
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
 
@@ -9,18 +9,17 @@ const LENGTH_BYTES = 4;
 const UTF8_BYTES_MAX = 3;
 const encoder = new TextEncoder();
 
-/** Integers of less than this size have distances and codes that a JavaScript number holds. */
+/** Below this magnitude, deltas and their codes fit exactly in a JavaScript number. */
 const PLAIN_END = 2 ** 51;
 const HALF = 2 ** 32;
 /** The upper half of {@link EMPTY}; the lower one is 0. */
 const EMPTY_HIGH = Number(EMPTY >> 32n);
 
-/** Integers to planes. */
 export function encodeIntegers(cells: BigInt64Array): Uint8Array {
   return encodePlainIntegers(cells) ?? encodeAnyIntegers(cells);
 }
 
-/** The same without large integers, which take ten times as long; null if a cell needs one. */
+/** A fast path without bigints, which are ten times slower. Returns null if a cell needs a bigint. */
 function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
   const view = new DataView(cells.buffer, cells.byteOffset, cells.byteLength);
   const { length } = cells;
@@ -29,7 +28,7 @@ function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
   for (let row = 0; row < length; row++) {
     const high = view.getInt32(8 * row + 4, true);
     const low = view.getUint32(8 * row, true);
-    // The next integers are the same JavaScript number.
+    // Compare the halves, because integers near EMPTY round to the same JavaScript number.
     if (high === EMPTY_HIGH && low === 0) continue;
     const value = high * HALF + low;
     if (value >= PLAIN_END || value <= -PLAIN_END) return null;
@@ -59,7 +58,7 @@ function encodeAnyIntegers(cells: BigInt64Array): Uint8Array {
   return planes;
 }
 
-/** Planes to integers. Errors: MalformedTable. */
+/** @throws MalformedTable */
 export function decodeIntegers(planes: Uint8Array, rows: number): BigInt64Array {
   requireTable(planes.length === PLANES * rows, 'a frame of integers has 8 bytes a row');
   const cells = new BigInt64Array(rows);
@@ -85,7 +84,7 @@ function codeAt(planes: Uint8Array, rows: number, row: number): bigint {
   return high === 0 ? BigInt(low) : (BigInt(high) << 32n) + BigInt(low);
 }
 
-/** Texts one after another, each after its length. */
+/** Concatenates the texts, each prefixed with its length. */
 export function encodeTexts(texts: readonly string[]): Uint8Array {
   const bytes = new Uint8Array(texts.reduce((sum, { length }) => sum + LENGTH_BYTES + UTF8_BYTES_MAX * length, 0));
   const view = new DataView(bytes.buffer);
@@ -102,7 +101,7 @@ export function encodeTexts(texts: readonly string[]): Uint8Array {
   return bytes.subarray(0, at);
 }
 
-/** Errors: MalformedTable. */
+/** @throws MalformedTable */
 export function decodeTexts(bytes: Uint8Array, rows: number): string[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -1,12 +1,12 @@
 /** Exact arithmetic with integers of any size. */
 
-/** The greatest integer at most a / b, for a positive b. */
+/** Rounds a / b down. b must be positive. */
 export function floorDivide(a: bigint, b: bigint): bigint {
   const quotient = a / b;
   return a % b < 0n ? quotient - 1n : quotient;
 }
 
-/** The least integer at least a / b, for a positive b. */
+/** Rounds a / b up. b must be positive. */
 export function ceilDivide(a: bigint, b: bigint): bigint {
   return -floorDivide(-a, b);
 }

@@ -1,6 +1,6 @@
 /**
- * The payload of version 2: what a buyer receives (docs/data-and-proofs.md, "The payload"). A header, the table in compressed frames, and the original
- * file. Frames are read and written one at a time.
+ * The version 2 payload that a buyer receives (docs/data-and-proofs.md, "The payload"). It holds a header, the table in compressed
+ * frames, and the original file. Frames are read and written one at a time.
  */
 import { z } from 'zod';
 import { concatBytes, type Hex, isHex, utf8 } from '../../base/bytes.ts';
@@ -12,7 +12,7 @@ export const PAYLOAD_VERSION = 2;
 const MAGIC = 'VOUCHSAFEPAYLOAD';
 const PREFIX_BYTES = MAGIC.length + 2 + 4;
 const MANIFEST_BYTES_MAX = 2 ** 20;
-/** Uncompressed, which bounds the work of whoever reads a payload. */
+/** The limit applies to the uncompressed size, which bounds the reader's work. */
 export const TEXT_FRAME_BYTES_MAX = 2 ** 26;
 export const FRAMES_BYTES_MAX = 2 ** 33;
 
@@ -28,11 +28,11 @@ const manifest = z.strictObject({
   columns: z.array(columnShape).min(1).max(COLUMNS_MAX),
   rows: z.int().min(1).max(ROWS_MAX),
   seed: z.custom<Hex>((value) => isHex(value) && value.length === 66),
-  /** The file that the owner imported, or null if it stays at home. */
+  /** The imported file, or null if the owner does not share it. */
   original: z.strictObject({ name: z.string().min(1).max(255), size: z.int().min(0) }).nullable(),
 });
 
-/** What a payload says before its frames. */
+/** The header that precedes a payload's frames. */
 export interface Manifest {
   readonly columns: readonly Column[];
   readonly rows: number;
@@ -49,7 +49,7 @@ export function encodeManifest(value: Manifest): Uint8Array {
   return concatBytes(utf8(MAGIC), new Encoder().uint(PAYLOAD_VERSION, 2).bytes(text).finish());
 }
 
-/** Why a payload cannot be read by this program although its owner may be honest. */
+/** This program cannot read the payload's version. The owner may still be honest. */
 export class UnknownPayloadVersion extends Error {
   override name = 'UnknownPayloadVersion';
   readonly version: number;
@@ -60,12 +60,12 @@ export class UnknownPayloadVersion extends Error {
   }
 }
 
-/** Bytes of a payload in order. `exactly` throws {@link MalformedTable} at an early end. */
+/** Reads a payload sequentially. `exactly` throws {@link MalformedTable} if the payload ends early. */
 export interface PayloadBytes {
   exactly(length: number): Promise<Uint8Array>;
 }
 
-/** Reads the manifest. Errors: {@link MalformedTable}, {@link UnknownPayloadVersion}. */
+/** @throws MalformedTable, UnknownPayloadVersion */
 export async function readManifest(bytes: PayloadBytes): Promise<Manifest> {
   const prefix = new Decoder(await bytes.exactly(PREFIX_BYTES));
   requireTable(new TextDecoder('latin1').decode(prefix.fixed(MAGIC.length)) === MAGIC, 'a payload begins with its name');
@@ -87,12 +87,11 @@ function jsonOf(bytes: Uint8Array): unknown {
   }
 }
 
-/** Blocks of a table. */
 export function blockCount(rows: number): number {
   return Math.ceil(rows / BLOCK_ROWS);
 }
 
-/** Rows of one block. */
+/** The number of rows in a block. */
 export function blockRows(rows: number, block: number): number {
   return Math.min(BLOCK_ROWS, rows - block * BLOCK_ROWS);
 }

@@ -1,4 +1,4 @@
-/** Figures about one column for people to read, and the gaps between its readings. Proofs use the exact facts instead (facts.ts). */
+/** Computes a column's statistics and gaps for display. Proofs use the exact facts instead (facts.ts). */
 
 /** Rows in the order of their times. Null is an empty cell; `times` is empty in a table without times. */
 export interface Readings {
@@ -20,10 +20,10 @@ export interface Statistics {
   readonly time: (Period & { readonly step: number; readonly gaps: number; readonly longest: Period[] }) | null;
 }
 
-/** A pause of more steps is a gap: one missed reading counts, a late one does not. */
+/** A pause longer than this many steps is a gap. A missed reading counts, but a late one does not. */
 const GAP_STEPS = 1.5;
 const GAPS_LISTED = 5;
-/** The median is that of at most so many steps, spread evenly over the column. */
+/** The median uses at most this many steps, sampled evenly over the column. */
 const SAMPLED_STEPS = 8192;
 
 /** Reads the column twice, in constant memory. */

@@ -1,14 +1,14 @@
 /**
- * The table that a dataset is (docs/data-and-proofs.md, "The table"). Everybody who reads one checks its limits; importers only fill it.
- * A column is read in blocks, so that memory does not grow with the number of columns.
+ * The table of a dataset (docs/data-and-proofs.md, "The table"). Importers only fill it, and every reader checks its limits. Columns
+ * are read in blocks to bound memory use.
  */
 import { utf8 } from '../../base/bytes.ts';
 import type { KINDS } from './constants.ts';
 
-/** What a column holds. `time` is the main time column only. */
+/** Only the main time column has the kind `time`. */
 export type ColumnKind = (typeof KINDS)[number];
 
-/** What is said of a column besides its cells. */
+/** A column's metadata. */
 export interface Column {
   readonly kind: ColumnKind;
   readonly title: string;
@@ -18,13 +18,13 @@ export interface Column {
   readonly decimals: number;
   /** Whether a cell of the imported file had more decimals. */
   readonly rounded: boolean;
-  /** Of a time column: the zone in which exports write it. Cells are in UTC, and no proof depends on it. */
+  /** The zone in which a time column is exported. Cells are in UTC, and no proof depends on the zone. */
   readonly zone?: string;
 }
 
-/** The stored integer of an empty cell: no value has it. */
+/** The integer reserved for empty cells. */
 export const EMPTY = -(1n << 63n);
-/** Every stored integer is below this in size. */
+/** The magnitude of every stored value is below this limit. */
 export const INTEGER_END = 1n << 63n;
 
 /** A table whose cells can be read more than once. Rows come in blocks of BLOCK_ROWS; the last one may be shorter. */
@@ -37,7 +37,7 @@ export interface Table {
   texts(position: number): AsyncIterable<readonly string[]>;
 }
 
-/** Which rule a table breaks. Whoever recorded it is at fault. */
+/** A table breaks a rule of the format. The owner who recorded it is at fault. */
 export class MalformedTable extends Error {
   override name = 'MalformedTable';
 }
@@ -52,7 +52,7 @@ const UNIT_BYTES_MAX = 100;
 /** Least and greatest `decimals` by kind. */
 export const decimalsOf = { number: [-11, 27], time: [0, 9], text: [0, 0] } as const;
 
-/** Checks what can be checked without the cells. Errors: {@link MalformedTable}. */
+/** Checks the columns' metadata. @throws MalformedTable */
 export function checkColumns(columns: readonly Column[]): void {
   requireTable(columns.filter(({ kind }) => kind === 'time').length <= 1, 'there is one time column at most');
   for (const { kind, title, unit, decimals } of columns) {

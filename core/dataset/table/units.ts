@@ -1,7 +1,7 @@
 /**
- * Units in UCUM's spelling and what they are in SI (docs/data-and-proofs.md, "Units"). A unit is a product of known symbols, such as `kW.h` or
- * `m3/h`; any other text counts as its own SI unit. The hash of every column covers its conversion, so a change here changes the roots of
- * data that was recorded: symbols may not be added, renamed or corrected within version 2.
+ * Converts UCUM units to SI (docs/data-and-proofs.md, "Units"). A unit is a product of known symbols, such as `kW.h` or `m3/h`. Any
+ * other text counts as its own SI unit.
+ * Do not add, rename or correct symbols within version 2. Each column's hash covers its conversion, so recorded roots would change.
  */
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';
 
@@ -27,8 +27,8 @@ const ONE: Fraction = [1n, 1n];
 const ZERO: Fraction = [0n, 1n];
 
 /**
- * The base units, in the order in which a product is spelled. Angles, light, radiation and information have their own, so that a luminous flux
- * is no intensity.
+ * The base units, in their order within a product. Angles, light, radiation and information have separate bases, so luminous flux
+ * differs from intensity.
  */
 const bases = ['kg', 'm', 's', 'A', 'K', 'mol', 'cd', 'lm', 'deg', 'rad', 'Bq', 'Gy', 'Sv', 'bit'];
 
@@ -128,7 +128,7 @@ const prefixes: Readonly<Record<string, number>> = {
 };
 const binaryPrefixes: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40 };
 
-/** Units with an offset. They stand alone: in a product they would be another unit. */
+/** Units with an offset. They cannot be part of a product, where their meaning would differ. */
 const offsetUnits = new Map<string, UnitInSi>([
   ['Cel', { si: 'K', factor: ONE, offset: [5463n, 20n] }],
   ['[degF]', { si: 'K', factor: [5n, 9n], offset: [45967n, 180n] }],
@@ -153,20 +153,19 @@ const names = new Map([
 
 const symbols = allSymbols();
 
-/** What a unit is in SI. */
 export function unitInSi(unit: string): UnitInSi {
   const product = offsetUnits.get(unit) ?? readProduct(unit);
   return product ?? { si: unit, factor: ONE, offset: ZERO };
 }
 
-/** A product of symbols with exponents, or null if the text is none. */
+/** Parses a product of symbols with exponents. Returns null for any other text. */
 function readProduct(unit: string): UnitInSi | null {
-  // Parentheses after a slash, as in `W/(m2.K)`, are the only ones that people write.
+  // In practice, parentheses occur only after a slash, as in `W/(m2.K)`.
   const parts = unit.match(/[./]|\(|\)|[^./()]+/g) ?? [];
   let factor = ONE;
   const dimension: Record<string, number> = {};
   let divides = false;
-  /** Whether the part within parentheses is divided by; null outside. */
+  /** Whether the current group in parentheses is a divisor. Null outside parentheses. */
   let group: boolean | null = null;
   let expectsSymbol = true;
   for (const [index, part] of parts.entries()) {
