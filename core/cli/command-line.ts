@@ -71,3 +71,6 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, words: r
   chooseJson();
   addResult({ error: errorView(argumentInvalid(what)) });
 }
+
+// For electron/headless.ts. A direct import there would configure the bundle's own copy of the module.
+export { runProxyScriptsWith } from '../adapters/http/web-proxy-settings.ts';

@@ -5,7 +5,7 @@ import { say } from '../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import { serviceProgram } from './places.ts';
-import { environment } from './service-forks.ts';
+import { environment, utilityProcesses } from './service-forks.ts';
 
 /** `log` receives the process's log lines, and `answers` handles its calls to main. */
 type AskOptions = NonNullable<Parameters<Link['call']>[2]> & { readonly log?: (line: string) => void; readonly answers?: Handlers };
@@ -18,7 +18,7 @@ export async function askOnce<Result>(
   { log, answers, ...options }: AskOptions = {},
 ): Promise<Result> {
   const child = utilityProcess.fork(serviceProgram(kind), [], { serviceName: `vouchsafe-${kind}`, stdio: 'ignore', env: environment() });
-  const link = new Link(child as unknown as Port, answers, log);
+  const link = new Link(child as unknown as Port, { ...utilityProcesses.answers, ...answers }, log);
   link.listen('log', (line) => {
     if (typeof line === 'string') log?.(line);
   });

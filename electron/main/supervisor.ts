@@ -5,7 +5,7 @@
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { english, say, sentenceOf } from '../../core/base/sentence.ts';
-import { Link, type Port, viewOfError } from '../link.ts';
+import { type Handlers, Link, type Port, viewOfError } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import { type ErrorView, errorView, type ServiceKind, type ServiceView } from '../views.ts';
 import type { ServiceLogs } from './service-logs.ts';
@@ -20,6 +20,8 @@ export interface ServiceProcess extends Port {
 
 /** The Electron functions that the supervisor needs. */
 export interface ServicePorts {
+  /** The calls that every service may make to main. */
+  readonly answers?: Handlers;
   fork(kind: ServiceKind, id: string): ServiceProcess;
   /** Two ends of a new channel. */
   channel(): readonly [unknown, unknown];
@@ -214,7 +216,7 @@ export class Services {
       return;
     }
     const child = this.#ports.fork(plan.kind, plan.id);
-    const link = new Link(child);
+    const link = new Link(child, this.#ports.answers);
     service.process = child;
     service.link = link;
     link.listen('log', (line) => this.#logs.add(plan.id, line));

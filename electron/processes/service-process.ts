@@ -2,6 +2,7 @@
  * What every utility process does: waits for its one `start`, then answers calls until main lets it go. Main sends the
  * configuration once; keys in it are nowhere else in this process' input.
  */
+import { runProxyScriptsWith } from '../../core/adapters/http/web-proxy-settings.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { keepMemoryOutOfCoreFiles } from '../core-files.ts';
@@ -78,6 +79,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     },
     log,
   );
+  runProxyScriptsWith((url) => main.call('resolveProxy', url));
   const begin = async (config: unknown) => {
     service = await start(config, { main, peer: (kind) => expected(kind).promise, log });
     main.answer({ ...service.handlers, stop });

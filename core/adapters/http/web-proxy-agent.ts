@@ -28,7 +28,7 @@ export class WebProxyError extends Error {
 export class WebProxyAgent extends Agent {
   override createConnection(options: RequestOptions, done?: (error: Error | null, stream: Duplex) => void): undefined {
     const host = options.host ?? '';
-    webProxyFor(host)
+    webProxyFor(host, Number(options.port))
       .then(async (proxy) => {
         const through = proxy === null ? {} : { socket: await tunnel(proxy, `${isIPv6(host) ? `[${host}]` : host}:${options.port}`) };
         return super.createConnection({ ...options, ...through }) as Duplex;

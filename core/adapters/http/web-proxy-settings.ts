@@ -1,6 +1,6 @@
-/** Which web proxy of a company leads to a host: the environment says it, or the settings of Windows, macOS or GNOME. */
+/** Finds the web proxy for a host, in the environment or in the settings of Windows, macOS or GNOME. */
 import { execFile } from 'node:child_process';
-import { BlockList, isIPv4 } from 'node:net';
+import { BlockList, isIPv4, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { systemClock } from '../system/system-clock.ts';
 
@@ -9,7 +9,19 @@ interface WebProxySettings {
   readonly address: string;
   /** Hosts that are reached directly: names, `*` patterns, IPv4 ranges, and `<local>` for names without a dot. */
   readonly exceptions: readonly string[];
+  /** Whether a proxy script (PAC) is set. It takes precedence where it can run. */
+  readonly hasScript?: boolean;
 }
+
+interface System {
+  readonly command: [string, ...string[]];
+  /** Matches the command's output if a proxy script is set. */
+  readonly script: RegExp;
+  read(text: string): WebProxySettings;
+}
+
+/** Runs the system's proxy script for a URL. The result has the form `PROXY gate:3128;DIRECT`. */
+type ScriptRunner = (url: string) => Promise<string>;
 
 const none: WebProxySettings = { address: '', exceptions: [] };
 /** Laptops move between networks while the app runs. */
@@ -18,13 +30,14 @@ const found = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim()
 const listOf = (text = '') => text.match(/[^\s,;']+/g) ?? [];
 
 /** The command that prints a system's settings, and how to read them. */
-export const systems: Partial<Record<NodeJS.Platform, { command: [string, ...string[]]; read(text: string): WebProxySettings }>> = {
+export const systems: Partial<Record<NodeJS.Platform, System>> = {
   win32: {
     command: [
       `${process.env.SystemRoot}\\System32\\reg.exe`,
       'query',
       'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Internet Settings',
     ],
+    script: /AutoConfigURL +REG_SZ +\S/,
     read: (text) => {
       if (!/ProxyEnable\s+REG_DWORD\s+0x1/.test(text)) return none;
       const servers = found(/ProxyServer\s+REG_SZ(.*)/, text);
@@ -36,6 +49,7 @@ export const systems: Partial<Record<NodeJS.Platform, { command: [string, ...str
   },
   darwin: {
     command: ['/usr/sbin/scutil', '--proxy'],
+    script: /ProxyAuto(?:Config|Discovery)Enable : 1/,
     read: (text) => {
       if (found(/HTTPSEnable : (.*)/, text) !== '1') return none;
       const listed = listOf(found(/ExceptionsList : <array> \{([^}]*)/, text).replace(/\d+ : /g, ''));
@@ -45,6 +59,7 @@ export const systems: Partial<Record<NodeJS.Platform, { command: [string, ...str
   },
   linux: {
     command: ['gsettings', 'list-recursively', 'org.gnome.system.proxy'],
+    script: / mode 'auto'/,
     read: (text) => {
       const host = found(/https host '(.*)'/, text);
       if (!/ mode 'manual'/.test(text) || host === '') return none;
@@ -54,6 +69,18 @@ export const systems: Partial<Record<NodeJS.Platform, { command: [string, ...str
 };
 
 let last: { readonly atMs: number; readonly settings: Promise<WebProxySettings> } | undefined;
+let runScript: ScriptRunner | undefined;
+let skippedScript = false;
+
+/** Only Chromium can run a proxy script, so the app's processes register it here. Electron's Node has no Chromium. */
+export function runProxyScriptsWith(runner: ScriptRunner): void {
+  runScript = runner;
+}
+
+/** Whether the latest connection was direct because this process cannot run the system's proxy script. */
+export function skippedProxyScript(): boolean {
+  return skippedScript;
+}
 
 function systemSettings(): Promise<WebProxySettings> {
   const system = systems[process.platform];
@@ -64,20 +91,30 @@ function systemSettings(): Promise<WebProxySettings> {
     const printed = new Promise<string>((resolve) =>
       execFile(program, words, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
     );
-    last = { atMs: systemClock.nowMs(), settings: printed.then(system.read) };
+    last = { atMs: systemClock.nowMs(), settings: printed.then((text) => ({ ...system.read(text), hasScript: system.script.test(text) })) };
   }
   return last.settings;
 }
 
 /** The address of the proxy for HTTPS to `host`, or null for a direct connection. This machine is always reached directly. */
-export async function webProxyFor(host: string): Promise<string | null> {
+export async function webProxyFor(host: string, port = 443): Promise<string | null> {
+  skippedScript = false;
   const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY } = process.env;
   const isAmong = (exceptions: readonly string[]) => exceptions.some((exception) => matches(host, exception.toLowerCase()));
   if (isAmong(['localhost', '127.0.0.0/8', '::1', ...listOf(no_proxy || NO_PROXY)])) return null;
   const named = https_proxy || HTTPS_PROXY;
-  const { address, exceptions } = named ? { ...none, address: named } : await systemSettings();
+  const { address, exceptions, hasScript } = named ? { ...none, address: named } : await systemSettings();
+  if (hasScript && !isThisMachine(host)) {
+    if (runScript !== undefined) return firstProxy(await runScript(`https://${isIPv6(host) ? `[${host}]` : host}:${port}/`));
+    skippedScript = address === '';
+  }
   if (address === '' || isAmong(exceptions) || isThisMachine(host)) return null;
   return address.includes('://') ? address : `http://${address}`;
+}
+
+function firstProxy(scriptResult: string): string | null {
+  const [, kind, address] = /^(\w+) ([^\s;]+)/.exec(scriptResult) ?? [];
+  return kind === undefined ? null : `${kind === 'PROXY' ? 'http' : kind.toLowerCase()}://${address}`;
 }
 
 function isThisMachine(host: string): boolean {

@@ -1,0 +1,42 @@
+/** Tests a system whose proxy is chosen by a script (PAC). No test opens a connection. */
+import { expect, test, vi } from 'vitest';
+import { connectionFault } from '../../../../../core/adapters/http/connection-reason.ts';
+import { runProxyScriptsWith, systems, webProxyFor } from '../../../../../core/adapters/http/web-proxy-settings.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+
+const printed = [
+  ['win32', '  AutoConfigURL    REG_SZ    http://gate/a.pac\r\n', '  AutoConfigURL    REG_SZ    \r\n  ProxyEnable'],
+  ['darwin', '  ProxyAutoConfigEnable : 1\n', '  ProxyAutoConfigEnable : 0\n'],
+  ['linux', "proxy mode 'auto'\n", "proxy mode 'none'\n"],
+] as const;
+
+systems[process.platform]!.command.splice(0, Infinity, process.execPath, '-p', JSON.stringify(printed.map(([, on]) => on).join('')));
+for (const name of ['https_proxy', 'HTTPS_PROXY', 'no_proxy', 'NO_PROXY']) vi.stubEnv(name, '');
+
+test.each(printed)('detects a proxy script on %s', (platform, on, off) => {
+  expect([on, off].map((text) => systems[platform]?.script.test(text))).toEqual([true, false]);
+});
+
+test('names the script in the error if the process cannot run it', async () => {
+  const timeout = Object.assign(new Error('timeout'), { code: 'ETIMEDOUT' });
+  expect(await webProxyFor('service.test')).toBeNull();
+  expect(english(connectionFault(timeout)!.reason)).toContain('cannot run the proxy script');
+  await webProxyFor('localhost');
+  expect(connectionFault(timeout)).toBeNull();
+});
+
+test.each([
+  ['PROXY gate:3128;DIRECT', 'http://gate:3128'],
+  ['HTTPS gate:443', 'https://gate:443'],
+  ['DIRECT;PROXY gate:3128', null],
+])('follows the result %s', async (result, expected) => {
+  const script = vi.fn(async () => result);
+  runProxyScriptsWith(script);
+  expect(await webProxyFor('service.test', 17600)).toBe(expected);
+  expect(script).toHaveBeenCalledWith('https://service.test:17600/');
+});
+
+test('prefers HTTPS_PROXY to the script', async () => {
+  vi.stubEnv('HTTPS_PROXY', 'named:8080');
+  expect(await webProxyFor('service.test')).toBe('http://named:8080');
+});
