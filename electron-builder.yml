@@ -1,5 +1,4 @@
-# How the app is packaged (docs/packaging.md). scripts/package/package-app.mjs runs electron-builder with this, adds what
-# depends on who publishes (address of the updates, homepage, maintainer), and reads back what came out.
+# Package settings (docs/packaging.md). scripts/package/package-app.mjs adds the publisher's update URL, homepage and maintainer.
 appId: org.vouchsafe.app
 productName: Vouchsafe
 copyright: Copyright © The Vouchsafe authors. GPL-3.0-or-later
@@ -8,11 +7,11 @@ directories:
   output: build/package
   buildResources: resources/icons
 
-# The runtime that the set-up has put in place and checked, no second download.
+# Reuses the runtime that the set-up downloaded and verified.
 electronDist: node_modules/electron/dist
 electronLanguages: [en-US, de]
 
-# Code as it is in the sources: Electron's Node runs TypeScript. What a window waits for was built before (electron/build.ts).
+# Electron's Node runs the TypeScript sources directly. Main, pages and preload scripts are bundled (electron/build.ts).
 files:
   - package.json
   - LICENSE
@@ -30,8 +29,7 @@ files:
   - resources/sample/**
   # Bundled into the pages by Vite.
   - "!**/node_modules/{react,react-dom,scheduler}/**"
-  # Of a package only what runs: no sources (Node runs no TypeScript below node_modules), no second and third form of the same
-  # code, no maps, nothing for a browser.
+  # Leaves out the unused files of npm packages: sources, duplicate module formats, source maps and browser builds.
   - "!**/node_modules/**/*.{map,ts,mts,cts,tsx,tsbuildinfo,flow,md,markdown,html,png,tgz}"
   - "!**/node_modules/**/*.{c,cc,cpp,h,hpp,gyp,gypi,m4,java,sage,py,sh,wat}"
   - "!**/node_modules/**/{eslint.config.js,karma.conf.js,test.js,.github,.vscode}"
@@ -52,11 +50,11 @@ files:
   - "!**/node_modules/tus-js-client/lib.*/browser/**"
   - "!**/node_modules/secp256k1/src/**"
   - "!**/node_modules/classic-level/deps/**"
-  # What only the command line of snarkjs and the making of ejs use, and what only the runtime Bare does.
+  # Used only by the snarkjs command line, the build of ejs and the Bare runtime.
   - "!**/node_modules/{bfj,bluebird,jsonpath,underscore,static-eval,escodegen,esprima,jake,async}/**"
   - "!**/node_modules/{bare-buffer,bare-events,bare-fs,bare-os,bare-path,bare-stream,bare-url}/**"
 
-# Circuits, keys and contracts: outside the archive, since they are large and proxies hand them out as files. The archive has their hashes.
+# Circuits, keys and contracts stay outside the archive: they are large, and proxies serve them as files. The archive has their hashes.
 extraResources:
   - from: build/artifacts
     to: artifacts
@@ -87,12 +85,12 @@ protocols:
   - name: Vouchsafe
     schemes: [vouchsafe]
 
-# Whoever publishes gives the address of the updates (VOUCHSAFE_UPDATE_URL); an app without one has no updates.
+# The publisher sets VOUCHSAFE_UPDATE_URL. Without it the app never updates.
 publish: null
 
 artifactName: vouchsafe-${version}-${os}-${arch}.${ext}
 
-# By this name desktops know that a window is this app's.
+# Desktops use this name to match a window to the app.
 extraMetadata:
   desktopName: vouchsafe.desktop
 
@@ -147,7 +145,7 @@ win:
 nsis:
   oneClick: false
   perMachine: false
-  # Networks and identities stay when the program goes.
+  # Uninstalling keeps networks and identities.
   deleteAppDataOnUninstall: false
 
 mac:
@@ -158,5 +156,5 @@ mac:
   gatekeeperAssess: false
   entitlements: scripts/package/entitlements.mac.plist
   entitlementsInherit: scripts/package/entitlements.mac.plist
-  # By APPLE_API_KEY, APPLE_API_KEY_ID and APPLE_API_ISSUER of the environment; without them it is not notarized.
+  # Notarization is skipped unless APPLE_API_KEY, APPLE_API_KEY_ID and APPLE_API_ISSUER are set.
   notarize: true

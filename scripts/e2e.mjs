@@ -1,7 +1,6 @@
 /**
- * `npm run e2e`: drives the real app in a real window, under a virtual display with a real keyring. Chromium's sandbox
- * refuses to work for root, so as root everything runs as a throwaway user, who sees the project read-only and owns
- * nothing but a temporary folder.
+ * `npm run e2e` drives the app in a real window, on a virtual display with a real keyring. Chromium's sandbox does not work for root,
+ * so root runs the tests as a test user. That user can write only to a temporary folder.
  */
 import { cpSync, existsSync, linkSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -12,7 +11,7 @@ import { electronNodeEnvironment, run } from './setup/processes.mjs';
 import { installDebianPackages } from './setup/system-libraries.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
 
-/** Who runs the app where root may not. */
+/** The user that runs the app in place of root. */
 export const testUser = 'vouchsafe-e2e';
 /** Commands that the session needs, with the Debian package of each. */
 const sessionCommands = {
@@ -22,10 +21,10 @@ const sessionCommands = {
   'fc-match': ['fontconfig', 'fonts-dejavu-core'],
 };
 
-/** Room for what Chromium keeps and for a network with its keys, and little more. */
+/** Just enough for Chromium's files and one network with its keys. */
 const smallDiskMegabytes = 400;
 
-/** Runs the end-to-end tests that the arguments of vitest choose, or all. Resolves to the exit code. */
+/** Runs the end-to-end tests, passing `words` to vitest. Resolves to the exit code. */
 export async function runEndToEnd(words) {
   return printVerdict([await countEndToEnd(words)]);
 }
@@ -35,7 +34,7 @@ export async function countEndToEnd(words) {
   mkdirSync(buildFolder, { recursive: true });
   return inSession(async (place, runNode) => {
     const report = path.join(place, 'report.json');
-    // Root's cache cannot be written by the throwaway user.
+    // The test user cannot write to root's cache.
     const vitest = [
       'node_modules/vitest/vitest.mjs',
       'run',
@@ -51,8 +50,8 @@ export async function countEndToEnd(words) {
 }
 
 /**
- * Prepares for the app to be driven, and does `work`: with a folder that is removed after it, and with a function that runs
- * a program on Electron's Node where windows can be opened, and resolves to its exit code.
+ * Calls `work` with a temporary folder and a runner. The runner starts a program on Electron's Node in a desktop session and resolves
+ * to its exit code.
  */
 export async function inSession(work) {
   const place = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-e2e-'));
@@ -89,7 +88,7 @@ export async function inSession(work) {
   }
 }
 
-/** Installs what a virtual desktop needs, or stops with the command to give. Only Linux has one. */
+/** Installs the packages for a virtual desktop on Linux. Without root, it throws an error that names the install command. */
 export async function ensureSession() {
   if (process.platform !== 'linux') return;
   const missing = Object.entries(sessionCommands)
@@ -99,8 +98,8 @@ export async function ensureSession() {
 }
 
 /**
- * A file system that is soon full. Only root can make one; whoever is not names a folder on one of about this size in
- * VOUCHSAFE_E2E_SMALL_DISK, without which the test of a full disk fails and says so.
+ * Mounts a small file system for the full-disk test, which needs root. Other users must set VOUCHSAFE_E2E_SMALL_DISK to a file system
+ * of about this size.
  */
 async function mountSmallDisk(place) {
   const folder = path.join(place, 'small-disk');
@@ -110,8 +109,8 @@ async function mountSmallDisk(place) {
 }
 
 /**
- * Runs a command on a virtual desktop: a display, a message bus and an unlocked keyring. As root it runs as the throwaway
- * user, who gets the folders `owned`, of which `place` is home. Resolves to the exit code. Linux only.
+ * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code. Root first gives
+ * the folders in `owned` to the test user, and runs the command as that user.
  */
 export async function runOnDesktop(words, { place, environment, owned }) {
   await ensureSession();
@@ -122,7 +121,7 @@ export async function runOnDesktop(words, { place, environment, owned }) {
   if (process.getuid() !== 0) return (await run(command[0], command.slice(1), { env: environment })).code;
   await ensureTestUser();
   await run('chown', [testUser, ...owned]);
-  // Where root's desktop keeps things, if it says so, this user may not write.
+  // The test user cannot write to root's XDG folders.
   const { code } = await run('runuser', ['-u', testUser, '--preserve-environment', '--', ...command], {
     env: {
       ...environment,
@@ -142,20 +141,20 @@ async function ensureTestUser() {
   const added = await run('useradd', ['--system', '--no-create-home', '--shell', '/usr/sbin/nologin', testUser]);
   if (added.code !== 0)
     throw new SetUpError(
-      'The throwaway user for the end-to-end tests cannot be made.',
+      'The user for the end-to-end tests cannot be created.',
       'No test was run.',
       'Run the command as an ordinary user.',
     );
 }
 
-/** Another user cannot look into root's cache: the runtime is copied to where he can. */
+/** Copies Electron, because the test user cannot read root's cache. */
 async function readableElectron(place) {
   const target = path.join(place, 'electron');
   await run('cp', ['-rL', realpathSync(electronFolder()), target]);
   return target;
 }
 
-/** The development keys, under a second name where the user can read them. */
+/** Links the development keys into a cache that the test user can read. */
 function sharedCache(place) {
   const from = path.join(cacheFolder(), 'keys');
   const to = path.join(place, 'cache', 'vouchsafe', 'keys');

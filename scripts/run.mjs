@@ -1,11 +1,8 @@
 #!/usr/bin/env node
 /**
- * The one entry behind every npm command: makes what is missing on this machine, then runs the
- * command on Electron's Node, the runtime that ships. It is plain Node without packages, because
- * it runs before there are any.
- *
- * Invariant: a command starts only when everything it needs is complete; an interrupted set-up is
- * resumed by running any command again.
+ * The entry point of every npm command. It installs and builds the missing parts, then runs the command on Electron's Node. It imports
+ * no packages, because it runs before they are installed.
+ * A command starts only after its set-up is complete. Any command resumes an interrupted set-up.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +20,7 @@ import { checkTypes, runLongTests, runTests } from './test.mjs';
 const nodeVersionMin = [20, 19];
 
 /**
- * A program of the project. Every command has packages and Electron; `steps` are the build steps that it needs besides.
+ * A command that runs a project file. `steps` are the build steps that it needs.
  * @param {readonly import('./setup/build-steps.mjs').BuildStep[]} steps
  * @param {string} file relative to the project
  */
@@ -41,7 +38,7 @@ const program = (steps, file, ...fixed) => ({
   },
 });
 
-/** A program whose paths mean what they mean to the shell in which the command was typed: npm changes to the project's folder. */
+/** A command that runs in the user's working folder, so relative paths work. npm itself changes to the project's folder. */
 const userProgram = (...words) => {
   const { steps, run } = program(...words);
   return { steps, ownsOutput: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
@@ -51,7 +48,7 @@ const commands = {
   // The app opens before the circuits are made (start.mjs).
   start: { steps: ['contracts', 'windows'], run: openApp },
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
-  // Whoever makes a network also makes the circuits that are missing.
+  // Creating a network builds any missing circuits.
   demo: userProgram(['contracts'], 'core/cli/main.ts', 'demo'),
   vouchsafe: userProgram(['contracts'], 'core/cli/main.ts'),
   crash: program(['contracts', 'circuits'], 'test/crash/main.ts'),
@@ -61,11 +58,11 @@ const commands = {
   bench: program(allSteps, 'test/bench/main.ts'),
   lint: program([], 'node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'),
   typecheck: { steps: [], run: checkTypes },
-  // A test makes the circuits that it needs; before all tests they are made once.
+  // A single test builds the circuits that it needs. A full run builds them all first.
   test: { steps: (filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), run: runTests },
   'test:long': { steps: ['contracts', 'circuits'], run: runLongTests },
   e2e: { steps: allSteps, run: runEndToEnd },
-  // Whether a package can be made is known before anything is built.
+  // It checks Electron's version first, and then runs its build steps itself.
   package: { steps: [], run: packageApp },
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };

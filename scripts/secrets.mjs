@@ -1,7 +1,6 @@
 /**
- * `npm run check:secrets`: looks for planted secrets wherever a process writes, sends or keeps them; first in the story that
- * is told without a window, then in the app, which runs on a virtual desktop as an ordinary user. `headless` or `app` in
- * front of the options runs one of the two.
+ * `npm run check:secrets` searches files, traffic and memory for planted secrets. It checks the command line first, then the app on a
+ * virtual desktop. A first argument of `headless` or `app` selects one part.
  */
 import { inSession } from './e2e.mjs';
 import { runElectronNode } from './setup/processes.mjs';

@@ -1,7 +1,6 @@
 /**
- * `npm start`: opens the app from the sources. Circuits and proving keys, which only the making of a network needs, are made
- * while it runs. This process owns that work and ends it with the app; the next start goes on with it. A network that is
- * made meanwhile waits for it (circuits/prepared-keys.ts).
+ * `npm start` opens the app from source, and builds circuits and proving keys in the background. The build stops with the app and
+ * resumes at the next start. Only the creation of a network waits for it (circuits/prepared-keys.ts).
  */
 import os from 'node:os';
 import { build, isBuilt } from './setup/build-steps.mjs';
@@ -10,15 +9,15 @@ import { SetUpError } from './setup/failure.mjs';
 import { electronExecutable, electronFolder, projectRoot } from './setup/places.mjs';
 import { electronNodeEnvironment, run } from './setup/processes.mjs';
 
-/** Opens the app with further words of the command line, and with words for Electron itself. Resolves to its exit code. */
+/** Opens the app with `args`, and passes `electronWords` to Electron itself. Resolves to the exit code. */
 export async function openApp(args, { electronWords = [], ...options } = {}) {
   if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) {
     throw new SetUpError(
       'There is no display to open a window on: neither DISPLAY nor WAYLAND_DISPLAY is set.',
       'Everything is ready, but the app was not started.',
-      'Run it in a desktop session, or on a virtual display, where Chromium reports that it finds no message bus and goes on without:\n' +
+      'Run it in a desktop session or on a virtual display. There you can ignore warnings about the message bus:\n' +
         '  apt-get install -y xvfb xauth && xvfb-run -a npm start\n' +
-        'The same story without any window: npm run demo',
+        'For a demo without a window: npm run demo',
     );
   }
   reportPinnedCopy();
@@ -39,7 +38,7 @@ export async function openApp(args, { electronWords = [], ...options } = {}) {
   return code;
 }
 
-/** Makes them at a lower priority than the app. Returns how to end that. */
+/** Builds the circuits at a lower priority than the app. Returns a function that stops the build. */
 function makeCircuits() {
   let maker;
   const onStart = (processId) => {
@@ -47,10 +46,10 @@ function makeCircuits() {
     os.setPriority(processId, os.constants.priority.PRIORITY_BELOW_NORMAL);
   };
   const isWindows = process.platform === 'win32';
-  // Detached, it leads a group of processes, which end together.
+  // A detached child leads a process group, so one signal stops the whole build.
   build('circuits', { onStart, detached: !isWindows })
     .catch((error) => {
-      if (maker !== undefined) console.error(`\n${error.message}\nThe app goes on. Making a network in it tries this again.`);
+      if (maker !== undefined) console.error(`\n${error.message}\nThe app keeps running. It retries this build when you create a network.`);
     })
     .finally(() => {
       maker = undefined;

@@ -1,11 +1,11 @@
-/** What a run of vitest came to, and the last line of every command that tests: `N passed, N failed`. */
+/** Counts vitest's results and prints the last line of every test command: `N passed, N failed`. */
 import { existsSync, readFileSync } from 'node:fs';
 
 /** @typedef {{passed: number, failed: number}} Counts */
 
 /**
- * Counts the tests of vitest's JSON report. A skipped test counts as failed, and so does a file that broke before its
- * tests, a run without any test, and a run that ended badly without a failed test. So no run is green by doing less.
+ * Counts the tests of vitest's JSON report. These also count as failures: a skipped test, a file that fails to load,
+ * an empty run, and a non-zero exit code without a failed test.
  * @param {number} code the exit code of vitest
  * @param {string} file the report
  * @param {readonly string[]} words the user's arguments of vitest; tests that they leave out by name or line are not counted

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs tests on Node for Windows under Wine. What passes here may still fail on Windows. Arguments go to vitest.
+# Runs tests on Node for Windows under Wine. Tests that pass here may still fail on Windows. Arguments go to vitest.
 #   apt-get install --no-install-recommends wine wine64 xvfb xauth gcc-mingw-w64-x86-64-win32
 #   WINDOWS_NODE=/path/to/node.exe scripts/test-under-wine.sh [FILE ...]
 # node.exe (22.19 or newer) comes from nodejs.org, or: micromamba create --platform win-64 -p DIR -c conda-forge nodejs
@@ -21,7 +21,7 @@ BOOLEAN WINAPI SystemFunction036(PVOID, ULONG);
 __declspec(dllexport) BOOL WINAPI ProcessPrng(BYTE *bytes, SIZE_T count) { return SystemFunction036(bytes, count); }
 C
 fi
-# It lacks TCP keep-alive, too.
+# Wine 8 also lacks TCP keep-alive.
 echo "require('node:net').Socket.prototype.setKeepAlive = function () { return this; };" >"$work/keep-alive.cjs"
 
 # Any command builds the contracts.
@@ -37,7 +37,7 @@ fi
 [ $# -gt 0 ] || set -- test/unit/core test/unit/electron test/vectors
 # The package `electron` would download its program, which these tests do not run.
 export ELECTRON_OVERRIDE_DIST_PATH=unused
-# Node for Windows cannot write to a pipe of Linux.
+# Node for Windows cannot write to a Linux pipe.
 : >"$work/output"
 NODE_OPTIONS="--no-warnings --require \"Z:$work/keep-alive.cjs\"" wine "$node_exe" node_modules/vitest/vitest.mjs run --project light "$@" \
   >>"$work/output" 2>&1 </dev/null &

@@ -1,5 +1,5 @@
-# A release: a tag vX.Y.Z is tested, packaged and signed on all three systems, and published with checksums and the metadata
-# by which installed apps find it. Secrets come from the environment "release" alone; without them nothing is published.
+# Tests, packages and signs a tag vX.Y.Z, then publishes it with checksums and update metadata.
+# All secrets come from the environment "release". Without them nothing is published.
 name: release
 
 on:
@@ -18,9 +18,9 @@ jobs:
         with:
           node-version-file: .nvmrc
           package-manager-cache: false
-      - name: The tag names the version of the program
+      - name: Check that the tag matches the version
         run: test "v$(node -p "require('./package.json').version")" = "$GITHUB_REF_NAME"
-      - name: What the window's test needs of a desktop
+      - name: Install a virtual desktop
         run: |
           sudo apt-get update
           sudo apt-get install -y xvfb xauth dbus dbus-x11 gnome-keyring fontconfig fonts-dejavu-core
@@ -54,7 +54,7 @@ jobs:
         with:
           node-version-file: .nvmrc
           package-manager-cache: false
-      - name: What rpm packages are built with
+      - name: Install the rpm tools
         if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install --yes rpm
       - name: Packages, contracts, circuits and keys
@@ -116,7 +116,7 @@ jobs:
         with:
           path: release
           merge-multiple: true
-      - name: Checksums, signed for whoever checks them by hand
+      - name: Sign the checksums
         working-directory: release
         env:
           GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
@@ -126,7 +126,7 @@ jobs:
           printf '%s' "$GPG_KEY" | gpg --batch --import
           gpg --batch --armor --detach-sign SHA256SUMS
           rm -rf ~/.gnupg
-      - name: Everything at once, so that no app finds half a release
+      - name: Upload as a draft, then publish all files at once
         env:
           GH_TOKEN: ${{ github.token }}
         run: |

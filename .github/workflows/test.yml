@@ -1,4 +1,4 @@
-# Every change: the fast tests on all three systems. They need no window; a release runs all of `npm test`.
+# Runs the fast tests on all three systems. They need no window; a release runs all of `npm test`.
 name: test
 
 on:
@@ -32,7 +32,7 @@ jobs:
         with:
           node-version-file: .nvmrc
           cache: npm
-      - name: What Electron needs of Linux
+      - name: Install Electron's system libraries
         if: runner.os == 'Linux'
         run: |
           sudo apt-get update

@@ -1,12 +1,12 @@
 /**
- * What `npm run dev` adds to the app, from outside of it: Electron loads this file first because its command line says `--require`. Only an
- * Electron that is told which app to run knows that word. A package is none, and has no file of this folder.
+ * The part of `npm run dev` that runs inside the app. Electron loads it through `--require`. A packaged app ignores that switch and
+ * does not contain this file.
  */
 import inspector from 'node:inspector';
 import path from 'node:path';
 import { app, BrowserWindow, utilityProcess } from 'electron';
 
-/** Where a debugger finds the first service of each kind; further ones say in their log where. Main has 9229. */
+/** The debugger port of the first service of each kind. Further services log their ports. Main uses 9229. */
 const debuggerPorts = { vault: 9230, data: 9231, prover: 9232, operator: 9233, pkg: 9234, proxy: 9235, validator: 9236 };
 
 if (inspector.url() !== undefined) {

@@ -1,9 +1,7 @@
 /**
- * `npm run dev`: the app from the sources, which follows every edit. Pages are built anew and loaded again, a service that uses the changed
- * file starts again alone, and the app starts again when main has changed. What it keeps is in build/dev-profile, away from your own homes.
- *
- * There is no server and no second security policy: the app shows built pages over app://, as it does for users. What it is told from here,
- * it hears through in-app.mjs. With `--inspect` debuggers can be attached (.vscode/launch.json).
+ * `npm run dev` runs the app from source, with its data in build/dev-profile. After an edit it reloads the pages, restarts the affected
+ * services, or restarts the app. It sends these orders to in-app.mjs.
+ * There is no development server: pages load over app:// under the same security policy as in a release.
  */
 import { readdirSync, watch } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +14,7 @@ import { whileAlone } from '../setup/set-up-lock.mjs';
 import { openApp } from '../start.mjs';
 import { packagesOnce } from './packages-once.mjs';
 
-/** Editors write a file in several steps, and some commands many files. */
+/** Debounces changes, because editors save a file in several steps. */
 const quietMs = 30;
 const sources = ['core', 'electron', 'renderer'];
 
@@ -25,15 +23,15 @@ const ownWords = words.filter((word) => !word.startsWith('--inspect'));
 const electronWords = [
   '--require',
   fileURLToPath(new URL('in-app.mjs', import.meta.url)),
-  // Whoever reaches this port can run code as you: no other machine may.
+  // Loopback only: a client of this port can run any code.
   ...(ownWords.length < words.length ? ['--inspect=127.0.0.1:9229'] : []),
   `--user-data-dir=${path.join(buildFolder, 'dev-profile')}`,
 ];
 
 const packages = packagesOnce();
-/** Files that have changed since the last build that went well. */
+/** Files changed since the last successful build. */
 const changed = new Set();
-/** Of what main and the pages are made. */
+/** The source files of main and of the pages. */
 const parts = { main: new Set(), pages: new Set() };
 let app;
 let startsAgain = false;
@@ -48,7 +46,7 @@ try {
       clearTimeout(timer);
       timer = setTimeout(() => (building = building.then(follow)), quietMs);
     });
-  // The first build tells what belongs to which part, and warms up the builders while the app starts.
+  // The first build fills `parts` and warms up the bundlers while the app starts.
   building = buildParts({ main: true, pages: true }).catch(report);
   do {
     startsAgain = false;
@@ -65,7 +63,7 @@ try {
 }
 process.exit();
 
-/** Builds what the changed files are part of, and has the app use it. */
+/** Rebuilds the changed parts and notifies the app. */
 async function follow() {
   const files = [...changed];
   const begun = performance.now();
@@ -85,7 +83,7 @@ async function follow() {
   console.log(`dev: ${files.join(', ')} changed: ${what} (${Math.round(performance.now() - begun)} ms)`);
 }
 
-/** Other commands of this checkout build the same folders: one at a time, and they look anew at what was built here. */
+/** Takes the set-up lock, because other commands write to the same folders. Their next run rebuilds the windows. */
 function buildParts({ main, pages }) {
   return whileAlone(async () => {
     forgetBuild('windows');
@@ -101,7 +99,7 @@ function inProject(files) {
   return new Set(files.map((file) => path.relative(projectRoot, file)));
 }
 
-/** The services, by the names of their programs, that load one of the files. */
+/** Returns the names of the services that load any of the files. */
 function servicesWith(files) {
   const imports = new Map();
   const loads = (file, seen) => {
@@ -117,5 +115,5 @@ function servicesWith(files) {
 }
 
 function report(error) {
-  console.error(`dev: ${error.message}\ndev: the app goes on as it was`);
+  console.error(`dev: ${error.message}\ndev: the app keeps running with the previous build`);
 }

@@ -1,7 +1,4 @@
-/**
- * A plugin for Vite: what the pages use of packages is bundled once, into files that our own code imports. In every build anew it would take
- * two thirds of the time.
- */
+/** A Vite plugin that bundles the pages' npm packages once, into separate files. This saves two thirds of the time of each rebuild. */
 import { linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { rolldown } from 'rolldown';
@@ -9,7 +6,6 @@ import { buildFolder, projectRoot } from '../setup/places.mjs';
 
 const folder = path.join(buildFolder, 'dev-packages');
 
-/** The plugin; it keeps what it has bundled for the next build. */
 export function packagesOnce() {
   /** Names that are imported, by package. */
   const used = new Map();
@@ -34,7 +30,7 @@ export function packagesOnce() {
   };
 }
 
-/** What built code imports from a file: `import one, { two as t } from './file.js'`. */
+/** Returns the names that `code` imports from `file`, as in `import one, { two as t } from './file.js'`. */
 function importedNames(code, file) {
   return code.flatMap((text) =>
     [...text.matchAll(/\bimport\s*([\w$\s,{}]+?)\s*from\s*["'](.+?)["']/g)]

@@ -1,6 +1,6 @@
 /**
- * Collects what the set-up has built and a package carries: contracts, the circuits with their
- * DEVELOPMENT keys, and a manifest with the SHA-256 of every file, which goes into the archive of code.
+ * Collects the contracts, circuits and DEVELOPMENT keys for a package. Also writes the manifest with their SHA-256 hashes, which goes
+ * into app.asar.
  */
 
 import { createHash } from 'node:crypto';
@@ -18,7 +18,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = path.join(root, 'build', packagedFolderName);
 const files: Record<string, { sha256: string; bytes: number }> = {};
 
-/** Puts a file into the folder under its name, as a second name of the same file where that can be. */
+/** Links or copies a file into the folder, and adds it to the manifest. */
 async function collect(source: string, name: string): Promise<void> {
   const target = path.join(folder, name);
   mkdirSync(path.dirname(target), { recursive: true });
@@ -43,7 +43,7 @@ for (const circuit of defaultCircuits) {
   await collect(path.join(circuitFolder(circuit), 'circuit.wasm'), names.witnessCalculator);
   await collect(provingKeyPath, names.provingKey);
   if (files[names.provingKey]?.sha256 !== `0x${sha256}`)
-    throw new Error(`the proving key of ${circuit} in the cache is not the one that was made: remove ${provingKeyPath} and its record`);
+    throw new Error(`the cached proving key of ${circuit} has the wrong hash: remove ${provingKeyPath} and its record`);
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
 }

@@ -1,14 +1,11 @@
 #!/usr/bin/env node
-/**
- * Builds a .deb with Debian's own tools, for electron-builder, which would download fpm for it: takes the options that
- * electron-builder gives to fpm (CUSTOM_FPM_PATH names this file) and lets dpkg-deb do the work.
- */
+/** Builds a .deb with dpkg-deb, so electron-builder need not download fpm. CUSTOM_FPM_PATH names this file, which accepts fpm's options. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
-/** Options of fpm with a value; the others stand alone. */
+/** The fpm options that take a value. */
 const valued = new Set([
   ...['-s', '-t', '-d', '--deb-recommends', '--architecture', '--after-install', '--after-remove', '--description', '--version'],
   ...['--package', '--name', '--maintainer', '--vendor', '--url', '--category', '--deb-priority', '--license', '--iteration'],
@@ -33,7 +30,7 @@ function readWords(words) {
   return { options, files };
 }
 
-/** A description as control files want it: the first line, then indented ones, an empty one as a dot. */
+/** Formats a description for a control file. Lines after the first are indented, and an empty line becomes a dot. */
 function controlDescription(text) {
   const [synopsis, ...rest] = text.split('\n').map((line) => line.trim());
   return [synopsis, ...rest.map((line) => ` ${line || '.'}`)].join('\n');
@@ -82,10 +79,10 @@ function build({ options, files }) {
       copyFileSync(source, path.join(folder, script));
       chmodSync(path.join(folder, script), 0o755);
     }
-    // Folders of the person who packages may be closed to others.
+    // The builder's umask may have made the files unreadable for other users.
     execFileSync('chmod', ['-R', 'u+rwX,go+rX,go-w', root]);
     const output = one('--package');
-    // Proving keys, the largest part, do not get smaller: better compression would only take minutes longer.
+    // Proving keys are the largest part and do not compress. A higher level would only take longer.
     execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z1', '--build', root, output], { stdio: 'inherit' });
     if (statSync(output).size === 0) throw new Error(`${output} is empty`);
   } finally {

@@ -1,7 +1,6 @@
 /**
- * Draws the app's icons from resources/icons/vouchsafe.svg, after the drawing was changed: PNG in the sizes of Linux
- * desktops, one .ico for Windows and one .icns for macOS. Run with Electron itself, which draws as browsers do, on a display:
- * `node_modules/electron/dist/electron scripts/package/draw-icons.ts`.
+ * Renders resources/icons/vouchsafe.svg as PNG files for Linux, an .ico for Windows and an .icns for macOS.
+ * Run it on a display after changing the SVG: `node_modules/electron/dist/electron scripts/package/draw-icons.ts`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +15,7 @@ const appleTypes = { icp4: 16, icp5: 32, icp6: 64, ic07: 128, ic08: 256, ic09: 5
 
 const drawing = readFileSync(path.join(folder, 'vouchsafe.svg'), 'utf8');
 
-/** The drawing at `size` pixels a side, as PNG with a transparent ground. */
+/** Renders a square PNG with a transparent background. */
 async function draw(size: number): Promise<Buffer> {
   const window = new BrowserWindow({
     width: size,
@@ -57,7 +56,7 @@ function icoOf(images: ReadonlyMap<number, Buffer>): Buffer {
   return Buffer.concat([header, ...images.values()]);
 }
 
-/** An .icns file: PNG files, each behind its type and length. */
+/** An .icns file: PNG files, each preceded by its type and length. */
 function icnsOf(images: ReadonlyMap<string, Buffer>): Buffer {
   const labelled = (type: string, content: Buffer): Buffer => {
     const label = Buffer.alloc(8);

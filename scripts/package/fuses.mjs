@@ -1,7 +1,7 @@
-/** Reads the fuses of a packaged app back, and says which are not as electron-builder.yml wants them. */
+/** Reads the fuses of a packaged app and compares them with the required states. */
 import { FuseState, FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 
-/** What every release must have. */
+/** Must match electron-builder.yml. */
 const wanted = {
   RunAsNode: false,
   EnableCookieEncryption: true,

@@ -1,6 +1,6 @@
 /**
- * Tries the Debian package as a user gets it: installs it, opens its window as an ordinary user with Chromium's sandbox on,
- * makes a network in it, tells the whole story without a display, and takes it off again. Needs root, to install.
+ * Tests the Debian package: installs it, creates a network in its window, runs the demo and the services, and removes it. Installing
+ * needs root. The window runs as an ordinary user with Chromium's sandbox on.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -11,17 +11,16 @@ import { projectRoot } from '../setup/places.mjs';
 import { run } from '../setup/processes.mjs';
 import { step } from '../setup/progress.mjs';
 
-/** Where the package puts the command. */
 const installedCommand = '/usr/bin/vouchsafe';
 
-/** Installs the package that lies in `folder`, tries it and removes it. Throws what did not work. */
+/** Installs, tests and removes the package in `folder`. Throws at the first failure. */
 export async function checkInstalledApp(folder) {
   const file = readdirSync(folder).find((name) => name.endsWith('.deb'));
   if (process.platform !== 'linux' || process.getuid() !== 0 || file === undefined)
     throw new SetUpError(
-      'The installed app can be tried by root on Debian only, where the Debian package was built.',
+      'Testing the installed app needs root on Debian, and a built Debian package.',
       'The packages are built; none was installed.',
-      'Run the command in a container or virtual machine that is there to be thrown away.',
+      'Run the command in a disposable container or virtual machine.',
     );
   const place = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-installed-'));
   try {
@@ -38,17 +37,17 @@ export async function checkInstalledApp(folder) {
       '--headless',
       '--version',
     ]);
-    await onServer(place, 'telling the whole story without a display', [installedCommand, 'demo', '--rows', '600']);
+    await onServer(place, 'running the demo without a display', [installedCommand, 'demo', '--rows', '600']);
     await onServer(place, 'starting the commands of the systemd units', [
       process.execPath,
       path.join(projectRoot, 'scripts', 'package', 'try-services.mjs'),
     ]);
   } finally {
     await run('apt-get', ['purge', '--yes', 'vouchsafe'], { stdio: 'ignore' });
-    // Processes of the app may be ending still.
+    // The app's processes may still be exiting.
     rmSync(place, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
   }
-  console.log('the installed package works: window, sandbox, network, services, and the story without a display');
+  console.log('the installed package works: window, sandbox, network, services and demo');
 }
 
 /** Runs a program as an ordinary user with an empty home and no display. */
@@ -85,7 +84,7 @@ async function must(text, command, words) {
 function failed(what) {
   return new SetUpError(
     `${what[0].toUpperCase()}${what.slice(1)}.`,
-    'The package is built, but it does not do what it must.',
-    'Its messages are above. Mend the cause, then package again.',
+    'The package is built, but it failed its test.',
+    'Fix the cause shown above, then package again.',
   );
 }

@@ -1,8 +1,6 @@
 /**
- * `npm run package`: the app as it is installed. Collects what was built, lets electron-builder lay it out, sets the fuses
- * and reads them back, looks into the archive, and says what came out with sizes and SHA-256. `--check` installs the Debian
- * package and tries it (installed-app.mjs). `--targets A,B` names other targets of electron-builder, as the release does.
- * Where no release can be made (release-runtime.mjs), only `--check` packages, and the version of its package says `trial`.
+ * `npm run package` runs electron-builder, verifies the fuses and the archive, and prints sizes and hashes (docs/packaging.md). If this
+ * Electron is not allowed in a release, only `--check` builds a package, and its version ends in `-trial`.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -19,7 +17,7 @@ import { makeLinuxFiles } from './linux-files.mjs';
 import { whyNoRelease } from './release-runtime.mjs';
 
 const outputFolder = path.join(buildFolder, 'package');
-/** Endings of what a user downloads, and of the metadata by which the app finds updates. */
+/** File extensions of the downloads and of the update metadata. */
 const published = /\.(?:AppImage|deb|rpm|exe|dmg|zip|tar\.gz|blockmap|yml)$/;
 
 /** Targets that need nothing from the network. */
@@ -30,7 +28,7 @@ export async function packageApp(words) {
   const asked = words.includes('--targets') ? words[words.indexOf('--targets') + 1]?.split(',') : undefined;
   const targets = asked ?? localTargets[process.platform] ?? ['dir'];
   const { VOUCHSAFE_UPDATE_URL: updates } = process.env;
-  if (updates && !updates.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL is not an address of https');
+  if (updates && !updates.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL must start with https://');
   // GitHub may be reachable by now.
   if (!check && installedVersion() !== namedVersion()) await whileAlone(installElectron);
   const today = new Date().toISOString().slice(0, 10);
@@ -50,7 +48,7 @@ export async function packageApp(words) {
     return code;
   });
   const unpacked = readdirSync(outputFolder).find((name) => name.endsWith('-unpacked') || name.startsWith('mac'));
-  if (unpacked === undefined) throw failed('electron-builder laid out no app');
+  if (unpacked === undefined) throw failed('electron-builder produced no unpacked app');
   const app = packagedApp(path.join(outputFolder, unpacked));
   await requireFuses(app.executable);
   await requireArchive(app);
@@ -70,7 +68,7 @@ export async function packageApp(words) {
     });
   }
   await printTable();
-  if (objection !== undefined) console.log(`\nTRIAL: give this package to nobody. ${objection}`);
+  if (objection !== undefined) console.log(`\nTRIAL: do not distribute this package. ${objection}`);
   if (check) {
     const { checkInstalledApp } = await import('./installed-app.mjs');
     await checkInstalledApp(outputFolder);
@@ -94,7 +92,7 @@ function builderWords(targets, version) {
   ];
 }
 
-/** The settings with which Azure signs for Windows, since a certificate's key cannot be exported. None if the environment names none. */
+/** Returns the arguments for signing through Azure, if the environment configures it. Windows signing keys cannot be exported as files. */
 export function cloudSigningWords(environment) {
   const settings = Object.entries({
     endpoint: 'AZURE_SIGNING_ENDPOINT',
@@ -108,7 +106,7 @@ export function cloudSigningWords(environment) {
   return settings.map(([name, variable]) => `-c.win.azureSignOptions.${name}=${environment[variable]}`);
 }
 
-/** A release is packed as small as it goes; here what counts is that it is soon done, and that nothing is downloaded. */
+/** A release uses full compression. A local build favours speed and downloads nothing. */
 function builderEnvironment(isRelease) {
   if (isRelease) return process.env;
   return {
@@ -118,7 +116,7 @@ function builderEnvironment(isRelease) {
   };
 }
 
-/** Where things are in a laid-out app. */
+/** Returns the paths inside an unpacked app. */
 function packagedApp(folder) {
   if (process.platform === 'darwin') {
     const bundle = path.join(folder, 'Vouchsafe.app');
@@ -134,10 +132,10 @@ async function requireFuses(executable) {
   console.log('\nfuses, read back:');
   for (const { name, state } of fuses) console.log(`  ${name.padEnd(40)} ${state}`);
   const wrong = fuses.filter(({ right }) => !right);
-  if (wrong.length > 0) throw failed(`these fuses are not as they must be: ${wrong.map(({ name }) => name).join(', ')}`);
+  if (wrong.length > 0) throw failed(`these fuses have the wrong state: ${wrong.map(({ name }) => name).join(', ')}`);
 }
 
-/** The archive holds the program and nothing of its making; the artifacts beside it are those of its manifest. */
+/** Checks that the archive holds the program but no development files, and that the artifacts match the manifest. */
 async function requireArchive({ resources }) {
   if (existsSync(path.join(resources, 'default_app.asar'))) throw failed('default_app.asar is still beside the app');
   const { extractFile, listPackage } = await import('@electron/asar');
@@ -146,13 +144,13 @@ async function requireArchive({ resources }) {
   const foreign = names.filter((name) =>
     /^(?:test|scripts|renderer|contracts|docs|\.)|^node_modules\/(?:circom2|vite|vitest|typescript)\//.test(name),
   );
-  if (foreign.length > 0) throw failed(`the archive holds what does not belong to the program, such as ${foreign[0]}`);
+  if (foreign.length > 0) throw failed(`the archive holds development files, such as ${foreign[0]}`);
   for (const needed of ['build/main/main.js', 'core/cli/main.ts', 'build/app/renderer/index.html', 'build/app/preload/main.cjs'])
     if (!names.includes(needed)) throw failed(`the archive has no ${needed}`);
   const manifest = JSON.parse(extractFile(archive, path.join('build', 'artifacts.json')).toString('utf8'));
   for (const [name, { sha256 }] of Object.entries(manifest.files)) {
     const found = await sha256Of(path.join(resources, 'artifacts', name));
-    if (`0x${found}` !== sha256) throw failed(`the artifact ${name} is not that of the manifest`);
+    if (`0x${found}` !== sha256) throw failed(`the artifact ${name} does not match the manifest`);
   }
   console.log(`archive: ${names.length} files; ${Object.keys(manifest.files).length} artifacts beside it, as its manifest says`);
 }
@@ -199,7 +197,7 @@ function noRelease(objection) {
 function failed(what) {
   return new SetUpError(
     `${what[0].toUpperCase()}${what.slice(1)}.`,
-    'There is no package to be given to anybody.',
-    'Mend the cause, then run the same command again.',
+    'No usable package was built.',
+    'Fix the cause, then run the same command again.',
   );
 }

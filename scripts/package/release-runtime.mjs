@@ -1,16 +1,16 @@
-/** Which Electron a release may be packaged with (docs/packaging.md). */
+/** Decides whether the installed Electron may be used for a release (docs/packaging.md). */
 
-/** The line that package.json names, and the day of its first release: `npm view electron time`. */
+/** The major version in package.json and its release date, from `npm view electron time`. */
 export const electronLine = { major: 45, since: '2026-10-20' };
 
-/** Electron's makers support their newest three lines, and begin one every eight weeks or later. */
+/** Electron supports its latest three major versions, which appear at least eight weeks apart. */
 const supportedWeeks = 3 * 8;
 
 /** The first day on which the line may be out of support. */
 const endOfSupport = new Date(Date.parse(electronLine.since) + supportedWeeks * 7 * 86_400_000).toISOString().slice(0, 10);
 
 /**
- * Why no release can be packaged now; undefined if one can.
+ * Returns the reason that prevents a release, or undefined if there is none.
  * @param {{named: string, installed: string | undefined, today: string}} found versions of Electron, in package.json and in
  *   node_modules, and the date as YYYY-MM-DD
  */

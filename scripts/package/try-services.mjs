@@ -1,6 +1,6 @@
 /**
- * Starts what the installed systemd units start, on a network that the installed command makes. A container has no running systemd, so
- * this runs each unit's own command line with a credential, no display and a bare environment. The confinement is not applied.
+ * Runs the command of each installed systemd unit on a new network. A container has no running systemd, so this script supplies the
+ * credential itself. It does not apply the units' confinement.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * Opens the installed app as its user, from outside: over the debugging port that Chromium offers, since a package takes no
- * words for Node. Looks at the window, at the sandbox of its page, and has a network made by the services in the archive.
+ * Tests the installed app: its window, its sandbox and the creation of a network. It connects through Chromium's debugging port,
+ * because a packaged app ignores Node's inspector options.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
@@ -13,13 +13,12 @@ const [command] = process.argv.slice(2);
 const startSecondsMax = 60;
 const endSecondsMax = 30;
 
-/** What must hold; the first that does not ends the program. */
 function check(text, holds) {
-  if (!holds) throw new Error(`not so: ${text}`);
+  if (!holds) throw new Error(`check failed: ${text}`);
   console.log(`  checked: ${text}`);
 }
 
-/** The port that Chromium chose; it writes it into the folder of the user's data. */
+/** Reads the debugging port, which Chromium writes to the user data folder. */
 async function portOf(userData) {
   const file = path.join(userData, 'DevToolsActivePort');
   for (let tries = 0; tries < startSecondsMax * 10; tries++) {
@@ -32,7 +31,7 @@ async function portOf(userData) {
   throw new Error(`the app has not opened within ${startSecondsMax} s`);
 }
 
-/** Processes whose words name the folder of the user's data, by /proc. */
+/** Lists the processes whose arguments contain the user data folder. */
 function processesOf(userData) {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && name !== String(process.pid))
@@ -41,12 +40,12 @@ function processesOf(userData) {
         const text = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
         return text.includes(userData) ? [{ pid, text, status: readFileSync(`/proc/${pid}/status`, 'utf8') }] : [];
       } catch {
-        return []; // the process has ended meanwhile, or is another user's
+        return []; // the process has exited, or belongs to another user
       }
     });
 }
 
-/** Waits until the window has its page: a connection that is made earlier may never hear of it. */
+/** Waits until the window has loaded its page. An earlier connection may miss the page. */
 async function pageIsThere(port) {
   for (let tries = 0; tries < startSecondsMax * 10; tries++) {
     const targets = await (await fetch(`http://127.0.0.1:${port}/json/list`)).json();
@@ -102,14 +101,14 @@ try {
   const [main] = processes.filter(({ pid }) => pid === String(app.pid));
   check('it was started with its sandbox', main !== undefined && !main.text.includes('--no-sandbox'));
   const renderers = processes.filter(({ text }) => text.includes('--type=renderer'));
-  // Renderers are filtered by seccomp in a process tree that can gain no rights.
+  // A sandboxed renderer has a seccomp filter and cannot gain privileges.
   const isConfined = ({ status }) => /^Seccomp:\s+2$/m.test(status) && /^NoNewPrivs:\s+1$/m.test(status);
   check(`its ${renderers.length} page processes are confined by the kernel`, renderers.length > 0 && renderers.every(isConfined));
   await browser.close();
   app.removeAllListeners('exit');
   const gone = new Promise((resolve) => app.once('exit', resolve));
   app.kill('SIGTERM');
-  check('it ends when it is told to', (await Promise.race([gone, delay(endSecondsMax * 1000, 'late')])) !== 'late');
+  check('it exits on SIGTERM', (await Promise.race([gone, delay(endSecondsMax * 1000, 'late')])) !== 'late');
 } finally {
   app.kill('SIGKILL');
 }

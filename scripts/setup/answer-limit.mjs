@@ -1,7 +1,4 @@
-/**
- * Loaded into Electron's installer: a server that does not answer within some seconds counts as out of reach. What
- * follows its answer, the download itself, may take as long as it needs.
- */
+/** Preloaded into Electron's installer to limit the wait for a server's response. The download itself has no time limit. */
 const answerMsMax = 10_000;
 
 const { fetch } = globalThis;

@@ -1,10 +1,7 @@
 /**
- * What is generated from the sources before something runs: contracts, circuits with their development
- * proving keys, windows. Each step is a program of its own area. A record of its inputs and outputs
- * saves starting it when nothing has changed.
- *
- * Invariant: the inputs of a step are all files that its program reads or imports, directly or through
- * others, and the lock file for the packages. So nothing stale is used, and no other edit runs it.
+ * Builds the contracts, the circuits with their development keys, and the windows. A step is skipped if its inputs and outputs are
+ * unchanged.
+ * Invariant: a step's inputs are the lock file and every file that its program reads or imports, also indirectly.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -16,7 +13,7 @@ import { step } from './progress.mjs';
 
 /** @typedef {'contracts' | 'circuits' | 'windows'} BuildStep */
 
-/** `reads` are files and folders that the program reads without importing them; `writes` are the files and folders that it makes. */
+/** `reads` lists the paths that the program reads without importing them. `writes` lists its outputs. */
 const buildSteps = {
   contracts: {
     text: 'compiling the contracts',
@@ -40,19 +37,19 @@ const buildSteps = {
   },
 };
 
-/** All steps. None needs another. */
+/** The steps are independent of each other. */
 export const allSteps = /** @type {BuildStep[]} */ (Object.keys(buildSteps));
 
 const recordOf = (name) => path.join(setUpFolder, `${name}.json`);
 
-/** Whether the outputs of a step's very inputs are all there. */
+/** Whether the step's inputs are unchanged and its outputs are complete. */
 export function isBuilt(name) {
   if (!existsSync(recordOf(name))) return false;
   const { inputs, outputs } = JSON.parse(readFileSync(recordOf(name), 'utf8'));
   return inputs === hashInputs(name) && Object.entries(outputs).every(([file, bytes]) => sizeOf(file) === bytes);
 }
 
-/** Runs a step's program, which redoes only what is out of date. `options` are those of `run` in processes.mjs. */
+/** Runs a step's program, which rebuilds only outdated files. Passes `options` to `run` in processes.mjs. */
 export async function build(name, options) {
   const { text, program, writes } = buildSteps[name];
   const inputs = hashInputs(name);
@@ -62,8 +59,8 @@ export async function build(name, options) {
     if (code === 0) return;
     throw new SetUpError(
       `${program} ended with code ${code}.`,
-      'What it builds is incomplete; nothing was run with it.',
-      'Its message is above. Mend the cause, then run the same command again.',
+      'The build is incomplete and was not used.',
+      'Fix the cause shown above, then run the same command again.',
     );
   };
   await step(text, runProgram, { silent: false });
@@ -75,7 +72,7 @@ export async function build(name, options) {
   renameSync(partial, recordOf(name));
 }
 
-/** Has the next command that needs the step run its program. */
+/** Marks the step as outdated. */
 export function forgetBuild(name) {
   rmSync(recordOf(name), { force: true });
 }
@@ -84,12 +81,12 @@ export function forgetBuild(name) {
 export function inputsOf(name) {
   const { program, reads, leavesOut = [] } = buildSteps[name];
   const inputs = new Set(['package-lock.json', program, ...reads].flatMap(filesUnder));
-  // The loop also visits what it adds.
+  // The loop also visits the entries that it adds.
   for (const file of inputs) for (const imported of importsOf(file)) if (!leavesOut.includes(path.basename(imported))) inputs.add(imported);
   return [...inputs].sort();
 }
 
-/** The files of the project that a file names in its import statements and calls. */
+/** Returns the project files that `file` imports, statically or dynamically. */
 export function importsOf(file) {
   if (!/\.tsx?$/.test(file)) return [];
   return [...readFileSync(inProject(file), 'utf8').matchAll(/(?:from|import)[\s(]*'(\.[^']+)'/g)]
@@ -106,7 +103,7 @@ function hashInputs(name) {
   return hash.digest('hex');
 }
 
-/** A file itself, or all files below a folder, links followed; none if it does not exist. Paths are relative to the project. */
+/** Lists the files at or below `place`, following links. Paths are relative to the project. A missing path gives an empty list. */
 export function filesUnder(place) {
   const status = statSync(inProject(place), { throwIfNoEntry: false });
   if (status === undefined) return [];

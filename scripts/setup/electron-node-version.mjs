@@ -1,9 +1,9 @@
 /**
- * Loaded into npm while it installs: npm leaves out optional packages (the native half of a tool) that
- * do not suit the Node it runs on, but ours run on Electron's Node. So npm is shown that version.
+ * Preloaded into npm to report the version of Electron's Node, on which our packages run. Otherwise npm skips optional native packages
+ * that do not support the system's Node.
  */
 
-/** The oldest Node that runs them: the one inside the pinned copy of Electron. A test compares the two. */
+/** The Node version of the pinned Electron copy, which is the oldest in use. A test checks this value. */
 const electronNodeVersion = 'v24.15.0';
 
 Object.defineProperty(process, 'version', { value: electronNodeVersion, enumerable: true });

@@ -1,4 +1,4 @@
-/** A set-up step that cannot go on: what happened, what it means, what to do. Printed without a stack. */
+/** A failed set-up step. It is printed without a stack trace. */
 export class SetUpError extends Error {
   /**
    * @param {string} what what happened

@@ -1,7 +1,7 @@
 /**
- * A package that npm installed runs from a copy in the user's cache, which sets itself up as a checkout does. Node runs no TypeScript
- * below node_modules, and npm's folder may be read-only (docs/decisions/npm-package-runs-from-a-copy.md).
- * A copy is named by its content, and gets that name when it is complete.
+ * Copies a globally installed package to the user's cache, where it sets itself up like a checkout (docs/installing.md). Node runs no
+ * TypeScript below node_modules, and npm's folder may be read-only.
+ * The copy is named by the hash of its content, and gets that name only when it is complete.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,12 +10,12 @@ import { filesUnder } from './build-steps.mjs';
 import { SetUpError } from './failure.mjs';
 import { cacheFolder, projectRoot } from './places.mjs';
 
-/** The development packages that the command line needs: its runtime, and what makes contracts and circuits. */
+/** The development packages that the command line needs to run and to build contracts and circuits. */
 const tools = ['electron', 'solc', '@openzeppelin/contracts', 'circom2', 'circomlib'];
 
 const read = (file) => readFileSync(path.join(projectRoot, file));
 
-/** The folder from which this program can run. A checkout, also after `npm link`, runs where it is. */
+/** Returns the folder to run from. A checkout runs in place, also after `npm link`. */
 export function runnableFolder() {
   if (!projectRoot.split(path.sep).includes('node_modules')) return projectRoot;
   const manifest = JSON.parse(read('package.json'));
@@ -54,7 +54,7 @@ function makeCopy(folder, files, manifest) {
   }
 }
 
-/** The entries of a lock file that its project needs, directly or through others. */
+/** Returns the lock file entries that the root package needs, directly or indirectly. */
 function neededPackages(locked) {
   const find = (from, name) => {
     const place = path.posix.join(from, 'node_modules', name);
@@ -62,7 +62,7 @@ function neededPackages(locked) {
     return from === '.' ? [] : find(path.posix.dirname(from), name);
   };
   const needed = new Set(['']);
-  // The loop also visits what it adds.
+  // The loop also visits the entries that it adds.
   for (const from of needed) {
     const { dependencies, devDependencies, optionalDependencies, peerDependencies = {}, peerDependenciesMeta } = locked[from];
     const peers = Object.keys(peerDependencies).filter((name) => !peerDependenciesMeta?.[name]?.optional);

@@ -1,15 +1,8 @@
 /**
- * The packages of the lock file, every one and in exactly that version.
- *
- * npm's result is compared with the lock file here, instead of using `npm ci`, for two reasons. A
- * registry mirror may lack packages for other platforms: then no lock file is ever complete in the eyes
- * of `npm ci`. And npm skips, without an error, an optional package that fails to download, although the
- * native code of a tool may be in it.
- *
- * The stamp is written last: a folder node_modules proves nothing, because an interrupted install
- * leaves one behind. With the stamp of another lock file npm changes what differs; without one it
- * starts with an empty folder. Install scripts of packages are not run: the native packages ship their
- * binaries, and code of strangers has no business at install time.
+ * Installs exactly the packages of the lock file. Install scripts never run, since native packages ship their binaries.
+ * It compares the result with the lock file itself. `npm ci` fails if a mirror lacks packages for other platforms, and silently skips
+ * optional packages that fail to download.
+ * The stamp is written last. Without a stamp, the next install starts from an empty folder.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,12 +18,12 @@ const stampFile = path.join(packagesFolder, '.vouchsafe-packages');
 /** npm's own record of what it installed. */
 const recordFile = path.join(packagesFolder, '.package-lock.json');
 
-/** Whether the last install of exactly this lock file, on this platform, ended well. */
+/** Whether this lock file was installed successfully on this platform. */
 export function arePackagesReady() {
   return existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp();
 }
 
-/** Installs what the lock file says, development packages included whatever NODE_ENV says. */
+/** Includes development packages, regardless of NODE_ENV. */
 export async function installPackages(lend) {
   const expected = stamp();
   await step('installing the packages of the lock file', async () => {
@@ -63,7 +56,7 @@ export function runNpm(args, options) {
   return run(windows ? 'npm.cmd' : 'npm', args, { ...options, shell: windows });
 }
 
-/** What differs between the lock file and npm's record of what it installed, a line each. */
+/** Returns one line for each difference between the lock file and the installed packages. */
 function compareWithLock() {
   const installed = JSON.parse(readFileSync(recordFile, 'utf8')).packages;
   const { '': _project, ...locked } = JSON.parse(readFileSync(lockFile, 'utf8')).packages;
@@ -74,10 +67,7 @@ function compareWithLock() {
   return [...missing.map(([place]) => `missing: ${place}`), ...changed.map(([place]) => `not in the lock file like this: ${place}`)];
 }
 
-/**
- * Whether this platform needs the package. An optional one that names no platform is needed only by
- * one that does, or by nobody.
- */
+/** Whether this platform requires the package. An optional package is required only if it names this platform. */
 function isForHere({ optional, os, cpu, libc }) {
   if (!optional) return true;
   const glibc = process.platform === 'linux' && process.report.getReport().header.glibcVersionRuntime !== undefined;

@@ -1,4 +1,4 @@
-/** Where the set-up keeps things: inside the project, and in the user's cache folder. */
+/** The paths that the set-up uses, in the project and in the user's cache. */
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';

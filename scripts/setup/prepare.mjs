@@ -1,7 +1,6 @@
 /**
- * Makes what is missing, in the order in which things need each other: packages, Electron, system
- * libraries, and last the build steps that a command needs, side by side. When nothing is missing it
- * only looks, without a lock and without starting anything but the loader's own check.
+ * Installs missing packages, Electron and system libraries, in that order. Then runs a command's build steps in parallel. It takes no
+ * lock if nothing is missing.
  */
 import { build, isBuilt } from './build-steps.mjs';
 import { installElectron, isElectronReady } from './electron-runtime.mjs';
@@ -11,7 +10,7 @@ import { whileAlone } from './set-up-lock.mjs';
 import { installLibraries, missingLibraries } from './system-libraries.mjs';
 
 /**
- * Prepares for a command, or for a part of one: a command may call it again with further steps.
+ * Runs the set-up for a command, which may call this again with further steps.
  * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
  */
 export async function prepare({ steps }) {
@@ -25,7 +24,10 @@ export async function prepare({ steps }) {
   });
 }
 
-/** Prepares in a process that prints to standard error and reads nothing: input and output are the command's. Resolves to its exit code. */
+/**
+ * Prepares in a child process that prints only to standard error, leaving standard input and output to the command. Resolves to its
+ * exit code.
+ */
 export async function prepareAside({ steps }) {
   if (await isPrepared(steps)) return 0;
   return (await run(process.execPath, ['scripts/run.mjs', 'setup', ...steps], { stdio: ['ignore', 2, 2] })).code;

@@ -1,7 +1,4 @@
-/**
- * Child processes of the set-up and of the commands. A signal to this process reaches the child,
- * and the child's end is this process' end: nobody is left running behind a stopped command.
- */
+/** Runs child processes for the set-up and the commands. Signals are forwarded, so a stopped command leaves no child running. */
 import { spawn } from 'node:child_process';
 import { fstatSync } from 'node:fs';
 import path from 'node:path';
@@ -9,14 +6,14 @@ import { buildFolder, electronExecutable, projectRoot } from './places.mjs';
 
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** Under npm the parent is a shell, which ends at npm's signal and does not pass it on: its end counts as the signal. */
+/** Under npm the parent is a shell, which exits on a signal without forwarding it. So its exit counts as SIGTERM. */
 const parent = process.ppid;
 const parentCheckMs = 300;
 
 /**
- * Runs a program to its end, with this process' terminal unless `stdio` says otherwise.
+ * Runs a program until it exits. It inherits the terminal unless `stdio` says otherwise.
  * @returns {Promise<{code: number, output: string}>} exit code (128 + n after a
- *   signal n, 127 if the program could not be started) and what was piped from stdout and stderr.
+ *   signal n, 127 if the program could not be started) and the piped stdout and stderr.
  */
 export function run(
   program,
@@ -27,7 +24,7 @@ export function run(
     const child = spawn(program, args, { cwd, env, stdio, shell, detached });
     let output = '';
     const forward = (signal) => child.kill(signal);
-    // Whoever detaches a child ends it.
+    // The caller must stop a detached child.
     if (!detached) for (const signal of forwarded) process.on(signal, forward);
     const isUnderNpm = process.env.npm_lifecycle_event !== undefined;
     const parentCheck = setInterval(() => {
@@ -56,15 +53,15 @@ export async function runElectronNode(args, options = {}) {
   return code;
 }
 
-/**
- * The environment in which the Electron executable behaves as Node, and its children do too. They keep the code that they compile: a process of
- * ours starts in half the time then.
- */
+/** Returns the environment in which Electron and its children behave as Node. The compile cache halves their start time. */
 export function electronNodeEnvironment(env = process.env) {
   return { NODE_COMPILE_CACHE: path.join(buildFolder, 'compiled'), ...env, ELECTRON_RUN_AS_NODE: '1' };
 }
 
-/** The `stdio` that also passes on the descriptors that these words name, as `--passphrase-fd 3` and `/dev/fd/11` do. Node would close them. */
+/**
+ * Returns a `stdio` that passes on the descriptors named in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`. Node closes them
+ * by default.
+ */
 export function descriptorsFor(words) {
   const named = [...words.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));
   const passed = [0, 1, 2, ...named.filter(isOpen)];
@@ -76,7 +73,7 @@ function isOpen(descriptor) {
     fstatSync(descriptor);
     return true;
   } catch {
-    return false; // the command says that it cannot read it
+    return false; // the command itself reports the closed descriptor
   }
 }
 

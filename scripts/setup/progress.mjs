@@ -1,8 +1,8 @@
-/** What a person sees while the set-up works: one line when a step begins, one when it is done, signs of life between. */
+/** Prints the progress of the set-up. */
 
 const heartbeatMs = 15_000;
 
-/** Announces `text`, runs `work`, and says how long it took; a result of false means that it did not work. `silent` work gets signs of life. */
+/** Prints `text`, runs `work` and prints the duration. A result of false means failure. For `silent` work it also prints a heartbeat. */
 export async function step(text, work, { silent = true } = {}) {
   const started = performance.now();
   const seconds = () => `${((performance.now() - started) / 1000).toFixed(1)} s`;

@@ -1,11 +1,7 @@
 /**
- * One set-up at a time in a checkout, surviving kill -9 without a stale lock.
- *
- * Each process that wants to work puts a file named after itself (process id and start time) into
- * one folder, then looks for others. Two cannot both go on, because each put its file there before
- * it looked. A file whose process is gone is removed by whoever sees it: names are never reused, so
- * nobody can remove a live owner's file. The owner adds a file for a child that changes the
- * checkout, so that a child left behind by a killed owner still holds the lock.
+ * Allows one set-up at a time in a checkout. A killed process leaves no stale lock.
+ * Each process first creates a file named after its id and start time, then looks for other files. So two processes never both proceed.
+ * Names are never reused, so any process may remove the file of a dead one.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +11,7 @@ import { setUpFolder } from './places.mjs';
 const ownersFolder = path.join(setUpFolder, 'owners');
 const retryMs = 150;
 
-/** Runs `work` while no other set-up of this checkout runs. `work` gets a function that lends the lock to a child. */
+/** Runs `work` under the lock. `work` gets a function that shares the lock with a child, which keeps it even if this process is killed. */
 export async function whileAlone(work) {
   const own = processName(process.pid);
   const lent = [];
@@ -49,7 +45,7 @@ function liveOwners() {
   });
 }
 
-/** A name that no other process ever has on this machine: process id and, where known, start time. */
+/** Returns a unique name for a process: its id and, where known, its start time. */
 export function processName(id) {
   return `${id}-${startTime(id)}`;
 }
@@ -71,8 +67,8 @@ function processId(name) {
 }
 
 /**
- * Clock ticks since boot at which the process started; empty where the system does not say, and for a
- * process that has ended but that nobody has waited for (a container's first process may never do so).
+ * Returns a process's start time in clock ticks since boot. It is empty outside Linux and for dead processes. That includes zombies,
+ * which a container may never reap.
  */
 function startTime(id) {
   if (process.platform !== 'linux') return '';

@@ -1,7 +1,4 @@
-/**
- * The shared libraries that the Electron executable links to, on Linux. As root on a Debian system
- * they are installed; anybody else is told the exact command.
- */
+/** Checks the shared libraries that Electron needs on Linux. For root on Debian it installs them. Other users get the install command. */
 import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -14,7 +11,7 @@ import { step } from './progress.mjs';
 const lockRetryMs = 2000;
 const lockTries = 450;
 
-/** What a bare Debian 12 lacks. Newer releases renamed some to NAMEt64. */
+/** The packages that a minimal Debian 12 lacks. Newer releases call some of them NAMEt64. */
 const debianPackages = [
   'libgtk-3-0',
   'libnss3',
@@ -30,10 +27,10 @@ const debianPackages = [
 
 /** The loader's list of the libraries of this system: installing or removing one rewrites it. */
 const loaderCache = '/etc/ld.so.cache';
-/** For which runtime, and with which list, nothing was missing. */
+/** Records the runtime and the loader cache of the last successful check. */
 const completeFile = path.join(setUpFolder, 'libraries');
 
-/** Names of the shared libraries that the loader does not find; none on other systems than Linux. */
+/** Returns the shared libraries that the loader cannot find. Always empty outside Linux. */
 export async function missingLibraries() {
   if (process.platform !== 'linux') return [];
   const known = statSync(loaderCache, { throwIfNoEntry: false });
@@ -48,7 +45,6 @@ export async function missingLibraries() {
   return missing;
 }
 
-/** Installs the libraries as root on Debian; otherwise stops with the command to give. */
 export async function installLibraries(missing) {
   const what = `Electron needs system libraries that are not installed: ${missing.join(', ')}.`;
   await installDebianPackages(debianPackages, what);
@@ -56,16 +52,16 @@ export async function installLibraries(missing) {
   if (still.length === 0) return;
   throw new SetUpError(
     `Electron still lacks system libraries: ${still.join(', ')}.`,
-    'The packages are in place, but nothing can run before the libraries are.',
-    "Install what contains them with your system's package manager, then run the same command again.",
+    'The npm packages are installed, but nothing can run without these libraries.',
+    "Install them with your system's package manager, then run the same command again.",
   );
 }
 
-/** Installs Debian packages as root; anybody else is told the exact command. `what` says why they are needed. */
+/** Installs Debian packages. Without root, it throws an error that names the command. `what` says why they are needed. */
 export async function installDebianPackages(packages, what) {
-  const consequence = 'Nothing was run: what needs them would only fail.';
+  const consequence = 'Nothing was run.';
   if (!isDebian())
-    throw new SetUpError(what, consequence, `Install with your system's package manager what Debian calls: ${packages.join(' ')}`);
+    throw new SetUpError(what, consequence, `Install your system's equivalents of these Debian packages: ${packages.join(' ')}`);
   if (process.getuid() !== 0) {
     const names = await availableNames(packages);
     throw new SetUpError(
@@ -83,7 +79,7 @@ export async function installDebianPackages(packages, what) {
       throw new SetUpError(
         `apt-get ${command.join(' ')} ended with code ${code}.`,
         consequence,
-        'Mend what apt-get reports above, then run the same command again.',
+        'Fix the error that apt-get reports above, then run the same command again.',
       );
   });
 }
@@ -114,7 +110,7 @@ function isDebian() {
   );
 }
 
-/** The names under which this release has the packages. */
+/** Returns the packages' names in this Debian release. */
 async function availableNames(packages) {
   const { output } = await run('apt-cache', ['pkgnames'], { stdio: ['ignore', 'pipe', 'ignore'] });
   const known = new Set(output.split('\n'));

@@ -1,4 +1,4 @@
-/** `npm install --global` of a packed file and of the last commit, each for a user with an empty home. It needs the npm registry. */
+/** Tests `npm install --global` from a packed file and from the last commit, each with an empty home. Needs the npm registry. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { projectRoot } from '../tidy/project.ts';
 
-/** A shell in an empty folder. Of this machine it knows the programs and how npm reaches its registry. */
+/** Returns a shell in an empty folder. It inherits only PATH and the settings for reaching the registry. */
 function newUser() {
   const folder = mkdtempSync(join(tmpdir(), 'global install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
@@ -33,10 +33,10 @@ function newUser() {
 test.each([
   ['a packed file', '(cd "$1" && npm pack --silent --pack-destination "$HOME/..") && npm install --global ../vouchsafe-*.tgz', projectRoot],
   ['git', 'npm install --global "$1"', `git+${pathToFileURL(projectRoot).href}`],
-])('the command from %s tells the whole story in an empty folder', async (_, install, source) => {
+])('the command installed from %s runs the demo in an empty folder', async (_, install, source) => {
   const { cwd, shell } = newUser();
   await shell(install, source);
-  // The first command sets everything up, and still has standard input and output for itself.
+  // The first command runs the set-up, which must not use standard input or output.
   expect(JSON.parse(await shell('printf "level\\n1\\n2\\n" | vouchsafe dataset inspect - --json'))).toMatchObject({ rows: 2 });
   const { holds, kept } = JSON.parse(await shell('vouchsafe demo --rows 100 --keep story --json'));
   expect(holds).toBe(true);

@@ -1,7 +1,7 @@
 /**
- * Makes a network's own certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256).
- *
- * The certificates do not expire. They last as long as the other keys in the network file, so a restored service needs nobody to renew one.
+ * Creates a network's certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256).
+ * The certificates never expire, like the other keys in the network file. So a restored service needs no renewal.
+ * Their form is fixed, so no X.509 library is needed. Only the runtime parses and verifies them.
  */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';

@@ -1,7 +1,4 @@
-/**
- * The build steps of the set-up: each runs when one of its own inputs has changed, and at no other time. A real step runs in
- * a small project with a copy of scripts/.
- */
+/** Tests that a build step runs only when its own inputs change. A real step runs in a small project with a copy of scripts/. */
 import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -27,7 +24,7 @@ describe('the inputs of a step', () => {
     ['contracts', ['contracts/']],
     ['circuits', ['circuits/', 'core/base/']],
     ['windows', ['renderer/', 'core/base/']],
-  ])('%s: only the areas that it is built from', async (name, expected) => {
+  ])('%s depends only on its own source folders', async (name, expected) => {
     const inputs = (await stepsOf(project)).inputsOf(name);
     expect(inputs).toContain('package-lock.json');
     expect(areas.filter((area) => inputs.some((file) => file.startsWith(area))).sort()).toEqual(expected.sort());
@@ -72,7 +69,7 @@ writeFileSync('build/contracts/Market.json', content);
     rmSync(folder, { recursive: true });
   });
 
-  test('is done until an input changes, however far away it is imported', () => {
+  test('is up to date until a direct or indirect input changes', () => {
     expect(steps.isBuilt('contracts')).toBe(true);
     appendFileSync(at('renderer/page.ts'), '// an edit elsewhere\n');
     expect(steps.isBuilt('contracts')).toBe(true);
@@ -80,7 +77,7 @@ writeFileSync('build/contracts/Market.json', content);
     expect(steps.isBuilt('contracts')).toBe(false);
   });
 
-  test('is not done when its output is missing or was cut short', async () => {
+  test('is outdated if its output is missing or truncated', async () => {
     writeFileSync(at('build/contracts/Market.json'), 'comp');
     expect(steps.isBuilt('contracts')).toBe(false);
     await steps.build('contracts');
@@ -89,7 +86,7 @@ writeFileSync('build/contracts/Market.json', content);
     expect(steps.isBuilt('contracts')).toBe(false);
   });
 
-  test('that fails is not done', async () => {
+  test('stays outdated after a failure', async () => {
     writeFileSync(at('core/words.ts'), 'throw new Error("no disk");\n');
     await expect(steps.build('contracts')).rejects.toThrow('contracts/build.ts ended with code 1.');
     expect(steps.isBuilt('contracts')).toBe(false);

@@ -1,7 +1,4 @@
-/**
- * Which Electron the set-up puts in place: the one that package.json names, from its makers, or the pinned copy. The real
- * installer of the package runs against a server of the test, in a folder with a copy of the set-up's scripts.
- */
+/** Tests the choice between the official Electron build and the pinned copy. Electron's real installer runs against a local server. */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -27,7 +24,7 @@ function zipOf(files: Record<string, string>): Buffer {
   const index: Buffer[] = [];
   let offset = 0;
   for (const [name, content] of Object.entries(files)) {
-    // From the version needed to the length of the extra field, which local and central headers share.
+    // The fields that local and central headers share: from "version needed" to "extra field length".
     const common = Buffer.alloc(26);
     common.writeUInt16LE(20);
     common.writeUInt32LE(crc32(content), 10);
@@ -71,7 +68,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Installs Electron from a server that answers like this. Resolves to what was printed, and to the runtime's version. */
+/** Installs Electron from a local server with the given handler. Resolves to the output and the runtime's version. */
 async function install(answer: RequestListener) {
   const server = createServer(answer).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -97,7 +94,7 @@ async function install(answer: RequestListener) {
   return { printed, installed };
 }
 
-test('takes the named version from its makers', async () => {
+test('installs the official build of the named version', async () => {
   const asked: string[] = [];
   const { printed, installed } = await install(({ url }, response) => {
     asked.push(url!);

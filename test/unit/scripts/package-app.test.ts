@@ -1,4 +1,4 @@
-/** The settings of packages that cannot be built on every machine, as electron-builder reads them. */
+/** Tests the electron-builder settings of packages that not every machine can build. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getConfig, validateConfiguration } from 'app-builder-lib/out/util/config/config.js';

@@ -1,4 +1,4 @@
-/** A release is packaged only with the named Electron, from its makers, while its line gets security fixes. */
+/** A release needs the official build of the Electron in package.json, and that version must still get security fixes. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
@@ -16,21 +16,21 @@ const { devDependencies } = JSON.parse(readProjectFile('package.json')) as { dev
 const named = devDependencies.electron;
 const dayAfter = (days: number) => new Date(Date.parse(electronLine.since) + days * 86_400_000).toISOString().slice(0, 10);
 
-test('the line of the named Electron is known', () => {
+test('knows the release date of the Electron in package.json', () => {
   expect(Number.parseInt(named, 10)).toBe(electronLine.major);
 });
 
-test('a release can be made for 24 weeks after the first release of the line', () => {
+test('allows a release for 24 weeks after the major version appeared', () => {
   expect(whyNoRelease({ named, installed: named, today: electronLine.since })).toBeUndefined();
   expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7 - 1) })).toBeUndefined();
   expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7) })).toContain('counts as out of support');
 });
 
-test('no release is made with a line of which nobody noted its age', () => {
+test('refuses a major version without a known release date', () => {
   const next = `${electronLine.major + 1}.0.0`;
   expect(whyNoRelease({ named: next, installed: next, today: electronLine.since })).toContain(`how long Electron ${next} is supported`);
 });
 
-test('no release is made with the pinned copy', () => {
+test('refuses the pinned copy', () => {
   expect(whyNoRelease({ named, installed: '42.0.0', today: electronLine.since })).toContain('only a copy of 42.0.0');
 });

@@ -1,6 +1,6 @@
 /**
- * The set-up's lock: one owner at a time, whoever else tries and however the last one ended. The real
- * processes run in a copy of scripts/ in a folder of its own, because the lock belongs to a checkout.
+ * Tests that the set-up lock has one owner at a time, also after a kill. The processes run in a copy of scripts/, because each checkout
+ * has its own lock.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const scripts = path.resolve(import.meta.dirname, '../../../scripts');
 
-/** Notes in a journal that it is alone, stays so for a few turns of the event loop, and leaves. */
+/** Holds the lock briefly, and writes its entry and exit to a journal. */
 const visitor = `
 import { appendFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -23,7 +23,7 @@ await whileAlone(async () => {
 });
 `;
 
-/** Takes the lock, lends it to a child if told to, says so, and stays. */
+/** Takes the lock, optionally shares it with a child, reports that, and keeps running. */
 const squatter = `
 import { spawn } from 'node:child_process';
 import { whileAlone } from './scripts/setup/set-up-lock.mjs';
@@ -62,7 +62,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** The journal's pairs: every enter is followed by the leave of the same process. */
+/** In the journal, each `enter` must be followed by the `leave` of the same process. */
 function expectOneAtATime(visits: number) {
   const lines = readFileSync(path.join(folder, 'journal'), 'utf8').trim().split('\n');
   expect(lines).toHaveLength(2 * visits);
@@ -72,14 +72,14 @@ function expectOneAtATime(visits: number) {
   }
 }
 
-test('processes that start together go on one after another', async () => {
+test('processes that start together take the lock in turn', async () => {
   const codes = await Promise.all(Array.from({ length: 5 }, async () => (await once(start('visitor.mjs'), 'exit'))[0]));
   expect(codes).toEqual([0, 0, 0, 0, 0]);
   expectOneAtATime(5);
   expect(readdirSync(path.join(folder, 'build/setup/owners'))).toEqual([]);
 });
 
-test('a killed owner leaves nothing that stops the next', async () => {
+test('a killed owner does not block the next one', async () => {
   const owner = start('squatter.mjs');
   await once(owner, 'message');
   owner.kill('SIGKILL');

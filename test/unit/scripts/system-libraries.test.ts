@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 test('waits while another program installs packages, and says so once', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-apt-'));
   const program = join(folder, 'apt-get');
-  // Twice locked, then done.
+  // The first two calls find apt locked. The third succeeds.
   writeFileSync(
     program,
     `#!/bin/sh\necho x >>"${folder}/calls"\n[ $(wc -l <"${folder}/calls") -gt 2 ] && exit 0\necho "E: Could not get lock /var/lib/dpkg/lock-frontend." >&2\nexit 100\n`,
