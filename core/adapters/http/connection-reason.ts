@@ -24,5 +24,10 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
   const remedy = unknownAuthority.test(error.code)
     ? say`This computer does not trust the issuer of the certificate. If your company issued it, add its authority to the system's certificates.`
     : say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`;
-  return { reason: verbatim(error.message), remedy };
+  return { reason: runtimeReason(error), remedy };
+}
+
+/** Returns Node's message without its advice about a Node.js switch, which Vouchsafe does not accept. */
+export function runtimeReason(error: Error): Sentence {
+  return verbatim(error.message.replace(/; if the root CA .*/, ''));
 }

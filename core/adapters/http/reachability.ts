@@ -1,9 +1,11 @@
 /** Checks that a host name leads to this machine, before the name is published. */
+
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:https';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { issueCertificate, makeAuthority } from './certificate-authority.ts';
+import { runtimeReason } from './connection-reason.ts';
 import { send } from './outgoing.ts';
 import { type CertificateFiles, readCertificate } from './service-certificate.ts';
 
@@ -44,7 +46,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
   } catch (error) {
     if (error instanceof AppError) throw error;
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-    refuse(verbatim(cause instanceof Error ? cause.message : String(cause)), error);
+    refuse(cause instanceof Error ? runtimeReason(cause) : verbatim(String(cause)), error);
   } finally {
     server.closeAllConnections();
     await new Promise((resolve) => server.close(resolve));

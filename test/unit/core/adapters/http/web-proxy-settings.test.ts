@@ -10,7 +10,10 @@ const printed = [
   ['linux', "proxy mode 'auto'\n", "proxy mode 'none'\n"],
 ] as const;
 
-systems[process.platform]!.command.splice(0, Infinity, process.execPath, '-p', JSON.stringify(printed.map(([, on]) => on).join('')));
+vi.mock('node:child_process', () => ({
+  execFile: (_program: string, _args: string[], _options: object, done: (error: null, text: string) => void) =>
+    done(null, printed.map(([, on]) => on).join('')),
+}));
 for (const name of ['https_proxy', 'HTTPS_PROXY', 'no_proxy', 'NO_PROXY']) vi.stubEnv(name, '');
 
 test.each(printed)('detects a proxy script on %s', (platform, on, off) => {

@@ -48,7 +48,7 @@ async function expectOf(host: string, expected: RegExp, isTrusted = true): Promi
       (error) => (chainFailure(error) as Error).message,
     );
     expect(end).toMatch(expected);
-    expect(end).not.toContain('cret');
+    expect(end).not.toMatch(/cret|Node\.js/);
   }
   provider.destroy();
 }
