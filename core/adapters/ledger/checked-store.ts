@@ -28,11 +28,17 @@ const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({
   value: value && concatBytes(value, encodeUint32(checksumOf(key, value))),
 });
 
+const hasChecksum = (key: Uint8Array, stored: Uint8Array) =>
+  equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, stored.subarray(0, -checksumBytes))));
+
 /** Verifies the whole store, and later each value that is read. On damage it throws the error from `damaged`. */
 export async function checkedStore(plain: LedgerStore, damaged: () => Error): Promise<LedgerStore> {
   const view = checkedView(plain, damaged);
   const put = (writes: readonly StoreWrite[]) => plain.write(writes.map(withChecksum));
   const [progress] = await view.scan({ from: progressKey, to: totalKey, limit: 1 });
+  // Damage can hide the progress key. A store that already has checksums must not pass as format 1.
+  const [first] = await plain.scan({ from: firstKey, to: progressKey, limit: 1 });
+  if (progress === undefined && first !== undefined && hasChecksum(...first)) throw damaged();
   const unchecked = progress?.[1] ?? firstKey;
   const storedTotal = view.get(totalKey);
   const isUpgrade = storedTotal === undefined && !equalBytes(unchecked, progressKey);
@@ -64,9 +70,8 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error): Pr
 
 function checkedView(plain: StoreView, damaged: () => Error): StoreView {
   const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
-    const value = stored.subarray(0, -checksumBytes);
-    if (!equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, value)))) throw damaged();
-    return value;
+    if (!hasChecksum(key, stored)) throw damaged();
+    return stored.subarray(0, -checksumBytes);
   };
   return {
     get: (key) => {

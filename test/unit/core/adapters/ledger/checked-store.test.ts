@@ -74,3 +74,12 @@ test('reopens after concurrent writes, deletions and repeated keys', () =>
     expect(toHex(reopened.get(entry.key) as Uint8Array)).toBe(toHex(utf8('d')));
     await reopened.close();
   }));
+
+test('does not upgrade a store again after damage hid its progress and total', () =>
+  withFolder(async (folder) => {
+    const plain = await openLevel(folder);
+    await (await checkedStore(plain, damaged)).write([entry]);
+    await plain.write([Uint8Array.of(255), Uint8Array.of(255, 0)].map((key) => ({ key, value: null })));
+    await expect(checkedStore(plain, damaged)).rejects.toThrow('damaged');
+    await plain.close();
+  }));
