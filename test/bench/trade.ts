@@ -92,13 +92,14 @@ async function measureLargeFile(owner: Participant): Promise<void> {
   for (const id of ['self', prover]) writeFileSync(`/proc/${id}/clear_refs`, '5');
   const peaks = { program: 0, prover: 0 };
   const made = await prove(owner, datasetId, proofsMax, () => {
-    [peaks.program, peaks.prover] = [peakMegabytes('self'), peakMegabytes(prover)];
+    [peaks.program, peaks.prover] = [megabytes('self', 'VmHWM'), megabytes(prover, 'VmHWM')];
   });
   row(`  ${made.done} of ${made.total} proofs`, seconds(made.seconds));
   const projected = made.preparing + ((made.seconds - made.preparing) * made.total) / made.done;
   if (made.done < made.total) row(`  all ${made.total} proofs: a projection, not measured`, `${(projected / 60).toFixed(1)} min`);
   row('  peak memory meanwhile: the prover', `${peaks.prover} MB`);
   row('  and the program that did all of the above', `${peaks.program} MB`);
+  row('  both, with their shared program files counted once', `${peaks.program + peaks.prover - megabytes(prover, 'RssFile')} MB`);
 }
 
 async function record(owner: Participant, file: string): Promise<Hex> {
@@ -183,8 +184,10 @@ function writeLargeFile(): string {
   return file;
 }
 
-function peakMegabytes(processId: string): number {
-  return Math.round((Number(/^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${processId}/status`, 'utf8'))?.[1]) * 1024) / 1e6);
+function megabytes(processId: string, figure: 'VmHWM' | 'RssFile'): number {
+  return Math.round(
+    (Number(new RegExp(`^${figure}:\\s+(\\d+) kB$`, 'm').exec(readFileSync(`/proc/${processId}/status`, 'utf8'))?.[1]) * 1024) / 1e6,
+  );
 }
 
 async function timed<Result>(work: () => Promise<Result>): Promise<[Result, number]> {
