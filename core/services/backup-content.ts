@@ -133,9 +133,14 @@ async function copyStopped(network: string, validators: readonly string[], targe
       await ledger.close();
     }
   };
-  let highest = { validator: '', height: -1 };
+  let highest = { validator: validators[0] as string, height: -1 };
   for (const validator of validators) {
-    const head = await using(validator, (ledger) => ledger.get(headKey));
+    const head = await using(validator, (ledger) => ledger.get(headKey)).catch((error: unknown) => {
+      if (isAppError(error, 'LEDGER_STORE_CORRUPT')) return null;
+      throw error;
+    });
+    // One intact ledger is enough. If all are damaged, the copy below fails.
+    if (head === null) continue;
     const height = head === undefined ? 0 : decodeHeadRecord(head).height;
     if (height > highest.height) highest = { validator, height };
   }

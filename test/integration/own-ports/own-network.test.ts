@@ -1,8 +1,10 @@
 /** Tests a network hosted in the app, from its creation to its restore from a backup. The services are linked as main links them. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MessageChannel } from 'node:worker_threads';
+import { ClassicLevel } from 'classic-level';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
@@ -321,6 +323,11 @@ describe('a network hosted in the app', () => {
     const before = await person.chain.entity(person.keysOf(0).account.address);
     await operator.stop();
     for (const service of services) await service.stop();
+    // A damaged ledger must not prevent the backup.
+    const [ledger] = globSync('**/ledger', { cwd: home });
+    const damaged = new ClassicLevel(join(home, ledger as string));
+    await damaged.put('an entry', 'without a checksum');
+    await damaged.close();
     const atRest = await saveBackup(await openForBackup(home, { key }), join(folder, 'at-rest.vouchsafe-backup'), passphrase, {
       cost: cheapCost,
     });
