@@ -253,6 +253,8 @@ export const inspectionView = z.strictObject({
     tables: z.array(z.strictObject({ top: z.int(), bottom: z.int(), rows: z.int() })),
     /** Whether lines of the file can be chosen: not in JSON and Parquet. */
     hasLines: z.boolean(),
+    /** The zone from a title line or from the user. */
+    zone: line(100).nullable(),
     names: z.array(line(titleLengthMax)),
     time: z.array(z.int()),
     sensor: z.array(z.int()),

@@ -22,7 +22,7 @@ export type AnswerOptions = Readonly<
   Partial<Record<Single, string> & Record<'reading' | 'missing' | 'time' | 'sensor' | 'kind', readonly string[]>>
 >;
 
-const takes: Readonly<Record<keyof ReadingAnswers, string>> = {
+const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, string>> = {
   encoding: `--encoding takes ${encodings.join(', ')}`,
   delimiter: '--delimiter takes one character, tab or space',
   sheet: '--sheet takes the name or number of a sheet',
@@ -62,7 +62,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
   const read = readingAnswers.safeParse(
     Object.fromEntries(Object.entries(given).filter(([name, value]) => name in takes && value !== undefined)),
   );
-  if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof ReadingAnswers]);
+  if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof typeof takes]);
   return read.data;
 }
 

@@ -64,12 +64,13 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
   };
 }
 
-function layoutView({ source, plan: { layout, time, series } }: Reading['recipe']): InspectionView['layout'] {
+function layoutView({ source, plan: { layout, time, series, zone } }: Reading['recipe']): InspectionView['layout'] {
   return {
     sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
     tables: [...(source.tables ?? [])],
     // Files that are read as one have the titles of the first.
     hasLines: source.header === undefined || source.header.titles !== undefined,
+    zone: zone?.name ?? null,
     names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),
     time: time?.parts.map(({ column }) => column) ?? [],
     sensor: [...(series?.keys ?? [])],

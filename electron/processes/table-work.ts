@@ -30,7 +30,6 @@ const choices = z.object({
     .max(1024)
     .exactOptional(),
   columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
-  offset: z.int().min(-1440).max(1440).exactOptional(),
   answers: readingAnswers.exactOptional(),
 });
 const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });

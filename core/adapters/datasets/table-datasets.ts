@@ -12,7 +12,6 @@ import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { fillTable, tableOf } from '../../dataset/import/filled-table.ts';
 import type { ColumnRecipe, Reading } from '../../dataset/import/reading.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
-import { isoOffset } from '../../dataset/import/times.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
@@ -66,8 +65,6 @@ export interface ImportChoices {
   readonly fileName?: string;
   /** The owner's answers about the file's format. */
   readonly answers?: ReadingAnswers;
-  /** The UTC offset of the file's times, in minutes east. A zone in `answers` overrides it. */
-  readonly offset?: number;
   /** Reports how the file is interpreted. */
   readonly onReading?: (reading: Reading) => void;
 }
@@ -101,7 +98,7 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, numeric, fileName, picked, columns: names, answers, offset = 0, onReading }: ImportChoices,
+    { units, numeric, fileName, picked, columns: names, answers, onReading }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
     // The files are read twice: to detect their format, then to import their cells.
@@ -110,7 +107,7 @@ export class TableDatasets {
     const reading = await inspectTable(
       source,
       { ...(signal ? { signal } : {}), onProgress: tellHalf },
-      { zone: offset === 0 ? 'UTC' : isoOffset(offset), ...answers },
+      { defaultsToUtc: true, ...answers },
     );
     isUnderstood = true;
     onReading?.(reading);

@@ -53,6 +53,8 @@ export const readingAnswers = z.strictObject({
   missing: texts.exactOptional(),
   /** The zone for times that name none: `Europe/Berlin`, `+01:00` or `UTC`. */
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
+  /** Reads times as UTC if neither `zone` nor the file names a zone. An import sets this, because stored times need a zone. */
+  defaultsToUtc: z.boolean().exactOptional(),
   /** One hour repeats when summer time ends. If the file contains it only once, this says which one it is. */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });

@@ -103,7 +103,8 @@ export function planOf(source: RowSource, answers: ReadingAnswers): Plan {
     time,
     dates: answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered),
     series: seriesOf(layout, time, answers),
-    zone: answers.zone === undefined ? zoneInTitles(layout) : Zone.named(answers.zone),
+    zone:
+      answers.zone === undefined ? (zoneInTitles(layout) ?? (answers.defaultsToUtc ? Zone.named('UTC') : null)) : Zone.named(answers.zone),
     singleHours: new Map(),
   };
 }

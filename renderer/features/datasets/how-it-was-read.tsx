@@ -47,8 +47,8 @@ export function HowItWasRead({
   );
   if (inspection === null) return options;
   const { decisions, rows, time, layout } = inspection;
-  const { zone } = answering.answers;
-  const isLocal = zone !== undefined || (time?.first != null && !/(?:Z|[+-]\d\d:\d\d)$/.test(time.first));
+  const zone = answering.answers.zone ?? layout.zone;
+  const isLocal = zone !== null || (time?.first != null && !/(?:Z|[+-]\d\d:\d\d)$/.test(time.first));
   const sheets = layout.sheets.map((label, place) => ({ id: String(place), value: label, label }));
   const tables = layout.tables.map((lines, place) => ({ id: String(place), value: place + 1, label: t('option.lines', lines) }));
   return (
@@ -82,7 +82,10 @@ export function HowItWasRead({
               label={t('reading.zone')}
               value={zone ?? 'UTC'}
               onChange={(chosen) => answering.onChange({ zone: chosen })}
-              options={zones.map((id) => ({ id, label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id }))}
+              options={[...new Set([...zones, zone ?? 'UTC'])].map((id) => ({
+                id,
+                label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id,
+              }))}
             />
           ) : null}
         </div>

@@ -90,7 +90,7 @@ test('a file token becomes a path for the service, and a token again for the win
   const inspection = {
     header: [],
     rows: 1,
-    layout: { sheets: [], tables: [], hasLines: true, names: [], time: [], sensor: [] },
+    layout: { sheets: [], tables: [], hasLines: true, zone: null, names: [], time: [], sensor: [] },
     columns: [],
     preview: { columns: [], hidden: 0, first: [], troubles: [] },
     time: null,

@@ -1,0 +1,23 @@
+/** An import must store the times that the inspection showed. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
+import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
+
+test.each([
+  ['the zone of a title line', 'Time zone: Asia/Tokyo\n', {}, '2026-01-29'],
+  ['the chosen zone instead of the title line', 'Time zone: Asia/Tokyo\n', { zone: 'UTC' }, '2026-01-30'],
+  ['UTC if nothing names a zone', '', {}, '2026-01-30'],
+])('uses %s', async (_, title, answers, dayInUtc) => {
+  const home = mkdtempSync(join(tmpdir(), 'vouchsafe-zone-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const file = join(home, 'readings.csv');
+  writeFileSync(file, `${title}time,value\n2026-01-30 00:10,1.5\n2026-01-30 00:20,2.5\n`);
+  const tables = new TableDatasets(home, loadPoseidon);
+  const datasetId = `0x${'01'.repeat(32)}` as const;
+  await tables.importTable(file, datasetId, { units: new Map(), answers }, {});
+  await tables.finishImport(datasetId);
+  expect((await tables.extent(datasetId)).period).toEqual([dayInUtc, dayInUtc]);
+});
