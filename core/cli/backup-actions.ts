@@ -73,7 +73,7 @@ export async function restoreIdentity(options: HomeOptions): Promise<void> {
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (was here)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
   if (participant.pseudonyms.length === 0)
-    print(`The chain knows no pseudonym of these words. To have some enrolled: ${commandLine('identity enrol', options.home)}`);
+    print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
 }
 
 function summaryView({ kind, createdAtMs, bytes, documents, datasets, received, ciphertexts }: BackupSummary) {

@@ -1,10 +1,10 @@
 /** Implements `vouchsafe requirement|purchase ...` in a network of version 2. */
+
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
-import { parseRequirement, type Requirement } from '../proofs/conditions/words.ts';
 import { advanceBuying, askFor, boughtOffers, offersFor, publishRequest, requests, saveBought } from '../services/buying.ts';
 import { noteOfferRead } from '../services/offers-read.ts';
 import { writeOriginNote } from '../services/origin.ts';
@@ -15,69 +15,20 @@ import { agreeToTerms } from '../services/terms-of-use.ts';
 import { tradeTools } from '../services/trade-tools.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';
-import { parseRequirementDocument } from '../version-1/requirement-document.ts';
-import { numberSlot, requirementOfDocument, timeSlot } from '../version-1/requirement-words.ts';
 import { askingOthers } from './answers.ts';
-import { argumentInvalid, hexArgument, id32, jsonFile, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
+import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
 import { errorView, isoTime, offerView, purchaseView } from './json-views.ts';
 import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
-import { requirementLines, stateWords, turnWords, unanswered } from './trade-words.ts';
+import { DAY_SECONDS, requirementAsked } from './requirement-options.ts';
+import { endWords, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { command } from './turns.ts';
-
-const DAY_SECONDS = 24 * 3600;
-
-/** The requirement that the options describe, or that a file holds. */
-async function requirementAsked(options: PublishOptions): Promise<Requirement> {
-  if (options.file !== undefined) {
-    const content = await jsonFile(options.file, 'a request');
-    if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
-    return checked(content);
-  }
-  const { column, between, mean, timeFrom, timeTo, minRows, minDays } = options;
-  if (column === undefined || between?.length !== 2)
-    throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
-  if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
-  if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to go together');
-  const days = wholeNumber(minDays, '--min-days');
-  const time = timeSlot(timeFrom, timeTo, days * DAY_SECONDS);
-  const number = numberSlot({ name: column, unit: options.unit, between, mean }, wholeNumber(minRows, '--min-rows'));
-  return checked({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
-}
-
-/** A requirement that was written for version 1. */
-function fromFirstVersion(content: unknown): Requirement {
-  const requirement = requirementOfDocument(parseRequirementDocument(content));
-  if (requirement === null) throw argumentInvalid('this request asks for more columns than the market takes');
-  return requirement;
-}
-
-function checked(content: unknown): Requirement {
-  const read = parseRequirement(content);
-  if ('problem' in read) throw argumentInvalid(`this is not a request: ${read.problem}`);
-  return read.requirement;
-}
-
-/** Options of version 1 that have no effect, with their defaults. */
-const withoutEffect = {
-  scale: ['--scale', '0'],
-  width: ['--width', '32'],
-  offers: ['--offers', '1'],
-  bond: ['--bond', '0.01'],
-  grantHours: ['--grant-hours', '24'],
-  deliverHours: ['--deliver-hours', '24'],
-  confirmHours: ['--confirm-hours', '72'],
-} as const satisfies Partial<Record<keyof PublishOptions, readonly [flag: string, value: string]>>;
 
 /** Publishes a request. */
 export async function publish(participant: Participant, options: PublishOptions): Promise<void> {
-  const given = Object.entries(withoutEffect).flatMap(([name, [flag, value]]) =>
-    options[name as keyof typeof withoutEffect] === value ? [] : [flag],
-  );
-  if (given.length > 0) tell(`${given.join(', ')}: without effect. Every decimal place counts, and the market knows deposit and times.`);
-  const requirement = checked({ ...(await requirementAsked(options)), ...(options.title ? { title: options.title } : {}) });
+  const requirement = await requirementAsked(options);
   const pseudonym = ownPseudonym(participant, options.pseudonym);
   const price = parseCoins(options.price);
   const now = Number(await participant.trade.timeSeconds());
@@ -115,10 +66,7 @@ export async function list(participant: Participant, home: string): Promise<void
   addEntries(all.map((work) => ({ requestId: work.requestId, state: work.state, requirement: requirementOf(work) })));
   if (all.length === 0)
     print(`No requirement yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
-  for (const work of all) {
-    print(`${work.requestId}  ${work.state}`);
-    for (const line of requirementLines(requirementOf(work))) print(`  ${line}`);
-  }
+  for (const work of all) print(`${work.requestId}  ${work.state.padEnd(9)}  ${requirementLine(requirementOf(work))}`);
 }
 
 /** Shows the open requests on the chain. */
@@ -133,7 +81,7 @@ export async function listOpen(participant: Participant, home: string): Promise<
       const found = await ask(() => requestNamed(participant, requestId));
       if (found instanceof AppError) {
         addEntries([{ requestId, error: errorView(found) }]);
-        print(`${requestId}  What it asks is not known. ${found.text.what}`);
+        print(`${requestId}  Its conditions are unknown. ${found.text.what}`);
         shown++;
         continue;
       }
@@ -151,7 +99,7 @@ export async function listOpen(participant: Participant, home: string): Promise<
       ]);
       const exclusive = request.exclusiveUntil === 0n ? '' : `, for one buyer alone until ${formatSeconds(request.exclusiveUntil)}`;
       print(`${requestId}  ${formatCoins(request.price)} coins, until ${formatSeconds(request.deadline)}${exclusive}`);
-      for (const line of requirementLines(requirement)) print(`  ${line}`);
+      print(`  ${requirementLine(requirement)}`);
       print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
       shown++;
     }
@@ -167,10 +115,10 @@ export async function listOffers(participant: Participant, requestId: string, ho
   const now = await participant.trade.timeSeconds();
   for (const offer of found) {
     if (offer.state === 'open') await ifWritable(() => noteOfferRead(participant, String(offer.offerId), offer.described));
-    print(`${offer.offerId}  ${stateWords[offer.state]}, by ${offer.owner}`);
+    print(`${offer.offerId}  ${stateWord(offer.state, 'buyer')}, ${offer.extent?.rows ?? 0} rows stated by ${offer.owner}`);
     if (offer.answer === null) {
       addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null }]);
-      print('  The owner describes other columns than those that were proved: leave it alone.');
+      print('  Do not buy this offer. Its description does not match the proved columns.');
       continue;
     }
     for (const { title, unit, decimals, rounded } of offer.answer.columns)
@@ -205,6 +153,12 @@ export async function goOn(
     throw error;
   });
   addResult(purchaseView(work));
+  if (work.state === 'refused')
+    throw new AppError('PURCHASE_NOT_AS_RECORDED', {
+      what: `The data is not as recorded: ${work.reason.replace(/\.$/, '')}.`,
+      consequence: 'The purchase was not confirmed. The price stays locked until the operator has checked the data.',
+      remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
+    });
   print(await nextStep(participant, work, home));
 }
 
@@ -212,14 +166,23 @@ export async function goOn(
 async function nextStep({ trade }: Participant, work: BoughtWork, home: string): Promise<string> {
   const { offerId } = work;
   if (work.state === 'received')
-    return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}\nIf you do nothing, the operator of this network checks the data and decides.`;
+    return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, the operator of this network checks the data and decides.`;
   if (work.state === 'refused')
     return `The data is not as recorded: ${work.reason}. Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.`;
   if (work.state === 'ended')
     return work.received
-      ? `The trade is over: ${work.outcome}. Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}`
-      : `The trade is over: ${stateWords[work.outcome]}.`;
-  return turnWords(await trade.offer(BigInt(offerId)), offerId, 'buyer', await trade.timeSeconds(), home);
+      ? `${endWords(work.outcome, 'buyer')} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}`
+      : endWords(work.outcome, 'buyer');
+  const offer = await trade.offer(BigInt(offerId));
+  const turn = turnWords(offer, offerId, 'buyer', await trade.timeSeconds(), home);
+  return work.state === 'fetched' && offer?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
+}
+
+/** Names the state of a purchase as version 1 does, because scripts match these words. */
+function listedState(work: BoughtWork): string {
+  if (work.state === 'fetched') return 'keyed';
+  if (work.state === 'bought') return 'accepted';
+  return work.state === 'ended' && !work.received ? 'closed' : work.state;
 }
 
 /** Shows the purchases of a home. */
@@ -229,7 +192,7 @@ export async function listBought(participant: Participant, home: string): Promis
   if (all.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
   await askingOthers(async (ask) => {
     for (const work of all) {
-      print(`${work.offerId}  ${work.state}  dataset ${work.datasetId}`);
+      print(`${work.offerId}  ${listedState(work)}  dataset ${work.datasetId}`);
       const next = await ask(() => nextStep(participant, work, home));
       addEntries([{ ...purchaseView(work), ...(next instanceof AppError ? { error: errorView(next) } : {}) }]);
       print(`  ${next instanceof AppError ? unanswered(next) : next}`);
@@ -249,7 +212,7 @@ export async function save(participant: Participant, offerId: string, file: stri
 export async function saveNote(participant: Participant, offerId: string, file: string): Promise<void> {
   const path = await writeOriginNote(participant, String(offerIdArgument(offerId)), file, {
     spoken: english,
-    conditions: ({ requirement: { version, slots } }) => requirementLines({ version, slots, keywords: [] }).join('; '),
+    conditions: ({ requirement: { version, slots } }) => requirementLine({ version, slots, keywords: [] }),
   });
   addResult({ origin: path });
   print(`Its origin and terms of use are in ${path}`);

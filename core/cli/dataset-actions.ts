@@ -6,7 +6,7 @@ import { withAnswer } from '../dataset/import/answers.ts';
 import { removeDataset } from '../services/datasets.ts';
 import { argumentInvalid, id32 } from './arguments.ts';
 import { withFiles } from './input-files.ts';
-import { addResult, print } from './output.ts';
+import { addResult, print, printFields } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn, readingLines } from './reading-answers.ts';
 import type { TableOptions } from './selling-actions.ts';
@@ -41,7 +41,7 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
   }));
   const known = home === undefined ? {} : { preset: suggested ?? null };
   addResult({ rows, columns, time, series, decisions: decisions.map(english), questions: asked, ...known });
-  print(`${rows} rows${time === null ? '' : `, from ${time.first} to ${time.last}`}`);
+  printFields({ rows, ...(time === null ? {} : { time: `from ${time.first} to ${time.last}` }) });
   for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
     print(
       `column ${place + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,

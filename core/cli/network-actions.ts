@@ -18,7 +18,7 @@ import { addressArgument, argumentInvalid, formatCoins, parseCoins, wholeNumber 
 import { isoTime } from './json-views.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 import { chainIdOf, type ReachOptions, reachOf } from './network-source.ts';
-import { addEntries, addResult, formatSeconds, print, printError, printFields, tell } from './output.ts';
+import { addEntries, addResult, formatSeconds, print, printError, printFields, tell, warnIgnored } from './output.ts';
 import { type ChangeOptions, change } from './proxy-actions.ts';
 import { asOperator, serveUntilStopped } from './service-actions.ts';
 import { command } from './turns.ts';
@@ -40,7 +40,7 @@ interface CreateOptions extends HomeOptions, ReachOptions {
 /** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
   const reach = reachOf(options);
-  if (options.templates !== undefined) tell('--templates has no effect: every network proves all requirements.');
+  warnIgnored('--templates', options.templates, 'every network supports all conditions');
   const created = await createNetwork({
     home: options.home,
     lock: await newLockOf(options, 'New passphrase for the homes of the network: '),
@@ -94,14 +94,14 @@ async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<v
 export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult({ upgraded: false });
   if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
-  if (await isUpgraded(options.home)) return print('The network has the trade of version 2 already.');
+  if (await isUpgraded(options.home)) return print('The network is already at version 2.');
   await upgradeHere(options.home, await lockOf(options));
   addResult({ upgraded: true });
   tell('Restart its PKG and its storage nodes, so that they read the new network file.');
 }
 
 async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
-  tell('The network gets the trade of version 2. Open trades end as they were begun.');
+  tell('Upgrading the network to version 2. Open trades keep the rules of version 1.');
   await upgradeNetwork({ home, lock, onStep: (step) => tell(`made: ${english(step)}`), onProvingKeys: tell });
 }
 

@@ -6,8 +6,8 @@ import { trade } from '../version-1/trade-steps.ts';
 import { askingOthers } from './answers.ts';
 import { offerIdArgument } from './arguments.ts';
 import { errorView, offerView } from './json-views.ts';
-import { addEntries, addResult, print, tell } from './output.ts';
-import { byVersion, notNeeded, trading } from './trade-words.ts';
+import { addEntries, addResult, print, tell, warnIgnored } from './output.ts';
+import { byVersion, notNeeded, trading, unanswered } from './trade-words.ts';
 import { turnOf } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
@@ -19,7 +19,12 @@ export async function check(requestId: string, datasetId: string, options: HomeO
 }
 
 /** Offers a dataset and proves it. */
-export async function make(requestId: string, datasetId: string, options: HomeOptions & { readonly columns?: string }): Promise<void> {
+export async function make(
+  requestId: string,
+  datasetId: string,
+  options: HomeOptions & { readonly columns?: string; readonly shortWindows?: boolean },
+): Promise<void> {
+  warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   await trading(options, async (participant) => (await second()).make(participant, requestId, datasetId, options));
 }
 
@@ -44,8 +49,8 @@ export async function list(options: HomeOptions): Promise<void> {
         const offer = await ask(() => participant.market.marketOffer(BigInt(offerId)));
         if (offer instanceof AppError) {
           addEntries([{ offerId, datasetId, error: errorView(offer) }]);
-          print(`${offerId}  ${state} when this home last went on with it  dataset ${datasetId}`);
-          print(`  Whose turn it is is not known. ${offer.text.what}`);
+          print(`${offerId}  ${state} (last known state)  dataset ${datasetId}`);
+          print(`  ${unanswered(offer)}`);
           continue;
         }
         addEntries([{ ...offerView(offerId, offer), datasetId }]);
@@ -68,10 +73,8 @@ export async function step(name: 'revoke' | 'claim' | 'expire' | 'post', offerId
     options,
     first,
     async (participant) => {
-      const actions = await second();
-      if (name === 'revoke') return actions.revoke(participant, offerId);
       if (name === 'post') return notNeeded('offer post is not needed: the storage nodes have all that the buyer needs.');
-      return actions.goOn(participant, offerId, options.home);
+      return (await import('./ending-actions.ts')).endSale(participant, name, offerId);
     },
     { kind: 'offer', id: offerId },
   );

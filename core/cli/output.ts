@@ -53,9 +53,19 @@ export function print(line: string): void {
   if (!isJson) process.stdout.write(`${line}\n`);
 }
 
-/** Prints progress or a warning, never a secret. `--json` moves it to standard error. */
+/** Prints progress or a hint, never a secret. `--json` moves it to standard error. */
 export function tell(line: string): void {
   (isJson ? process.stderr : process.stdout).write(`${line}\n`);
+}
+
+/** Prints a warning to standard error. */
+export function warn(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+/** Warns that an option has no effect, if the user gave it a value. */
+export function warnIgnored(flag: string, value: unknown, reason: string): void {
+  if (value !== undefined) warn(`${flag} has no effect: ${reason}.`);
 }
 
 /** Adds fields to the object that `--json` prints. Add an id as soon as it is known: a script needs it after a failure too. */

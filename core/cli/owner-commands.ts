@@ -55,9 +55,9 @@ function datasetCommand(): Command {
     .option('--save-preset <name>', 'keep the answers, units and columns for files with the same header')
     .option('--for <requirement>', 'take the units from this request')
     .option('--unit <column=unit...>', 'unit of a column', [])
-    .option('--scale <column=places...>', 'has no effect: every decimal place is kept', [])
-    .option('--width <column=bits...>', 'has no effect', [])
-    .option('--keyword <words...>', 'has no effect', [])
+    .option('--scale <column=places...>', 'has no effect: every decimal place is kept')
+    .option('--width <column=bits...>', 'has no effect')
+    .option('--keyword <words...>', 'has no effect')
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which pseudonym owns it', '0')
     .action(async (files, options) => (await datasetActions()).importFile(files, options));
@@ -97,7 +97,7 @@ function offerCommand(): Command {
   homeCommand(offer, 'list', 'your offers and whose turn it is').action(async (options) => (await offerActions()).list(options));
   const steps = {
     revoke: 'take back an offer',
-    claim: 'settle a sold offer that has timed out',
+    claim: 'settle a sold offer; fails unless you were paid',
     expire: 'take the deposit back after the offer’s deadline',
     post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
   } as const;

@@ -14,7 +14,7 @@ import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNu
 import { errorView, offerView } from './json-views.ts';
 import { addResult, print, printFields } from './output.ts';
 import { namesOfRoles, rolesText } from './service-actions.ts';
-import { byVersion, stateWords, turnWords } from './trade-words.ts';
+import { byVersion, stateWord, turnWords } from './trade-words.ts';
 import { command as commandLine, turnOf } from './turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withParticipant } from './unlock.ts';
 
@@ -76,7 +76,7 @@ export async function enrol(options: HomeOptions & { readonly count: string }): 
     await participant.enrol(wholeNumber(options.count, '--count'));
     addResult({ pseudonyms: participant.pseudonyms.map(({ index, address }) => ({ index, address })) });
     for (const { index, address } of participant.pseudonyms) print(`pseudonym ${index}  ${address}`);
-    print('Trading needs coins: have the operator send some to the pseudonym that trades (vouchsafe network fund).');
+    print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
   });
 }
 
@@ -117,10 +117,10 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
       if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
       addResult(offerView(offerId, offer));
       printTimeline(await trade.timeline(offer));
-      print(`now: ${stateWords[offer.state]}`);
       const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
-      if (isOwn(offer.owner) || isOwn(offer.buyer))
-        print(turnWords(offer, offerId, isOwn(offer.owner) ? 'owner' : 'buyer', await trade.timeSeconds(), options.home));
+      const side = isOwn(offer.owner) ? 'owner' : 'buyer';
+      print(`now: ${stateWord(offer.state, side)}`);
+      if (isOwn(offer.owner) || isOwn(offer.buyer)) print(turnWords(offer, offerId, side, await trade.timeSeconds(), options.home));
     },
     { kind: 'offer', id: offerId },
   );
@@ -152,9 +152,9 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     if (state === 'approved' && pseudonyms.length === 0) {
       const entity = await ask(() => chain.entity(participant.keysOf(0).account.address));
-      if (entity instanceof AppError) print(`Whether the chain knows pseudonyms of these 24 words is not known. ${entity.text.what}`);
+      if (entity instanceof AppError) print(`The pseudonyms of this recovery phrase could not be looked up. ${entity.text.what}`);
       else if (entity !== null)
-        print(`The chain knows pseudonyms of these 24 words. To bring them back: ${commandLine('identity restore', home)}`);
+        print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
       else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
     }
   }
@@ -187,8 +187,8 @@ async function apply(participant: Participant, applicant: Applicant, home: strin
   const { applicationId, state } = await participant.apply(applicant);
   addResult({ applicationId, state });
   print(`application ${applicationId} is ${state}`);
-  if (restored) print(`To bring back all that belongs to these 24 words: ${commandLine('identity restore', home)}`);
-  else if (state === 'approved') print(`To have pseudonyms: ${commandLine('identity enrol', home)}`);
+  if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);
+  else if (state === 'approved') print(`Enrol pseudonyms with: ${commandLine('identity enrol', home)}`);
   else print(`When the operator has approved it: ${commandLine('identity enrol', home)}`);
 }
 

@@ -10,7 +10,7 @@ import { askingOthers } from './answers.ts';
 import { offerIdArgument } from './arguments.ts';
 import { errorView, purchaseView } from './json-views.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
-import { byVersion, notNeeded } from './trade-words.ts';
+import { byVersion, notNeeded, unanswered } from './trade-words.ts';
 import { command, turnOf } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
@@ -25,8 +25,7 @@ export async function goOn(
   const first = async (participant: Participant) => {
     const work = await advancePurchase(participant, offerIdArgument(offerId), decided, { onState: tell });
     if ('faultyProxies' in work)
-      for (const index of work.faultyProxies)
-        tell(`Storage node ${index} sent invalid data, which was not used. Tell the network's operator.`);
+      for (const index of work.faultyProxies) tell(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
     addResult(purchaseView(work));
     print(await nextStep(participant, work, options.home));
   };
@@ -74,7 +73,7 @@ export async function list(options: HomeOptions): Promise<void> {
         print(`${work.offerId}  ${work.state}  dataset ${work.datasetId}`);
         const next = await ask(() => nextStep(participant, work, options.home));
         addEntries([{ ...purchaseView(work), ...(next instanceof AppError ? { error: errorView(next) } : {}) }]);
-        print(`  ${next instanceof AppError ? `Whose turn it is is not known. ${next.text.what}` : next}`);
+        print(`  ${next instanceof AppError ? unanswered(next) : next}`);
       }
     });
   };
@@ -94,7 +93,7 @@ export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offe
     async (participant) => {
       if (name !== 'refund')
         return notNeeded('Not needed: if you do not confirm, the operator of this network checks the data and decides.');
-      return (await second()).goOn(participant, offerId, { buy: false, confirm: false }, options);
+      return (await import('./ending-actions.ts')).refund(participant, offerId);
     },
     { kind: 'offer', id: offerId },
   );

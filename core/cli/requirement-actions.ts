@@ -18,8 +18,8 @@ interface RequirementOptions {
   readonly title?: string;
   readonly column?: string;
   readonly unit: string;
-  readonly scale: string;
-  readonly width: string;
+  readonly scale?: string;
+  readonly width?: string;
   readonly between?: readonly string[];
   readonly mean?: readonly string[];
   readonly minRows: string;
@@ -31,13 +31,13 @@ interface RequirementOptions {
 
 export interface PublishOptions extends HomeOptions, RequirementOptions {
   readonly price: string;
-  readonly offers: string;
-  readonly bond: string;
+  readonly offers?: string;
+  readonly bond?: string;
   readonly days: string;
   readonly exclusiveUntil?: string;
-  readonly grantHours: string;
-  readonly deliverHours: string;
-  readonly confirmHours: string;
+  readonly grantHours?: string;
+  readonly deliverHours?: string;
+  readonly confirmHours?: string;
   readonly pseudonym: string;
 }
 

@@ -18,17 +18,16 @@ import {
   requestNamed,
   sales,
   tableOfDataset,
-  takeBack,
   tryRequest,
 } from '../services/selling.ts';
 import { depositOf } from '../sharing/trade/market.ts';
 import { askingOthers } from './answers.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments.ts';
 import { errorView, offerView, trialView } from './json-views.ts';
-import { addEntries, addResult, print, tell } from './output.ts';
+import { addEntries, addResult, print, tell, warnIgnored } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn, readingLines } from './reading-answers.ts';
-import { printTrial, stateWords, turnWords, unanswered } from './trade-words.ts';
+import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { command } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
@@ -40,9 +39,9 @@ export interface TableOptions extends HomeOptions, AnswerOptions {
   readonly unit: readonly string[];
   readonly name?: string;
   readonly pseudonym: string;
-  readonly scale: readonly string[];
-  readonly width: readonly string[];
-  readonly keyword: readonly string[];
+  readonly scale?: readonly string[];
+  readonly width?: readonly string[];
+  readonly keyword?: readonly string[];
 }
 
 /** Imports a file, or several as one. */
@@ -64,8 +63,9 @@ export async function importFiles(participant: Participant, files: Inputs, optio
     if (at < 1) throw argumentInvalid(`--unit takes COLUMN=UNIT, not "${pair}"`);
     units.set(pair.slice(0, at), pair.slice(at + 1));
   }
-  if (options.scale.length + options.width.length + options.keyword.length > 0)
-    tell('--scale, --width and --keyword have no effect: every decimal place is kept.');
+  warnIgnored('--scale', options.scale, 'every decimal place is kept');
+  warnIgnored('--width', options.width, 'all numbers have the same width');
+  warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use catalogue add --keyword');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
   const decided: string[] = [];
   const { datasetId } = await importTable(
@@ -106,7 +106,7 @@ function printColumns({ columns, rows }: TableDocument): void {
 
 const proverWords = {
   webassembly: 'The fast prover made the proofs.',
-  snarkjs: 'snarkjs made the proofs, about ten times as slowly: this processor lacks what the fast prover needs.',
+  snarkjs: 'This processor cannot run the fast prover. snarkjs made the proofs, which takes about ten times as long.',
 } as const;
 
 /** Encrypts, uploads and records a dataset, and proves its readings. */
@@ -127,7 +127,7 @@ export async function publish(participant: Participant, datasetId: string, home:
 async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const { datasetId } = await tableOfDataset(participant, asked);
-  if (datasetId !== asked) tell(`dataset ${datasetId}\nThis is the same data for the trade of version 2.`);
+  if (datasetId !== asked) tell(`dataset ${datasetId}\nThis is the same data, imported again for version 2.`);
   return datasetId;
 }
 
@@ -146,7 +146,8 @@ function chosenColumns(text: string | undefined): readonly number[] | undefined 
 
 /** Tries a requirement on a dataset. */
 export async function check(participant: Participant, requestId: string, datasetId: string, columns?: string): Promise<void> {
-  const { holds, slots } = await tryRequest(participant, id32(requestId, 'request'), id32(datasetId, 'dataset'), chosenColumns(columns));
+  const [request, dataset] = [id32(requestId, 'request'), await currentId(participant, datasetId)];
+  const { holds, slots } = await tryRequest(participant, request, dataset, chosenColumns(columns));
   printTrial(slots);
   addResult({ holds, trial: trialView(slots) });
   if (!holds) process.exitCode = 1;
@@ -199,19 +200,12 @@ export async function list(participant: Participant, home: string): Promise<void
       const seen = await ask(async () => ({ offer: await trade.offer(BigInt(offerId)), now: await trade.timeSeconds() }));
       if (seen instanceof AppError) {
         addEntries([{ offerId, datasetId, error: errorView(seen) }]);
-        print(`${offerId}  ${state} when this home last went on with it  dataset ${datasetId}\n  ${unanswered(seen)}`);
+        print(`${offerId}  ${state} (last known state)  dataset ${datasetId}\n  ${unanswered(seen)}`);
         continue;
       }
       addEntries([{ ...offerView(offerId, seen.offer), datasetId }]);
-      print(`${offerId}  ${stateWords[seen.offer?.state ?? 'none']}  dataset ${datasetId}`);
+      print(`${offerId}  ${stateWord(seen.offer?.state ?? 'none', 'owner')}  dataset ${datasetId}`);
       print(`  ${turnWords(seen.offer, offerId, 'owner', seen.now, home)}`);
     }
   });
-}
-
-/** Takes back an offer. */
-export async function revoke(participant: Participant, offer: string): Promise<void> {
-  await takeBack(participant, String(offerIdArgument(offer)));
-  addResult({ offerId: offerIdArgument(offer), revoked: true });
-  print('The offer is taken back. The deposit is in your balance at the market.');
 }

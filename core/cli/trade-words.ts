@@ -64,15 +64,33 @@ export function notNeeded(why: string): void {
   tell(why);
 }
 
-export const stateWords: Readonly<Record<SaleState, string>> = {
-  none: 'not on the chain yet',
-  open: 'offered',
-  sold: 'sold',
-  paid: 'paid',
-  'at-fault': 'ended: the data was not as recorded, so the buyer has the price and the deposit',
-  'no-verdict': 'ended: nobody confirmed or decided in time, so both have back what they gave',
-  unsold: 'not sold; the owner has the deposit back',
+/** Names a state as version 1 does, because scripts match these words. After a sale, owners wait for "accepted" and buyers for "granted". */
+export function stateWord(state: SaleState, side: TradeSide): string {
+  return {
+    none: 'not on the chain yet',
+    open: 'verified',
+    sold: side === 'owner' ? 'accepted' : 'granted',
+    paid: 'paid',
+    'at-fault': 'refunded',
+    'no-verdict': 'refunded',
+    unsold: 'expired',
+  }[state];
+}
+
+export const stateSentences: Readonly<Record<SaleState, string>> = {
+  none: 'The offer is not recorded yet.',
+  open: 'The offer has not been bought.',
+  sold: 'The offer has been bought.',
+  paid: 'The owner has received the price.',
+  'at-fault': 'The data was not as recorded, so the buyer got the price and the deposit.',
+  'no-verdict': 'Nobody confirmed or checked the data in time. The buyer got the price back, and the owner the deposit.',
+  unsold: 'The offer was taken back or not bought in time. The owner got the deposit back.',
 };
+
+/** Describes how a trade has ended. */
+export function endWords(state: SaleState, side: TradeSide): string {
+  return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${stateSentences[state]}`}`;
+}
 
 /** Describes the next step of an offer for `side`. */
 export function turnWords(offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
@@ -81,14 +99,15 @@ export function turnWords(offer: TradeOffer | null, offerId: string, side: Trade
   const [action] = actions;
   const by = until === null ? '' : `, until ${formatSeconds(until)}`;
   if (action === 'settle')
-    return `Its time is over: ${command(`${side === 'owner' ? 'offer continue' : 'purchase receive'} ${offerId}`, home)}`;
+    return `The offer has timed out. Settle it with: ${command(`${side === 'owner' ? 'offer continue' : 'purchase receive'} ${offerId}`, home)}`;
   if (action === 'buy') return `Your turn${by}: ${command(`purchase accept ${offerId}`, home)}`;
   if (action === 'receive')
-    return `Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}\nIf you do nothing, the operator of this network checks the data and decides.`;
+    return `Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, the operator of this network checks the data and decides.`;
   if (action === 'take-back')
-    return `The buyer's turn${by}. You may be offline. To take it back: ${command(`offer revoke ${offerId}`, home)}`;
-  if (until !== null) return `Sold. You may be offline: you are paid when the buyer confirms, or the operator has checked the data${by}.`;
-  return `The trade is over. What the market holds for you: ${command('identity withdraw --to ADDRESS', home)}`;
+    return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${command(`offer revoke ${offerId}`, home)}`;
+  if (until !== null)
+    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, the operator checks the data.`;
+  return `${offer.state === 'paid' ? 'Paid.' : endWords(offer.state, side)} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
 }
 
 const factWords: Readonly<Record<string, string>> = {
@@ -124,14 +143,16 @@ function claimWords(claim: Claim, unit: string): string {
   return 'atMost' in claim ? `${name} at most ${claim.atMost}${behind}` : `${name} at least ${claim.atLeast}${behind}`;
 }
 
-/** A requirement as lines, one for each column. */
-export function requirementLines({ title, slots, keywords }: Requirement): string[] {
+/** Describes a requirement in one line. */
+export function requirementLine({ title, slots, keywords }: Requirement): string {
   const lines = slots.map((slot) => {
     const unit = slot.kind === 'number' ? slot.unit : slot.kind === 'time' ? 's' : '';
     const claims = slot.claims.map((claim) => claimWords(claim, unit));
     return `${slot.asks || slot.kind}${slot.kind === 'number' && unit !== '' ? ` (${unit})` : ''}: ${claims.join(', ') || 'any'}`;
   });
-  return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])].map(visibleLine);
+  return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
+    .map(visibleLine)
+    .join('; ');
 }
 
 /** Prints the result of a dry run. */
@@ -150,5 +171,5 @@ export function printTrial(tried: readonly TriedSlot[]): void {
 
 /** The text to show if an offer's state could not be fetched. */
 export function unanswered(error: AppError): string {
-  return `Whose turn it is is not known. ${error.text.what}`;
+  return `The next step is unknown. ${error.text.what}`;
 }

@@ -46,7 +46,8 @@ function measure(name: string, rows: number, words: readonly string[], cwd = fol
     encoding: 'utf8',
   });
   const wall = (performance.now() - begin) / 1000;
-  if (status !== 0 || !stdout.includes(`${rows} rows`)) throw new Error(`${name} ended with ${status}:\n${stdout}${stderr}`);
+  if (status !== 0 || !new RegExp(`${rows} rows|rows +${rows}`).test(stdout))
+    throw new Error(`${name} ended with ${status}:\n${stdout}${stderr}`);
   const usage = JSON.parse(stderr.slice(stderr.lastIndexOf('usage ') + 6)) as NodeJS.ResourceUsage;
   const processor = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
   print(name, `${wall.toFixed(1)} s`, `${processor.toFixed(1)} s`, `${Math.round((usage.maxRSS * 1024) / 1e6)} MB`);

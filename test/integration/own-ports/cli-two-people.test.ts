@@ -34,9 +34,9 @@ describe('two people with two homes', () => {
     return {
       run,
       /** Runs a command that must succeed, and returns its standard output. */
-      async does(words: string): Promise<string> {
+      async does(words: string, warnings = /^$/): Promise<string> {
         const { code, output, errors } = await run(words);
-        expect(errors, words).toBe('');
+        expect(errors, words).toMatch(warnings);
         expect(code, words).toBe(0);
         return output;
       },
@@ -69,13 +69,18 @@ describe('two people with two homes', () => {
     const [ada, carl] = [person('ada', 'a passphrase of Ada'), person('carl', 'a passphrase of Carl')];
     const file = `--network ${at('elsewhere', 'network.json')}`;
     expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
-    await carl.does(`join ${file} --name Carl --roles consumer`);
+    await Promise.all([
+      carl.does(`join ${file} --name Carl --roles consumer`),
+      person('rita', 'a passphrase of Rita').does(`join ${file} --name Rita --roles owner`),
+    ]);
     await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
     const applications = await network(`pkg list --network-home ${at('network')}`);
-    for (const name of ['Ada', 'Carl']) {
+    const decide = async (step: string, name: string, state: string) => {
       const id = new RegExp(`^(0x[0-9a-f]{32})  pending .*${name}`, 'm').exec(applications)?.[1];
-      expect(await network(`pkg approve ${id} --network-home ${at('network')}`)).toContain(`${id} is approved\n`);
-    }
+      expect(await network(`pkg ${step} ${id} --network-home ${at('network')}`)).toBe(`${id} is ${state}\n`);
+    };
+    for (const name of ['Ada', 'Carl']) await decide('approve', name, 'approved');
+    await decide('refuse', 'Rita', 'refused');
     const addresses: string[] = [];
     for (const someone of [ada, carl]) {
       const address = /pseudonym 0 {2}(0x[0-9a-f]{40})/.exec(await someone.does('identity enrol --count 1'))?.[1] as string;
@@ -83,12 +88,17 @@ describe('two people with two homes', () => {
       addresses.push(address);
     }
 
-    // This command is copied from the README of the released version.
-    const published = await carl.does('requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5');
+    // The command up to --price is from the README of the released version.
+    const published = await carl.does(
+      'requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
+        '--time-from 2013-12-01T00:00:00Z --time-to 2014-01-01T00:00:00Z --min-days 1',
+      /^--scale has no effect: .*\n$/,
+    );
     const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
-    expect(published).toContain('--scale');
     expect(await carl.does(`requirement continue ${requirement}`)).toMatch(/^Open since block \d+\./m);
-    expect(await carl.does('requirement list')).toMatch(new RegExp(`^${requirement}  published`));
+    expect(await carl.does('requirement list')).toMatch(
+      new RegExp(`^${requirement}  published  value: .*the mean at least 50.*; time: .*\n$`),
+    );
     const seen = await ada.does('requirement open');
     expect(seen).toContain('value');
     expect(seen).toMatch(new RegExp(`^${requirement}  5 coins, until `));
@@ -96,14 +106,20 @@ describe('two people with two homes', () => {
     expect(await carl.does(`requirement fund ${requirement} 1`)).toContain('not needed');
     expect(await carl.does(`requirement reclaim ${requirement}`)).toContain('not needed');
 
-    const imported = await ada.does(`dataset import ${at('data.csv')} --for ${requirement}`);
+    const imported = await ada.does(
+      `dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0 --width value=32 --keyword heat`,
+      /^--width has no effect: .*\n--keyword has no effect: .*\n$/,
+    );
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
     expect(await ada.does(`offer check ${requirement} ${dataset}`)).toContain('The data meets the requirement.');
-    const made = await ada.does(`offer make ${requirement} ${dataset}`);
+    const made = await ada.does(`offer make ${requirement} ${dataset} --short-windows`, /^--short-windows has no effect: .*\n$/);
     const offer = /^offer (\d+)$/m.exec(made)?.[1] as string;
-    expect(made).toContain('You may be offline');
+    expect(made).toContain('Verified by the contract.');
+    await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
+    expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
+    expect(await ada.does(`offer make ${requirement} ${dataset}`)).toContain(`offer ${offer}\n`);
     // Neither shares the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
@@ -113,13 +129,14 @@ describe('two people with two homes', () => {
     await carl.isRefused(`purchase fetch ${offer}`, 'CHAIN_UNREACHABLE');
     services = await startServices();
 
-    expect(await carl.does(`requirement offers ${requirement}`)).toContain(`${offer}  offered, by ${addresses[0]}`);
+    expect(await carl.does(`requirement offers ${requirement}`)).toContain(`${offer}  verified, 300 rows stated by ${addresses[0]}`);
     expect(await carl.does(`purchase fetch ${offer}`)).toContain(`vouchsafe purchase accept ${offer} --home ${at('carl')}`);
     expect(await carl.does('identity show')).toMatch(new RegExp(`${addresses[1]} {2}(20|19\\.9\\d*) coins`));
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'PURCHASE_NOT_RECEIVED');
 
     expect(await carl.does(`purchase accept ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
-    expect(await ada.does(`offer continue ${offer}`)).toContain('Sold');
+    const [sold] = await Promise.all([ada.does(`offer continue ${offer}`), carl.isRefused(`purchase refund ${offer}`, 'OFFER_TOO_EARLY')]);
+    expect(sold).toContain('Granted.');
     expect(await ada.does(`offer post ${offer}`)).toMatch(/not needed/i);
     for (const step of ['acknowledge', 'not-delivered']) expect(await carl.does(`purchase ${step} ${offer}`)).toMatch(/not needed/i);
     expect(await carl.does(`purchase receive ${offer}`)).toContain(`vouchsafe purchase confirm ${offer}`);
@@ -129,13 +146,14 @@ describe('two people with two homes', () => {
     expect(readFileSync(at('received.csv'), 'utf8')).toBe(data);
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'FILE_EXISTS');
 
-    expect(await ada.does(`offer continue ${offer}`)).toContain('The trade is over');
-    expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}\n`);
+    const claimed = await ada.does(`offer claim ${offer}`);
+    expect(await ada.does('offer list')).toContain(`${offer}  paid  dataset ${dataset}\n  Paid.`);
     expect(await carl.does('purchase list')).toContain(`${offer}  ended  dataset ${dataset}\n`);
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('5.5 coins paid');
     expect(await ada.does(`identity withdraw --to ${addresses[0]}`)).toContain('The market holds nothing');
     const activity = await carl.does(`activity ${offer}`);
     for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
+    expect(claimed).toBe(`claim: final in block ${/(\d+) {2}Ended .*\nnow: paid/.exec(activity)?.[1]}\n`);
 
     const settlement = `network settlement --home ${at('network')}`;
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];
@@ -146,6 +164,7 @@ describe('two people with two homes', () => {
     const again = person('ada-again', 'another passphrase of Ada');
     expect((await again.run(`join ${file} --name Ada --roles owner`, words)).output).toContain('is approved');
     expect(await again.does('identity enrol --count 1')).toContain(addresses[0] as string);
+    await decide('revoke', 'Carl', 'revoked');
   });
 
   /** Flips one bit of the header that a proxy stores. */

@@ -51,8 +51,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe('while the chain is down', () => {
   test.each(['purchase', 'offer'])('%s list shows each entry and says which details are unavailable', async (kind) => {
     const { code, output, errors } = await run([kind, 'list', '--home', home]);
-    for (const offerId of ['7', '8'])
-      expect(output).toMatch(new RegExp(`^${offerId}  .*\n  Whose turn it is is not known. The chain`, 'm'));
+    for (const offerId of ['7', '8']) expect(output).toMatch(new RegExp(`^${offerId}  .*\n  The next step is unknown. The chain`, 'm'));
     expect(errors.match(/CHAIN_UNREACHABLE/g)).toHaveLength(1);
     expect(code).toBe(1);
   });
@@ -85,7 +84,7 @@ test('a home can be read when its disk is full or read-only', async () => {
       ['requirement', 'list'],
     ])
       expect(await run([...words, '--home', copy])).toMatchObject({ code: 0, errors: '' });
-    expect((await run(['purchase', 'list', '--home', copy])).output).toContain('Whose turn it is is not known');
+    expect((await run(['purchase', 'list', '--home', copy])).output).toContain('The next step is unknown');
     // This command opens the dataset folders, which do not exist yet.
     expect((await run(['purchase', 'save', '7', join(folder, 'saved.csv'), '--home', copy])).errors).toContain('PURCHASE_NOT_RECEIVED');
     for (const full of [copy, pkg]) {
