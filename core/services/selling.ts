@@ -482,6 +482,9 @@ export async function takeBack(participant: Participant, offerId: string): Promi
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
   const { request } = await requestNamed(participant, work.requestId);
+  // A crash may have left a published offer stored as a draft. Catch up first, or the last step would offer it again.
+  if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open')
+    await advanceSale(participant, offerId);
   await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {
     contract: 'tradeMarket',
     method: 'takeBack',
