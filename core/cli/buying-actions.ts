@@ -23,7 +23,7 @@ import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
 import { DAY_SECONDS, requirementAsked } from './requirement-options.ts';
-import { endWords, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
+import { endWords, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { command } from './turns.ts';
 
 /** Publishes a request. */
@@ -147,11 +147,13 @@ export async function goOn(
 ): Promise<void> {
   const offerId = offerIdArgument(offer);
   if (terms !== undefined) await agreeToTerms(participant, String(offerId), hexArgument(terms, 32, 'the hash of terms of use'));
-  const work = await advanceBuying(participant, offerId, decided, { onState: tell }).catch((error: unknown) => {
-    if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
-      tell(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
-    throw error;
-  });
+  const work = await advanceBuying(participant, offerId, decided, { onState: tell, onFaultyProxy: reportFaultyProxy }).catch(
+    (error: unknown) => {
+      if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
+        tell(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
+      throw error;
+    },
+  );
   addResult(purchaseView(work));
   if (work.state === 'refused')
     throw new AppError('PURCHASE_NOT_AS_RECORDED', {

@@ -1,4 +1,5 @@
 /** Implements `vouchsafe purchase ...`. */
+
 import { exportFormatOf } from '../adapters/export/export-table.ts';
 import { AppError } from '../base/app-error.ts';
 import { exportReceived } from '../services/buying.ts';
@@ -10,7 +11,7 @@ import { askingOthers } from './answers.ts';
 import { offerIdArgument } from './arguments.ts';
 import { errorView, purchaseView } from './json-views.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
-import { byVersion, notNeeded, unanswered } from './trade-words.ts';
+import { byVersion, notNeeded, reportFaultyProxy, unanswered } from './trade-words.ts';
 import { command, turnOf } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
@@ -24,8 +25,7 @@ export async function goOn(
 ): Promise<void> {
   const first = async (participant: Participant) => {
     const work = await advancePurchase(participant, offerIdArgument(offerId), decided, { onState: tell });
-    if ('faultyProxies' in work)
-      for (const index of work.faultyProxies) tell(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
+    if ('faultyProxies' in work) for (const index of work.faultyProxies) reportFaultyProxy(index);
     addResult(purchaseView(work));
     print(await nextStep(participant, work, options.home));
   };

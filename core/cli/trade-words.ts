@@ -173,3 +173,7 @@ export function printTrial(tried: readonly TriedSlot[]): void {
 export function unanswered(error: AppError): string {
   return `The next step is unknown. ${error.text.what}`;
 }
+
+export function reportFaultyProxy(index: number): void {
+  tell(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
+}

@@ -182,6 +182,7 @@ export async function advanceBuying(
   const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
   const machine = boughtMachine(tradeTools(participant, watch, request.market), {
     decided,
+    onFaultyProxy: watch.onFaultyProxy,
     requireAgreed: async () => {
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
       await requireAgreed(participant, work.offerId, words);

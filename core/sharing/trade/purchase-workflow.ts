@@ -3,6 +3,7 @@
  * Invariants: the buyer has the recorded ciphertext and header before paying. It confirms only data that is on disk and matches the
  * chain. Otherwise the judge decides.
  */
+
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -18,6 +19,7 @@ import { grantHash } from '../../crypto/scheme-hashes.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
+import type { Watch } from '../watch.ts';
 import type { Machine } from '../workflow.ts';
 import { readHeader } from './header-check.ts';
 import { marketOutcomes, type TradeOffer } from './market.ts';
@@ -53,7 +55,7 @@ export function boughtDocument(offerId: string): string {
   return `bought-${offerId}`;
 }
 
-export interface BoughtPorts {
+export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;
   /** Can become false again, because a damaged file is deleted. */
   hasCiphertext(): boolean;
@@ -125,7 +127,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           if (end !== undefined) return end;
           const { offer, record } = await onChain(work);
           try {
-            return { ...work, state: 'opened', key: toHex(await openHeader(tools, work, offer, record)) };
+            return { ...work, state: 'opened', key: toHex(await openHeader(tools, ports, work, offer, record)) };
           } catch (error) {
             if (!isAppError(error, 'PKG_HEADER_NOT_OPENED')) throw error;
             return { ...factsOf(work), state: 'refused', reason: error.text.what };
@@ -166,7 +168,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
 /** The ciphertext and its header from the first proxy that has them. @throws AppError `HEADER_MISLEADING`, and those of the proxies */
 async function fetchFile(
   { engine, place, proxies, keysOf, transfer }: TradeTools,
-  { ciphertextPath: destination }: BoughtPorts,
+  { ciphertextPath: destination, onFaultyProxy }: BoughtPorts,
   work: BoughtWork,
   record: ChainDataRecord,
 ): Promise<{ readonly header: Hex; readonly context: Hex }> {
@@ -179,12 +181,15 @@ async function fetchFile(
       const given = { header: toHex(answer.value.header), context: toHex(answer.value.context) };
       const reading = readHeader(engine, place, record, given);
       if (reading.kind === 'misleading') throw misleading(reading.reason);
-      // This proxy sent a wrong header. Try the next one.
-      if (reading.kind === 'other') continue;
+      if (reading.kind === 'other') {
+        onFaultyProxy?.(answer.position + 1);
+        continue;
+      }
       await asked[answer.position]?.downloadCiphertext(file);
       return given;
     } catch (error) {
       if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
+      if (error.code === 'DOWNLOAD_HASH_MISMATCH') onFaultyProxy?.(answer.position + 1);
       failures.push(error);
     }
   }
@@ -234,6 +239,7 @@ export function offerChanged(cause?: unknown): AppError {
 /** Recovers the data-encryption key from the fragments of t proxies. Falls back to the PKG. */
 async function openHeader(
   tools: TradeTools,
+  { onFaultyProxy }: BoughtPorts,
   work: Extract<BoughtWork, { state: 'bought' }>,
   offer: TradeOffer,
   record: ChainDataRecord,
@@ -242,7 +248,9 @@ async function openHeader(
   const keys = keysOf(work.pseudonymIndex);
   const receiverIdentity = receiverOf(place, offer.buyer, offer.offerId);
   const key = await pkg.identityKey(keys, receiverIdentity);
-  const opened = await openWithFragments(tools, work, { key, receiverIdentity, record });
+  const faulty = new Set<number>();
+  const opened = await openWithFragments(tools, work, { key, receiverIdentity, record }, faulty);
+  for (const index of faulty) onFaultyProxy?.(index);
   if (opened !== null) return opened;
   return pkg.opening(keys, offer.offerId, decodeHeader(engine, fromHex(work.header)), decodeSourceContext(fromHex(work.context)));
 }
@@ -251,6 +259,7 @@ async function openWithFragments(
   { engine, parameters, place, trade, proxies, keysOf }: TradeTools,
   work: Extract<BoughtWork, { state: 'bought' }>,
   { key, receiverIdentity, record }: { readonly key: IdentityKey; readonly receiverIdentity: string; readonly record: ChainDataRecord },
+  faulty: Set<number>,
 ): Promise<Uint8Array | null> {
   const offerId = BigInt(work.offerId);
   const { threshold, proxies: named } = place.market;
@@ -269,12 +278,16 @@ async function openWithFragments(
       grant: decodeGrant(engine, stored.grant),
       grantContext: decodeGrantContext(stored.context),
     }));
-    // Ignore a proxy whose grant differs from the offered one.
-    if (parts === undefined || toHex(grantHash(engine, parts.grantContext, parts.grant)) !== offered) continue;
-    if (parts.fragment.index === given.position + 1) fragments.push(parts.fragment);
+    const index = given.position + 1;
+    if (parts?.fragment.index !== index || toHex(grantHash(engine, parts.grantContext, parts.grant)) !== offered) {
+      faulty.add(index);
+      continue;
+    }
+    fragments.push(parts.fragment);
     if (fragments.length < threshold) continue;
     const { grant, grantContext } = parts;
     const verdict = open(engine, parameters, key, { grant, grantContext, sourceContext, header, fragments, recorded });
+    for (const culprit of verdict.faultyProxies) faulty.add(culprit);
     if (verdict.opened) return verdict.key;
     // More fragments can make up for a faulty proxy, but not for a faulty owner.
     if (verdict.party !== 'proxies') return null;

@@ -101,7 +101,9 @@ async function sold(manners: readonly Manner[]) {
     transfer: {},
   } as unknown as TradeTools;
   const unpacked: Uint8Array[] = [];
+  const faulty: number[] = [];
   const ports = {
+    onFaultyProxy: (index: number) => faulty.push(index),
     decided: { buy: true, confirm: true },
     requireAgreed: async () => describedHash(1n, ''),
     hasCiphertext: () => true,
@@ -121,7 +123,7 @@ async function sold(manners: readonly Manner[]) {
     context: toHex(dataset.encoded.context),
   };
   const expectedKey = decapsulate(engine, parameters, ownerKey, dataset.header, dataset.context);
-  return { run: () => advance(boughtMachine(tools, ports), work), trade, pkg, pkgAsked, calls, unpacked, expectedKey };
+  return { run: () => advance(boughtMachine(tools, ports), work), trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
 }
 
 test.each<[readonly Manner[], 'proxies' | 'PKG']>([
@@ -131,11 +133,12 @@ test.each<[readonly Manner[], 'proxies' | 'PKG']>([
   [['honest', 'lies', 'sleeps', 'lost its disk'], 'PKG'],
   [['lost its disk', 'lost its disk', 'sleeps', 'sleeps'], 'PKG'],
 ])('with the proxies %j, the buyer gets the key from the %s', async (manners, from) => {
-  const { run, pkgAsked, unpacked, expectedKey, calls } = await sold(manners);
+  const { run, pkgAsked, unpacked, expectedKey, calls, faulty } = await sold(manners);
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
   expect(unpacked).toEqual([expectedKey]);
   expect(pkgAsked).toEqual(from === 'PKG' ? ['opening'] : []);
   expect(calls).toEqual(['confirm']);
+  expect(faulty).toEqual(manners.flatMap((manner, position) => (manner === 'lies' ? [position + 1] : [])));
 });
 
 test('the price is refunded after the deadline if the PKG stays offline', async () => {
