@@ -5,7 +5,7 @@ export interface Watch {
   readonly signal?: AbortSignal;
   readonly onState?: (state: string) => void;
   /** Called with the number of a proxy, from 1, whose data was invalid and was skipped. */
-  readonly onFaultyProxy?: (index: number) => void;
+  readonly onFaultyProxy?: ((index: number) => void) | undefined;
   /** Called after each proof. */
   readonly onProgress?: (progress: { readonly step: string; readonly done: number; readonly total: number }) => void;
   /** Called with the progress of the current step, in bytes. */
