@@ -46,8 +46,8 @@ async function run(words: readonly string[]): Promise<number> {
     await import('../core/adapters/proving/prover-process.ts');
     return new Promise(() => undefined);
   }
-  const { runCommandLine, runProxyScriptsWith } = await import('../core/cli/command-line.ts');
-  runProxyScriptsWith((url) => app.resolveProxy(url));
+  const { runCommandLine, webProxySettings } = await import('../core/cli/command-line.ts');
+  (await webProxySettings()).runProxyScriptsWith((url) => app.resolveProxy(url));
   await runCommandLine(words);
   return Number(process.exitCode ?? 0);
 }

@@ -73,4 +73,4 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, words: r
 }
 
 // For electron/headless.ts. A direct import there would configure the bundle's own copy of the module.
-export { runProxyScriptsWith } from '../adapters/http/web-proxy-settings.ts';
+export const webProxySettings = () => import('../adapters/http/web-proxy-settings.ts');
