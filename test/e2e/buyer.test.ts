@@ -179,6 +179,7 @@ test('closing the request ends the other offer, and owners see the request no mo
   await sees('The request is closed.');
   await hands.button('Buy').waitFor({ state: 'detached' });
   await hands.button('More for this request').waitFor({ state: 'detached' });
+  await window.getByTitle(/^My requests: /).waitFor({ state: 'detached' });
   await look('closed');
   await hands.open('Coins & history');
   await sees('Request closed');

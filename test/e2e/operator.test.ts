@@ -195,7 +195,7 @@ describe('an operator', () => {
     const { window } = running;
     await giveCoins();
     await goTo(`/network/${networkId}/pace`);
-    await window.getByRole('img', { name: /^Final transactions a second over time/ }).waitFor();
+    await window.getByRole('img', { name: /^Final transactions per second over time/ }).waitFor();
     await window.getByRole('img', { name: /^Time until transactions were final/ }).waitFor();
     expect.soft(await lookAt(running, 'operator-pace')).toEqual([]);
   });

@@ -137,6 +137,7 @@ test('the price arrives in the balance, and the checklist is gone', async () => 
   await expect.poll(balance, { timeout: 60_000 }).toBeCloseTo(coinsBefore + 12.5);
   await window.getByText('Your first trade').waitFor({ state: 'detached' });
   expect(await window.getByRole('main').innerText()).not.toMatch(/0x|block/i);
+  await see(/^Paid$/);
   await look('home-paid');
 });
 

@@ -1,10 +1,10 @@
 /** A profile's coins, and everything that was recorded about its trades. The history can be searched, and saved as a file. */
+
 import { Banknote, Database, FileDown, FileSearch, Handshake, History, IdCard, ListChecks } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import type { ActivityView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
-import { localInteger } from '../../model/figures.ts';
+import { hasText, useTexts } from '../../app/texts.ts';
 import {
   Amount,
   Button,
@@ -39,8 +39,8 @@ import {
   timeFields,
   weiFields,
 } from './activity-entries.ts';
-import { stepName } from './coin-movements.ts';
 import { Coins, useEventWords } from './coins.tsx';
+import { useEventTitle } from './event-title.ts';
 
 const icons: Record<ActivityKind, ReactNode> = {
   requirement: <FileSearch />,
@@ -150,16 +150,6 @@ function Entries({ entries }: { readonly entries: readonly ActivityEntry[] }) {
       )}
     </>
   );
-}
-
-/** An event in words; one that the catalogue does not know is called as the contract calls it. */
-function useEventTitle(): (entry: ActivityEntry) => string {
-  const t = useTexts('activity');
-  const language = useLanguage();
-  return ({ newest, events }) => {
-    const key = `event.${stepName(newest)}`;
-    return hasText('activity', key) ? t(key, { count: events.length, segments: localInteger(events.length, language) }) : newest.event;
-  };
 }
 
 function Receipts({

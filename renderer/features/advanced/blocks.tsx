@@ -48,7 +48,14 @@ export function Blocks({ networkId }: { readonly networkId: string }) {
                     align: 'end',
                     cell: ({ transactions }: BlockView) => <Count value={transactions} />,
                   },
-                  { id: 'gas', header: t('gas'), width: '6rem', align: 'end', cell: ({ gasUsed }: BlockView) => <Count value={gasUsed} /> },
+                  {
+                    id: 'gas',
+                    header: t('gas'),
+                    width: '6rem',
+                    secondary: true,
+                    align: 'end',
+                    cell: ({ gasUsed }: BlockView) => <Count value={gasUsed} />,
+                  },
                   {
                     id: 'hash',
                     header: t('hash'),

@@ -1,4 +1,5 @@
 /** Home: the key figures, what waits for the user, what waits for others, what runs, and what happened lately. */
+
 import {
   Archive,
   CircleCheck,
@@ -15,10 +16,11 @@ import {
 import { Link } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
-import { hasText, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import { Card, classNames, Due, ErrorPanel, LinkButton, Page, PageHeader, Skeleton, Text, Timeline } from '../../ui/index.ts';
 import { activityEntries } from '../activity/activity-entries.ts';
 import { useEventWords } from '../activity/coins.tsx';
+import { useEventTitle } from '../activity/event-title.ts';
 import { TaskRow } from '../tasks/index.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
 import styles from './home.module.css';
@@ -143,7 +145,7 @@ function Running() {
 
 function Happened() {
   const t = useTexts('home');
-  const words = useTexts('activity');
+  const titleOf = useEventTitle();
   const eventWords = useEventWords();
   const activity = useCall('activity.list', {});
   const entries = activityEntries(activity.data ?? []).slice(0, 5);
@@ -156,13 +158,11 @@ function Happened() {
       ) : (
         <Timeline
           label={t('happened')}
-          items={entries.map(({ key, newest, events }) => ({
-            id: key,
-            title: hasText('activity', `event.${newest.event}`)
-              ? words(`event.${newest.event}`, { count: events.length, segments: events.length })
-              : newest.event,
-            at: newest.atSeconds,
-            detail: eventWords(newest)
+          items={entries.map((entry) => ({
+            id: entry.key,
+            title: titleOf(entry),
+            at: entry.newest.atSeconds,
+            detail: eventWords(entry.newest)
               .filter((part) => part !== '')
               .join(' · '),
           }))}

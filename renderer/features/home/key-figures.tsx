@@ -1,4 +1,5 @@
 /** The figures with which Home starts: the balance, and three for each role of the profile. */
+
 import type { RoleName } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -6,6 +7,7 @@ import { Amount, type Figure, Figures } from '../../ui/index.ts';
 import { balanceOf, monthOf, paidIn, totalOf } from '../earnings/money.ts';
 import { isOver } from '../grants/offer-turn.ts';
 import { matchingRequests } from '../open-requirements/matching.ts';
+import { buyerTurn } from '../requirements/buyer-turn.ts';
 import { useUnderWay } from './under-way.ts';
 
 /** Fees leave a balance with 18 decimals. Home rounds it down to four. */
@@ -20,18 +22,20 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const count = (things: readonly unknown[]) => (isLoading || error !== null ? null : things.length);
   const thisMonth = (side: RoleName) =>
     payments && <Amount wei={totalOf(paidIn(monthOf(nowSeconds), payments).filter(({ offer }) => offer.side === side))} />;
-  const running = (side: RoleName) => count(offers.filter((offer) => offer.side === side && !isOver(offer)));
+  const running = (side: RoleName) => offers.filter((offer) => offer.side === side && !isOver(offer));
+  // An expired offer stays open until its owner's program settles it.
+  const offered = running('consumer').filter((offer) => buyerTurn(offer, nowSeconds).turn !== 'openLate');
   const balance = identity && balanceOf(identity.pseudonyms);
   const ofRole: Record<RoleName, readonly Figure[]> = {
     owner: [
       { label: t('figure.earned'), value: thisMonth('owner'), to: '/earnings' },
       { label: t('figure.matching'), value: count(matchingRequests(open, offers)), to: '/open-requirements' },
-      { label: t('figure.offers'), value: running('owner'), to: '/grants' },
+      { label: t('figure.offers'), value: count(running('owner')), to: '/grants' },
     ],
     consumer: [
       { label: t('figure.spent'), value: thisMonth('consumer'), to: '/activity' },
       { label: t('figure.requests'), value: count(mine.filter(({ state }) => state === 'open')), to: '/requirements' },
-      { label: t('figure.offered'), value: running('consumer'), to: '/requirements' },
+      { label: t('figure.offered'), value: count(offered), to: '/requirements' },
     ],
   };
   const shown = balance && <Amount wei={String(BigInt(balance) - (BigInt(balance) % SHOWN_WEI))} />;

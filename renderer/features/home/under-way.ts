@@ -1,15 +1,16 @@
 /** Asks for everything that the trader has under way. Home, the rail and the search share the answers. */
+
 import { useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTrader } from '../../app/trader.ts';
-import { useNow } from '../../ui/index.ts';
+import { useNowSeconds } from '../requirements/now.ts';
 import type { UnderWay } from './waiting.ts';
 
 /** What is known so far. It asks nothing while the window is the operator's. */
 export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: boolean; readonly error: Error | null } {
   const app = useApp();
   const trader = useTrader();
-  const now = useNow(30_000);
+  const nowSeconds = useNowSeconds();
   const trades = { enabled: trader !== null };
   const sells = { enabled: trader?.roles.includes('owner') ?? false };
   const offers = useCall('offer.list', {}, trades);
@@ -28,7 +29,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       mine: mine.data ?? [],
       outbox: outbox.data ?? [],
       identity: identity.data ?? null,
-      nowSeconds: Math.floor(now / 1000),
+      nowSeconds,
     },
     isLoading: lists.some(({ isLoading }) => isLoading),
     error: lists.find(({ error }) => error !== null)?.error ?? null,

@@ -42,7 +42,7 @@ export default function People() {
             .filter((person) => matches(query, nameOf(person.address), person.address, ...person.roles.map((role) => roleText(t, role))))
             .toSorted(
               (left, right) =>
-                Number(isChosen(right)) - Number(isChosen(left)) || Number(right.mine) - Number(left.mine) || right.trades - left.trades,
+                Number(isChosen(right)) - Number(isChosen(left)) || Number(left.mine) - Number(right.mine) || right.trades - left.trades,
             );
           return (
             <Stack gap={4}>

@@ -49,14 +49,14 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
     <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? bringIntoSight : null}>
       <Row justify="between" wrap>
         <PersonName address={offer.owner} side="owner" />
-        {next !== 'buy' && <StateBadge state={offer.chainState} />}
+        {next !== 'buy' && <StateBadge state={turn === 'openLate' ? 'unsold' : offer.chainState} />}
       </Row>
       <OfferFacts offer={offer} />
       <Stack gap={2}>
         <div className={mine ? styles.turnMine : styles.turn}>
           <div className={styles.turnText}>
             <p>{t(`turn.${turn}`, { price })}</p>
-            {offer.dueAt !== null && next !== 'buy' && (
+            {offer.dueAt !== null && offer.chainState !== 'open' && (
               <Text size="small">{t('due', { time: formatTime(offer.dueAt * 1000, language) })}</Text>
             )}
           </div>

@@ -37,7 +37,7 @@ export function ProfileSettings() {
           kind="warning"
           title={t('phrase.unseen')}
           action={
-            <Button size="small" busy={show.running} onPress={() => show.start({})}>
+            <Button kind="primary" size="small" busy={show.running} onPress={() => show.start({})}>
               {t('phrase.show')}
             </Button>
           }

@@ -44,6 +44,7 @@ function ServiceRow({ service }: { readonly service: ServiceView }) {
   const { profiles, networks } = useApp();
   const restart = useAction('app.restartService');
   const owner = [...profiles, ...networks].find(({ id }) => id === service.belongsTo)?.name;
+  const name = t(`service.${service.kind}`, { number: service.id.split('-').at(-1) });
   const failing = service.state === 'failing';
   const prover = useCall('app.prover', {}, { enabled: service.kind === 'prover' && service.state === 'running' });
   const what = prover.data === undefined ? t(`service.${service.kind}.what`) : t(`service.prover.${prover.data.engine}`);
@@ -51,7 +52,7 @@ function ServiceRow({ service }: { readonly service: ServiceView }) {
     <Stack gap={2}>
       <Row justify="between" gap={3}>
         <div className={styles.rowText}>
-          <p className={styles.rowTitle}>{t(`service.${service.kind}`)}</p>
+          <p className={styles.rowTitle}>{name}</p>
           <p className={styles.rowHelp}>
             {[owner, service.restarts > 0 ? t('service.restarts', { count: service.restarts }) : null].filter(Boolean).join(' · ') || what}
           </p>
@@ -65,7 +66,7 @@ function ServiceRow({ service }: { readonly service: ServiceView }) {
           ) : (
             <IconButton
               size="small"
-              label={t('service.restart.of', { name: t(`service.${service.kind}`) })}
+              label={t('service.restart.of', { name })}
               icon={<RotateCw />}
               isDisabled={restart.running}
               onPress={() => restart.start({ id: service.id })}
