@@ -35,7 +35,7 @@ beforeAll(() => {
 });
 
 /** Caches the results, because a multiplication takes a millisecond and the tests use few points. */
-function remembered(multiply: (factor: bigint) => bigint[]): (factor: bigint) => bigint[] {
+function memoized(multiply: (factor: bigint) => bigint[]): (factor: bigint) => bigint[] {
   const known = new Map<bigint, bigint[]>();
   return (factor) => {
     const point = known.get(factor) ?? multiply(factor);
@@ -48,7 +48,7 @@ function remembered(multiply: (factor: bigint) => bigint[]): (factor: bigint) =>
 const groups = {
   G1: {
     coordinates: 2,
-    multiple: remembered((factor) => {
+    multiple: memoized((factor) => {
       if (factor === 0n) return [0n, 0n];
       const { x, y } = bn254.G1.Point.BASE.multiply(factor).toAffine();
       return [x, y];
@@ -56,7 +56,7 @@ const groups = {
   },
   G2: {
     coordinates: 4,
-    multiple: remembered((factor) => {
+    multiple: memoized((factor) => {
       if (factor === 0n) return [0n, 0n, 0n, 0n];
       const { x, y } = bn254.G2.Point.BASE.multiply(factor).toAffine();
       return [x.c0, x.c1, y.c0, y.c1];
@@ -97,7 +97,7 @@ function expectRight(group: Group, terms: readonly Term[], bits: number): void {
 describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
   it.each([
     ['no term', []],
-    ['infinity', [{ factor: 0n, scalar: 5n }]],
+    ['the point at infinity', [{ factor: 0n, scalar: 5n }]],
     ['a scalar of zero', [{ factor: 7n, scalar: 0n }]],
     ['the generator itself', [{ factor: 1n, scalar: 1n }]],
     ['the largest scalar', [{ factor: 1n, scalar: ORDER - 1n }]],
@@ -105,11 +105,11 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
     ['opposite points', [3n, -3n, 3n, -3n].map((factor) => ({ factor, scalar: 11n }))],
     ['opposite scalars', [5n, ORDER - 5n].map((scalar) => ({ factor: 3n, scalar }))],
     ['a point, its opposite, and infinity between them', [3n, 0n, -3n].map((factor) => ({ factor, scalar: 2n }))],
-  ] satisfies [string, Term[]][])('of %s is right', (_, terms) => {
+  ] satisfies [string, Term[]][])('of %s is correct', (_, terms) => {
     for (const bits of [4, 9, 14]) expectRight(group, terms, bits);
   });
 
-  it('of random terms and edge cases is right for every digit size', () => {
+  it('of random terms and edge cases is correct for every digit size', () => {
     const random = seededRandom('sums of multiples');
     const below = (limit: number): number => Buffer.from(random.bytes(4)).readUInt32LE() % limit;
     const large = (): bigint => BigInt(toHex(random.bytes(32))) % ORDER;

@@ -20,7 +20,7 @@ let data: StartedService;
 let tables: TableWorkshop;
 
 beforeAll(async () => {
-  data = await startData({}, { peer: () => Promise.reject(new TypeError('nothing is proved here')), log: () => undefined });
+  data = await startData({}, { peer: () => Promise.reject(new TypeError('this test must not call the prover')), log: () => undefined });
   const { port1, port2 } = new MessageChannel();
   const here = new Link({
     postMessage: (message) => {

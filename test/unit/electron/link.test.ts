@@ -5,7 +5,7 @@ import { AppError } from '../../../core/base/app-error.ts';
 import { Link, type Port } from '../../../electron/link.ts';
 import { sentenceLengthMax } from '../../../electron/views.ts';
 
-/** The two ends of a channel. */
+/** Creates a message channel and returns its two ports. */
 function channel(): readonly [Port, Port] {
   const ends = [new EventEmitter(), new EventEmitter()] as const;
   const port = (own: EventEmitter, other: EventEmitter): Port => ({

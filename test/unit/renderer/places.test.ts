@@ -1,4 +1,4 @@
-/** The screens that show things: each is one that the window has. */
+/** Tests the route to the screen of each dataset, request and offer. */
 import { expect, test } from 'vitest';
 import { routeOf } from '../../../renderer/app/places.ts';
 
@@ -7,9 +7,9 @@ test.each([
   ['requirement', 'owner', '/open-requirements/7'],
   ['requirement', 'consumer', '/requirements/7'],
   ['offer', 'owner', '/grants/7'],
-  // Under /received is what a consumer has bought, and no offer that it may still accept.
+  // /received lists only bought data, so a buyer's offers are under /requirements.
   ['offer', 'consumer', '/requirements/offers/7'],
   ['received', 'consumer', '/received/7'],
-] as const)('%s, as its %s sees it, is at %s', (kind, side, route) => {
+] as const)('the %s screen for the %s is at %s', (kind, side, route) => {
   expect(routeOf({ kind, id: '7', side })).toBe(route);
 });

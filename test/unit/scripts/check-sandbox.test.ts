@@ -1,11 +1,11 @@
-/** The check before the window opens, on systems that allow and forbid user namespaces. */
+/** Tests the sandbox check that runs before the window opens, on systems that allow or forbid user namespaces. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { withFolder } from '../../kit/ledger-network.ts';
 
-test('names a command that helps, only where user namespaces are forbidden', () =>
+test('suggests a working fix only if user namespaces are forbidden', () =>
   withFolder(async (tools) => {
     const folder = join(tools, "Ada's app");
     mkdirSync(folder);
@@ -14,7 +14,7 @@ test('names a command that helps, only where user namespaces are forbidden', () 
       writeFileSync(join(tools, name), `#!/bin/sh\n${text}\n`);
       chmodSync(join(tools, name), 0o755);
     };
-    const shell = (...words: string[]) => spawnSync('sh', words, { env: { PATH: `${tools}:${process.env.PATH}` }, encoding: 'utf8' });
+    const shell = (...args: string[]) => spawnSync('sh', args, { env: { PATH: `${tools}:${process.env.PATH}` }, encoding: 'utf8' });
     const check = () => shell('scripts/check-sandbox.sh', folder);
     tool('unshare', 'exit 0');
     expect(check().status).toBe(0);

@@ -18,7 +18,7 @@ const archive = zipOf({ electron: 'the program', version });
 const copyVersion = '42.0.0';
 const usesCopy = `Electron ${version} could not be downloaded: a pinned copy of ${copyVersion} is used for development and tests, never for a release.\n`;
 
-/** A zip archive of files that are not compressed. */
+/** Builds an uncompressed ZIP archive. */
 function zipOf(files: Record<string, string>): Buffer {
   const parts: Buffer[] = [];
   const index: Buffer[] = [];
@@ -74,9 +74,9 @@ async function install(answer: RequestListener) {
   await once(server, 'listening');
   const code = `
     import { installedVersion, installElectron, isElectronReady } from './scripts/setup/electron-runtime.mjs';
-    if (isElectronReady()) throw new Error('ready before');
+    if (isElectronReady()) throw new Error('Electron must not be ready before the installation');
     await installElectron(() => {});
-    if (!isElectronReady()) throw new Error('not ready after');
+    if (!isElectronReady()) throw new Error('Electron must be ready after the installation');
     process.stderr.write(installedVersion());
   `;
   const child = spawn(process.execPath, ['--input-type=module', '-e', code], {
@@ -94,7 +94,7 @@ async function install(answer: RequestListener) {
   return { printed, installed };
 }
 
-test('installs the official build of the named version', async () => {
+test('installs the official build of the version in package.json', async () => {
   const asked: string[] = [];
   const { printed, installed } = await install(({ url }, response) => {
     asked.push(url!);
@@ -112,7 +112,7 @@ test('refuses a download that differs from the published checksum, and uses the 
   expect(printed.endsWith(usesCopy)).toBe(true);
 });
 
-test('uses the pinned copy when the server does not answer within some seconds', async () => {
+test('uses the pinned copy when the server does not answer within 10 seconds', async () => {
   const started = performance.now();
   const { printed, installed } = await install(() => {});
   expect(installed).toBe(copyVersion);

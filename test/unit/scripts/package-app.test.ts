@@ -17,11 +17,11 @@ const signing = {
   AZURE_SIGNING_PUBLISHER: 'Example GmbH',
 };
 
-test('asks for an AppImage without FUSE 2, and for a new ad-hoc signature after the fuses', () => {
+test('configures an AppImage that needs no FUSE 2, and renews the macOS signature after setting Electron fuses', () => {
   expect(config).toMatchObject({ toolsets: { appimage: '1.0.3' }, electronFuses: { resetAdHocDarwinSignature: true } });
 });
 
-test('electron-builder accepts the settings, with those for signing in the cloud', async () => {
+test('electron-builder accepts the configuration, including the cloud signing options', async () => {
   const azureSignOptions = Object.fromEntries(
     cloudSigningWords(signing).map((word) => word.replace('-c.win.azureSignOptions.', '').split('=')),
   );
@@ -30,7 +30,7 @@ test('electron-builder accepts the settings, with those for signing in the cloud
   ).resolves.toBeUndefined();
 });
 
-test('signs with all settings or with none', () => {
+test('requires either all signing settings or none', () => {
   expect(cloudSigningWords({})).toEqual([]);
   expect(() => cloudSigningWords({ ...signing, AZURE_SIGNING_PROFILE: '' })).toThrow('also needs AZURE_SIGNING_PROFILE');
 });

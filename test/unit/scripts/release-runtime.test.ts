@@ -1,4 +1,4 @@
-/** A release needs the official build of the Electron in package.json, and that version must still get security fixes. */
+/** A release needs the official build of the Electron version in package.json, and that version must still get security fixes. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
@@ -16,7 +16,7 @@ const { devDependencies } = JSON.parse(readProjectFile('package.json')) as { dev
 const named = devDependencies.electron;
 const dayAfter = (days: number) => new Date(Date.parse(electronLine.since) + days * 86_400_000).toISOString().slice(0, 10);
 
-test('knows the release date of the Electron in package.json', () => {
+test('knows the release date of the Electron version in package.json', () => {
   expect(Number.parseInt(named, 10)).toBe(electronLine.major);
 });
 
@@ -31,6 +31,6 @@ test('refuses a major version without a known release date', () => {
   expect(whyNoRelease({ named: next, installed: next, today: electronLine.since })).toContain(`how long Electron ${next} is supported`);
 });
 
-test('refuses the pinned copy', () => {
+test('refuses the unofficial Electron copy that is pinned for development', () => {
   expect(whyNoRelease({ named, installed: '42.0.0', today: electronLine.since })).toContain('only a copy of 42.0.0');
 });

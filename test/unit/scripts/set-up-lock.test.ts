@@ -11,7 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const scripts = path.resolve(import.meta.dirname, '../../../scripts');
 
-/** Holds the lock briefly, and writes its entry and exit to a journal. */
+/** A script that holds the lock briefly, and writes `enter` and `leave` to a journal. */
 const visitor = `
 import { appendFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -23,7 +23,7 @@ await whileAlone(async () => {
 });
 `;
 
-/** Takes the lock, optionally shares it with a child, reports that, and keeps running. */
+/** A script that takes the lock, notifies the test and keeps running. With the argument `lend`, it shares the lock with a child process. */
 const squatter = `
 import { spawn } from 'node:child_process';
 import { whileAlone } from './scripts/setup/set-up-lock.mjs';
@@ -79,7 +79,7 @@ test('processes that start together take the lock in turn', async () => {
   expect(readdirSync(path.join(folder, 'build/setup/owners'))).toEqual([]);
 });
 
-test('a killed owner does not block the next one', async () => {
+test('a killed owner does not block the next process', async () => {
   const owner = start('squatter.mjs');
   await once(owner, 'message');
   owner.kill('SIGKILL');

@@ -7,16 +7,16 @@ import { offerView, personView, seconds } from '../../../../electron/views.ts';
 
 describe('text', () => {
   test.each([
-    ['a mark that turns the direction', 'pay\u202e001 \u202c', 'pay\ufffd001 \ufffd'],
-    ['an isolate', '\u2066left\u2069', '\ufffdleft\ufffd'],
-    ['a space without width', 'Press\u200bure', 'Press\ufffdure'],
+    ['a right-to-left override', 'pay\u202e001 \u202c', 'pay\ufffd001 \ufffd'],
+    ['a bidirectional isolate', '\u2066left\u2069', '\ufffdleft\ufffd'],
+    ['a zero-width space', 'Press\u200bure', 'Press\ufffdure'],
     ['a soft hyphen and a byte-order mark', '\ufeffPress\u00adure', '\ufffdPress\ufffdure'],
-    ['a code of a terminal', '\u001b[31mred', '\ufffd[31mred'],
-    ['a character of private use', 'x\ue000\u{f0000}', 'x\ufffd\ufffd'],
-    ['a separator of lines that no editor shows', 'one\u2028two', 'one\ufffdtwo'],
-    ['half a character', 'x\ud800y', 'x\ufffdy'],
-    ['a letter that is drawn as nothing', '\u3164', '\ufffd'],
-    ['letters behind the alphabet, as flags have them', '\u{1f3f4}\u{e0067}', '\u{1f3f4}\ufffd'],
+    ['an ANSI escape sequence', '\u001b[31mred', '\ufffd[31mred'],
+    ['a private-use character', 'x\ue000\u{f0000}', 'x\ufffd\ufffd'],
+    ['a Unicode line separator', 'one\u2028two', 'one\ufffdtwo'],
+    ['a lone surrogate', 'x\ud800y', 'x\ufffdy'],
+    ['an invisible Hangul filler', '\u3164', '\ufffd'],
+    ['a tag character from an emoji flag', '\u{1f3f4}\u{e0067}', '\u{1f3f4}\ufffd'],
   ])('with %s gets a visible marker', (_, text, shown) => {
     expect(visibleText(text)).toBe(shown);
     expect(visibleText(shown)).toBe(shown);
@@ -30,7 +30,7 @@ describe('text', () => {
     },
   );
 
-  test('is made visible in both directions', () => {
+  test('gets markers both in views and in requests from the window', () => {
     const person = { address: `0x${'11'.repeat(20)}`, mine: false, roles: [], trades: 0 };
     expect(personView.parse({ ...person, name: 'Ada\u202e' }).name).toBe('Ada\ufffd');
     expect(contract['person.name'].request.parse({ address: person.address, name: ' Ada\u200b ' }).name).toBe('Ada\ufffd');
@@ -38,7 +38,7 @@ describe('text', () => {
 });
 
 test('an out-of-range time is capped, so the rest of the trade is still shown', () => {
-  // A request may name any second below 2^64.
+  // The contract accepts any time below 2^64 seconds.
   const liveUntil = secondsView(2n ** 64n - 1n);
   expect(offerView.shape.dueAt.parse(liveUntil)).toBe(liveUntil);
   expect(new Date(liveUntil * 1000).getTime()).toBe(liveUntil * 1000);

@@ -28,7 +28,7 @@ it('lists datasets without loading the chain client, service clients or prover',
   ).toEqual([]);
 });
 
-/** The files that a command loads. */
+/** Runs a command and returns the URLs of the modules that it loads. */
 function loadedBy(line: string): string[] {
   const hook = `data:text/javascript,${encodeURIComponent(printLoaded)}`;
   const { stderr } = spawnSync(process.execPath, ['--import', hook, main, ...line.split(' ')], {

@@ -16,7 +16,7 @@ test('every command takes --json, and the manual says what it prints', () => {
   const manual = readFileSync(new URL('../../../../docs/scripting.md', import.meta.url), 'utf8');
   for (const { name, command } of commandsBelow(commandLine())) {
     expect(command.helpInformation(), name).toContain('--json');
-    expect(manual.includes(`\`${name}\``), `docs/scripting.md has a row for ${name}`).toBe(true);
+    expect(manual.includes(`\`${name}\``), `docs/scripting.md must have a row for ${name}`).toBe(true);
   }
 });
 

@@ -1,4 +1,7 @@
-/** Attacks rules V1 to V4 on one honest member. The test holds all other keys and tries to make the member sign a fork. */
+/**
+ * Attacks the view-change rules V1 to V4 (docs/consensus.md) on one honest validator. The test holds all other keys and tries to make
+ * the validator sign a fork.
+ */
 import { describe, expect, test } from 'vitest';
 import { tickMs } from '../../../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../../../core/consensus/proposal.ts';
@@ -68,7 +71,7 @@ class Victim {
     return this;
   }
 
-  expect(): this {
+  addPendingWork(): this {
     this.machine.step({ kind: 'executable', waits: true });
     return this.#pump();
   }
@@ -79,7 +82,7 @@ class Victim {
     return this.#pump();
   }
 
-  /** The hash it voted for in a phase of a height and view. */
+  /** Returns the block hash that the member voted for in this phase, height and view. */
   vote(phase: Phase, height: number, view: number): string | undefined {
     return this.votes.get(`${phase} ${height} ${view}`);
   }
@@ -122,7 +125,7 @@ function prove(phase: Phase, block: ProposedBlock, view: number): Certificate {
   return certificate(committee, phase, { height: block.height, view, blockHash: block.hash });
 }
 
-/** A NEW-VIEW from groups 0 to 2, which exclude the victim. */
+/** Returns a NEW-VIEW signed by groups 0 to 2. The victim is in group 3. */
 function enter(view: number, lock: Certificate | null = null, final: Certificate | null = null): Message {
   const viewChanges = quorumOf(committee).map((member) => viewChange(committee, member, view, final, lock));
   return { kind: 'new-view', newView: newViewOf(view, viewChanges, { finalCertificate: final, lockCertificate: lock }) };
@@ -138,9 +141,9 @@ describe('V1: NEW-VIEW', () => {
 
   test.each<[string, NewView]>([
     ['the lock', newViewOf(1, honest)],
-    ['the VIEW-CHANGEs with it', newViewOf(1, honest.slice(2))],
+    ['VIEW-CHANGEs that carry the lock', newViewOf(1, honest.slice(2))],
     [
-      'it behind a lock that is not proven',
+      'the lock behind an unproven lock',
       newViewOf(1, [viewChange(committee, 0, 1, null, null, { lock: { view: 0, blockHash: b.hash } }), ...honest.slice(1)], {
         lockCertificate: lock,
       }),
@@ -149,7 +152,7 @@ describe('V1: NEW-VIEW', () => {
       'a final height',
       newViewOf(1, [viewChange(committee, 0, 1, prove('commit', a, 0), null), ...honest.slice(1)], { lockCertificate: lock }),
     ],
-  ])('refuses the view and its block if it hides %s', (_, newView) => {
+  ])('refuses a NEW-VIEW and its block if the NEW-VIEW hides %s', (_, newView) => {
     const victim = new Victim().prePrepare(a, 0).certify('prepare', a, 0).hear({ kind: 'new-view', newView }).prePrepare(b, 1);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
@@ -176,7 +179,7 @@ describe('V1: NEW-VIEW', () => {
 
 describe('V2: votes and locks', () => {
   test('signs nothing below the view of its VIEW-CHANGE, even after a restart', () => {
-    const victim = new Victim().expect().prePrepare(a, 0).wait(1_600);
+    const victim = new Victim().addPendingWork().prePrepare(a, 0).wait(1_600);
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([1]);
     for (const attacked of [victim, victim.restart()]) {
       attacked.certify('prepare', a, 0).prePrepare(blockOf(9, 1), 0);
@@ -186,7 +189,7 @@ describe('V2: votes and locks', () => {
   });
 
   test('commits on a certificate from its own or a higher view, without a NEW-VIEW', () => {
-    const victim = new Victim().expect().wait(1_600).certify('prepare', b, 1);
+    const victim = new Victim().addPendingWork().wait(1_600).certify('prepare', b, 1);
     expect(victim.vote('commit', 1, 1)).toBe(b.hash);
     victim.certify('prepare', c, 4);
     expect(victim.vote('commit', 1, 4)).toBe(c.hash);
@@ -201,11 +204,11 @@ describe('V2: votes and locks', () => {
     expect(victim.prePrepare(blockOf(8, 1, 1), 1).vote('prepare', 1, 1)).toBeUndefined();
   });
 
-  test('prepares against its lock after a NEW-VIEW, but keeps the lock', () => {
+  test('prepares a block other than the locked block after a NEW-VIEW, but keeps the lock', () => {
     const victim = new Victim().certify('prepare', a, 0).hear(enter(1)).prePrepare(b, 1);
     expect(victim.vote('prepare', 1, 1)).toBe(b.hash);
     expect(victim.machine.status.lock?.blockHash).toBe(a.hash);
-    victim.expect().wait(3_200);
+    victim.addPendingWork().wait(3_200);
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
@@ -231,7 +234,7 @@ describe('V2: votes and locks', () => {
   });
 
   test('a lock survives a restart and is in the next VIEW-CHANGE', () => {
-    const victim = new Victim().certify('prepare', a, 0).restart().expect().wait(1_600);
+    const victim = new Victim().certify('prepare', a, 0).restart().addPendingWork().wait(1_600);
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
@@ -246,7 +249,7 @@ describe('V2: votes and locks', () => {
 });
 
 describe('a leader', () => {
-  /** Elects a group's first member with the vote of the second. The third is Byzantine. */
+  /** Elects a group's first member with the second member's vote. The third member is Byzantine. */
   function elect(group: number) {
     const [self = 0, follower = 0, liar = 0] = committee.members(group);
     const machine = new RbftMachine({ committee, self, epochStart, sign: signerOf(self), random: () => 0, restored: [] });
@@ -317,13 +320,13 @@ describe('V3: joining a view change', () => {
   });
 
   test('moves only one view ahead when alone', () => {
-    const victim = new Victim().expect().wait(120_000);
+    const victim = new Victim().addPendingWork().wait(120_000);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.machine.status.isEntered).toBe(false);
   });
 
   test('keeps changing views with a quorum, with growing timeouts', () => {
-    const victim = new Victim().expect().wait(1_600);
+    const victim = new Victim().addPendingWork().wait(1_600);
     victim.hear(...leave(quorumOf(committee), 1)).wait(2_900);
     expect(victim.machine.status.view).toBe(1);
     victim.wait(200);
@@ -342,23 +345,23 @@ describe('V4: the view timer', () => {
   });
 
   test.each<[string, (victim: Victim) => Victim]>([
-    ['an executable transaction', (victim) => victim.expect()],
+    ['an executable transaction', (victim) => victim.addPendingWork()],
     ['a proposal', (victim) => victim.prePrepare(a, 0)],
     ['a lock', (victim) => victim.certify('prepare', a, 0)],
-  ])('runs for %s', (_, begin) => {
+  ])('is started by %s', (_, begin) => {
     const victim = begin(new Victim()).wait(1_450);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.wait(200).machine.status.view).toBe(1);
   });
 
-  test('runs for a NEW-VIEW, twice as long', () => {
+  test('is started by a NEW-VIEW, with twice the timeout', () => {
     const victim = new Victim().hear(enter(1)).wait(2_900);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.wait(200).machine.status.view).toBe(2);
   });
 
   test('restarts after a final block', () => {
-    const victim = new Victim().expect().wait(1_400).prePrepare(a, 0).certify('commit', a, 0).wait(1_400);
+    const victim = new Victim().addPendingWork().wait(1_400).prePrepare(a, 0).certify('commit', a, 0).wait(1_400);
     expect(victim.machine.status.view).toBe(0);
     expect(victim.wait(200).machine.status.view).toBe(1);
   });
@@ -370,7 +373,7 @@ describe('epochs', () => {
     const next = blockOf(5, 2, 0, a.hash);
     const victim = new Victim().prePrepare(last, 0).certify('commit', last, 0);
     expect(victim.machine.status.isEpochOver).toBe(true);
-    victim.prePrepare(next, 0).certify('prepare', next, 0).expect().wait(60_000);
+    victim.prePrepare(next, 0).certify('prepare', next, 0).addPendingWork().wait(60_000);
     expect([...victim.votes.keys()].filter((key) => key.includes(' 2 '))).toEqual([]);
     expect(victim.viewChanges).toEqual([]);
     expect(victim.restart().machine.status.isEpochOver).toBe(true);

@@ -10,7 +10,7 @@ const committee = committeeOf(1, 3);
 const signature = new Uint8Array(64);
 const blockBytes = 4_194_304;
 
-/** The leader of a group of three. Each entry is a number that gives its size. */
+/** Creates the leader of a group of three. Each log entry is a number, which also serves as the entry's size in bytes. */
 function leader(): { readonly raft: Raft<number>; readonly take: () => Extract<RaftMessage<number>, { kind: 'append' }>[] } {
   let sent: RaftMessage<number>[] = [];
   const raft = new Raft<number>({
@@ -61,7 +61,7 @@ describe('a leader', () => {
     expect(Math.max(...sizes.map(({ length }) => length))).toBeGreaterThan(20);
   });
 
-  test('keeps the newest entries, and tells a follower that lags where its log begins', () => {
+  test('keeps the newest entries, and sends the start index of its log to a lagging follower', () => {
     const { raft, take } = leader();
     for (let count = 0; count < 20; count++) raft.append(blockBytes);
     expect(raft.log.entries.length * blockBytes).toBeLessThanOrEqual(logBytesMax);

@@ -68,12 +68,12 @@ class Group {
     for (const member of to) this.#sent.push({ from: liar, to: member, message, at: this.#now + this.delayTicks });
   }
 
-  /** The highest term above the present one for which the liar holds a majority's signatures. */
+  /** Returns the latest term for which the Byzantine member holds a majority, with the signatures. Ignores terms below `minTerm`. */
   held(
     signatures: ReadonlyMap<number, readonly MemberSignature[]>,
-    above: number,
+    minTerm: number,
   ): readonly [number, readonly MemberSignature[]] | undefined {
-    const whole = [...signatures].filter(([term, signers]) => term >= above && signers.length >= this.majority - 1);
+    const whole = [...signatures].filter(([term, signers]) => term >= minTerm && signers.length >= this.majority - 1);
     const [term, signers] = whole.at(-1) ?? [];
     return term === undefined || signers === undefined
       ? undefined
@@ -101,7 +101,7 @@ class Group {
   }
 }
 
-/** The Byzantine member's strategies, run on each tick. It sends heartbeats whenever it is elected. */
+/** The Byzantine member's strategies, run on each tick. Whenever that member is elected, it sends only heartbeats. */
 const campaigns: Readonly<Record<string, (group: Group) => void>> = {
   'saves pre-votes to depose the next leader': (group) => {
     if (group.leader === undefined)
@@ -109,13 +109,13 @@ const campaigns: Readonly<Record<string, (group: Group) => void>> = {
     const held = group.held(group.preVotes, group.term + 1);
     if (held !== undefined) group.lie({ kind: 'vote-request', term: held[0], preVotes: held[1] });
   },
-  'leaps over the terms in which it is to get no vote': (group) => {
+  'skips the terms in which it would get no vote': (group) => {
     if (group.leader !== undefined) return;
     group.lie({ kind: 'pre-vote-request', term: group.term + group.size + 3 });
     const held = group.held(group.preVotes, group.term + 1);
     if (held !== undefined) group.lie({ kind: 'vote-request', term: held[0], preVotes: held[1] });
   },
-  'takes one member to a term far above that of the others': (group) => {
+  'pushes one member to a much higher term than the others': (group) => {
     if (group.leader !== undefined) return;
     group.lie({ kind: 'pre-vote-request', term: group.term + 990 });
     const held = group.held(group.preVotes, group.term + 1);

@@ -30,7 +30,7 @@ describe('two votes for one slot', () => {
     ['another height', vote(4, 'commit', 3, 1, 2)],
     ['another member', vote(5, 'commit', 2, 1, 2)],
     ['a signature by somebody else', { ...vote(5, 'commit', 2, 1, 2), member: 4 }],
-    ['a signature under another hash', { ...first, blockHash: hashOf(2) }],
+    ['a signature over another hash', { ...first, blockHash: hashOf(2) }],
     ['another network', memberVote(committeeOf(4, 3, 0, hashOf(9)), 4, ballot('commit', 2, 1, 2))],
     ['another epoch', memberVote(committeeOf(4, 3, 1), 4, ballot('commit', 2, 1, 2))],
   ])('prove nothing with %s', (_, second) => {
@@ -49,13 +49,13 @@ describe('two proposals for one slot', () => {
     ['the same hash', proposal(committee, 3, 2, 1, hashOf(1))],
     ['another view', proposal(committee, 3, 2, 5, hashOf(2))],
     ['another leader of the group', proposal(committee, 4, 2, 1, hashOf(2))],
-    ['a member that is not of the primary group', proposal(committee, 0, 2, 1, hashOf(2))],
+    ['a member outside the primary group', proposal(committee, 0, 2, 1, hashOf(2))],
   ])('prove nothing with %s', (_, second) => {
     expect(holds({ kind: 'two-proposals', first, second })).toBe(false);
   });
 });
 
-describe('amnesia', () => {
+describe('amnesia (a member forgets its COMMIT)', () => {
   const parent = certificate(committee, 'commit', { height: 1, view: 0, blockHash: hashOf(1) });
   const lock = certificate(committee, 'prepare', { height: 2, view: 1, blockHash: hashOf(2) });
   const later = certificate(committee, 'prepare', { height: 2, view: 2, blockHash: hashOf(3) });
@@ -71,18 +71,18 @@ describe('amnesia', () => {
 
   test.each([
     ['no lock', viewChange(committee, 0, 3, parent, null)],
-    ['the height before', viewChange(committee, 0, 3, null, null)],
+    ['an earlier final height', viewChange(committee, 0, 3, null, null)],
     ['a lock of a lower view', viewChange(committee, 0, 3, parent, older)],
     ['another lock of the same view', viewChange(committee, 0, 3, parent, rival)],
-  ])('is a later VIEW-CHANGE with %s', (_, forgetful) => {
+  ])('is proved by a later VIEW-CHANGE with %s', (_, forgetful) => {
     expect(holds(amnesia(forgetful))).toBe(true);
   });
 
   test.each([
     ['the lock', viewChange(committee, 0, 3, parent, lock)],
     ['a lock of a higher view', viewChange(committee, 0, 3, parent, later)],
-    ['finality of the block', viewChange(committee, 0, 3, own, null)],
-  ])('is not a VIEW-CHANGE with %s', (_, honest) => {
+    ['the block marked as final', viewChange(committee, 0, 3, own, null)],
+  ])('is not proved by a VIEW-CHANGE with %s', (_, honest) => {
     expect(holds(amnesia(honest))).toBe(false);
   });
 

@@ -1,4 +1,4 @@
-/** The recovery of a member whose vote log was truncated. */
+/** Tests the recovery of a validator whose vote log was truncated. */
 import { describe, expect, test } from 'vitest';
 import { resendMs, tickMs, viewTimeoutMaxMs } from '../../../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../../../core/consensus/proposal.ts';
@@ -27,7 +27,7 @@ const self = 11;
 const epochStart = { height: 0, blockHash: genesisHash };
 const trust = { committee, verify, epochStart, isWellFormed: () => true };
 type Known = Extract<Message, { kind: 'votes-known' }>;
-const place = (block: ProposedBlock, view: number) => ({ height: block.height, view, blockHash: block.hash });
+const slotOf = (block: ProposedBlock, view: number) => ({ height: block.height, view, blockHash: block.hash });
 const block = blockOf(1, 1);
 
 /** The recovering member, started from its remaining records. */
@@ -58,7 +58,7 @@ class Forgetful {
     return this.#pump();
   }
 
-  /** The reply of a peer that holds none of its signatures. */
+  /** Returns a peer's reply. By default, the peer holds no signature of the recovering member. */
   known(of: Partial<Known> = {}): Known {
     return {
       kind: 'votes-known',
@@ -80,7 +80,7 @@ class Forgetful {
 
   prePrepare(offered: ProposedBlock, view: number): this {
     const primary = committee.primaryOf(view);
-    const vote = groupVote(committee, primary, { phase: 'prepare', ...place(offered, view) });
+    const vote = groupVote(committee, primary, { phase: 'prepare', ...slotOf(offered, view) });
     const signed = proposal(committee, committee.members(primary)[0] ?? 0, offered.height, view, offered.hash);
     return this.hear(0, { kind: 'pre-prepare', prePrepare: { proposal: signed, block: offered, groupVote: vote } });
   }
@@ -185,7 +185,7 @@ describe('a member with a truncated log', () => {
   });
 
   test('adopts the highest lock before it signs', () => {
-    const lock = certificate(committee, 'prepare', place(block, 2));
+    const lock = certificate(committee, 'prepare', slotOf(block, 2));
     const member = new Forgetful()
       .hear(0, new Forgetful().known({ nonce: 7, view: 2, lockCertificate: lock }))
       .answered(quorum, { view: 2 });
@@ -198,7 +198,7 @@ describe('a member with a truncated log', () => {
   });
 
   test('catches up with the highest reported block first', () => {
-    const final = certificate(committee, 'commit', place(block, 0));
+    const final = certificate(committee, 'commit', slotOf(block, 0));
     const member = new Forgetful().answered(quorum, { finalCertificate: final });
     expect(member.machine.status.isMute).toBe(true);
     member.hear(0, { kind: 'blocks', blocks: [{ block, certificate: final }] }).wait(tickMs);
@@ -211,7 +211,7 @@ describe('a member with a truncated log', () => {
     for (let height = 1; height <= 3; height++) {
       expect(member.actions.includes('recovered')).toBe(height > 2);
       const next = blockOf(height, height, 0, parent);
-      member.hear(0, { kind: 'blocks', blocks: [{ block: next, certificate: certificate(committee, 'commit', place(next, 0)) }] });
+      member.hear(0, { kind: 'blocks', blocks: [{ block: next, certificate: certificate(committee, 'commit', slotOf(next, 0)) }] });
       parent = next.hash;
     }
   });
@@ -223,7 +223,7 @@ describe('a member with a truncated log', () => {
 });
 
 describe('a signature that a peer reports', () => {
-  const vote = memberVote(committee, self, { phase: 'prepare', ...place(block, 0) });
+  const vote = memberVote(committee, self, { phase: 'prepare', ...slotOf(block, 0) });
   const left = viewChange(committee, self, 3, null, null);
 
   test.each<[string, Partial<Known>]>([
@@ -254,9 +254,9 @@ describe('a signature that a peer reports', () => {
 
   test('counts only if it is valid', () => {
     const forged = { ...vote, signature: signerOf(4)(new Uint8Array(1)) };
-    const others = memberVote(committee, 4, { phase: 'prepare', ...place(block, 0) });
-    for (const false_ of [forged, others]) {
-      const member = new Forgetful().answered([4], { votes: [false_] });
+    const others = memberVote(committee, 4, { phase: 'prepare', ...slotOf(block, 0) });
+    for (const invalidVote of [forged, others]) {
+      const member = new Forgetful().answered([4], { votes: [invalidVote] });
       expect(member.actions).not.toContain('votes-lost');
       expect(member.answered(quorum.filter((from) => from !== 4)).machine.status.isMute).toBe(true);
     }

@@ -5,14 +5,14 @@ import { Committee } from '../../../../core/consensus/committee.ts';
 import { changeMembers, type Members, membershipFault } from '../../../../core/consensus/membership.ts';
 import { genesisHash } from '../../../kit/consensus-scene.ts';
 
-/** A unique dummy key. */
+/** Returns a distinct dummy key for each number. */
 function key(number: number): Uint8Array {
   const bytes = new Uint8Array(32);
   new DataView(bytes.buffer).setUint32(0, number);
   return bytes;
 }
 
-const inWords = (fault: Sentence | null): string => (fault === null ? '' : english(fault));
+const messageOf = (fault: Sentence | null): string => (fault === null ? '' : english(fault));
 const refusalOf = (outcome: ReturnType<typeof changeMembers>): string => ('fault' in outcome ? english(outcome.fault) : '');
 
 function membersOf(...sizes: readonly number[]): Members {
@@ -23,7 +23,7 @@ function membersOf(...sizes: readonly number[]): Members {
 const sizes = Array.from({ length: 64 }, (_, index) => index + 1);
 
 describe('groups', () => {
-  test.each(sizes)('k = %i', (k) => {
+  test.each(sizes)('the quorum of %i groups is safe, reachable and minimal', (k) => {
     const { quorum, unsafeGroupsMax } = new Committee(genesisHash, 0, membersOf(...Array.from({ length: k }, () => 1)));
     expect(3 * unsafeGroupsMax).toBeLessThan(k);
     // Two quorums share a group that is safe.
@@ -34,7 +34,7 @@ describe('groups', () => {
     expect(2 * (quorum - 1) - k).toBeLessThanOrEqual(unsafeGroupsMax);
   });
 
-  test('2F + 1 is a quorum only when k = 3F + 1', () => {
+  test('the quorum of k groups is 2F + 1 only when k = 3F + 1', () => {
     const different = sizes.filter((k) => {
       const { quorum, unsafeGroupsMax } = new Committee(genesisHash, 0, membersOf(...Array.from({ length: k }, () => 1)));
       return quorum !== 2 * unsafeGroupsMax + 1;
@@ -45,7 +45,7 @@ describe('groups', () => {
 });
 
 describe('members', () => {
-  test.each(sizes)('m = %i', (m) => {
+  test.each(sizes)('the majority of %i members is safe, reachable and minimal', (m) => {
     const committee = new Committee(genesisHash, 0, membersOf(m, 1, m));
     const majority = committee.majority(0);
     expect(2 * majority).toBeGreaterThan(m);
@@ -68,10 +68,10 @@ describe('membership', () => {
 
   test('the smallest network is four groups of three', () => {
     expect(membershipFault(smallest)).toBeNull();
-    expect(inWords(membershipFault(membersOf(3, 3, 3)))).toMatch(/4 to 64 groups/);
-    expect(inWords(membershipFault(membersOf(3, 3, 3, 2)))).toMatch(/3 to 64 members/);
-    expect(inWords(membershipFault([...smallest.slice(0, 3), smallest[0] ?? []]))).toMatch(/named once/);
-    expect(inWords(membershipFault([...smallest.slice(0, 3), [key(90), key(91), new Uint8Array(31)]]))).toMatch(/32 bytes/);
+    expect(messageOf(membershipFault(membersOf(3, 3, 3)))).toMatch(/4 to 64 groups/);
+    expect(messageOf(membershipFault(membersOf(3, 3, 3, 2)))).toMatch(/3 to 64 members/);
+    expect(messageOf(membershipFault([...smallest.slice(0, 3), smallest[0] ?? []]))).toMatch(/named once/);
+    expect(messageOf(membershipFault([...smallest.slice(0, 3), [key(90), key(91), new Uint8Array(31)]]))).toMatch(/32 bytes/);
   });
 
   test('the smallest network can replace a member but not remove one', () => {

@@ -6,7 +6,7 @@ import { type GroupStrength, resilienceOf } from '../../../../core/consensus/res
 const groups = (...able: number[]): GroupStrength[] => able.map((count) => ({ members: 3, able: count }));
 
 describe('four groups of three', () => {
-  test('survive one whole group and one member in each other group, and any three members', () => {
+  test('survive the loss of any three members, or of one group plus one member of each other group', () => {
     expect(resilienceOf(groups(3, 3, 3, 3))).toEqual({
       makesBlocks: true,
       quorum: 3,
@@ -55,13 +55,13 @@ test('membersToSpare matches an exhaustive search', () => {
       ? [[]]
       : each(group + 1).flatMap((rest) => Array.from({ length: (sizes[group] as number) + 1 }, (_, able) => [able, ...rest]));
   for (const able of each(0)) {
-    // The largest number of running members with which the chain can halt.
-    const left = each(0)
+    // For each state in which the chain halts, counts the additional crashes that lead to that state.
+    const crashesToHalt = each(0)
       .filter((later) => later.every((count, group) => count <= (able[group] as number)) && !makesBlocks(later, sizes))
       .map((later) => later.reduce((sum, count, group) => sum + (able[group] as number) - count, 0));
     const judged = resilienceOf(able.map((count, group) => ({ members: sizes[group] as number, able: count })));
     expect(judged.makesBlocks, String(able)).toBe(makesBlocks(able, sizes));
-    expect(judged.membersToSpare, String(able)).toBe(Math.max(0, Math.min(...left) - 1));
+    expect(judged.membersToSpare, String(able)).toBe(Math.max(0, Math.min(...crashesToHalt) - 1));
   }
   expect(unsafeGroupsOf(sizes.length)).toBe(1);
 });

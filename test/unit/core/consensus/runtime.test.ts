@@ -121,7 +121,7 @@ function prePrepare(node: Node, of: typeof committee, block: ProposedBlock): voi
 
 const votesIn = (log: readonly DurableRecord[]) => log.flatMap((record) => (record.kind === 'vote' ? [record.vote.blockHash] : []));
 
-describe('a crash between the block that ends an epoch and the record of the next', () => {
+describe('a node that crashed after the last block of an epoch, before logging the next epoch', () => {
   test('writes the missing record before any record of the new epoch', () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     expect(node.runtime.committee.epoch).toBe(1);
@@ -193,7 +193,7 @@ describe('a submitted transaction', () => {
 describe('a transaction from a peer', () => {
   const waiting = [new Uint8Array([1]), new Uint8Array([2])];
   const everybody = Array.from({ length: committee.size }, (_, member) => committee.nameOf(member)).filter((name) => name !== own);
-  const told = (node: Node): Set<Hex> =>
+  const recipients = (node: Node): Set<Hex> =>
     new Set(node.sent.filter(({ envelope }) => envelope.messages.some((message) => message.kind === 'transactions')).map(({ to }) => to));
   const wait = (node: Node, milliseconds: number): void => {
     for (let passed = 0; passed < milliseconds; passed += tickMs) node.runtime.tick();
@@ -204,11 +204,11 @@ describe('a transaction from a peer', () => {
     node.runtime.receive(committee.nameOf(3), { epoch: 0, messages: [{ kind: 'transactions', transactions: waiting }] });
     node.executable = waiting;
     wait(node, transactionSpreadMs);
-    expect(told(node)).toEqual(new Set());
+    expect(recipients(node)).toEqual(new Set());
     wait(node, 2 * tickMs);
-    expect([...told(node)]).toEqual(expect.arrayContaining(committee.members(0).map((member) => committee.nameOf(member))));
+    expect([...recipients(node)]).toEqual(expect.arrayContaining(committee.members(0).map((member) => committee.nameOf(member))));
     wait(node, transactionSpreadMs);
-    expect(told(node)).toEqual(new Set(everybody));
+    expect(recipients(node)).toEqual(new Set(everybody));
     expect(node.runtime.machine?.status.view).toBe(0);
   });
 
@@ -217,7 +217,7 @@ describe('a transaction from a peer', () => {
     node.executable = waiting;
     node.runtime.notifyLeftOut();
     node.runtime.tick();
-    expect(told(node).size).toBeGreaterThan(0);
+    expect(recipients(node).size).toBeGreaterThan(0);
   });
 });
 
@@ -295,7 +295,7 @@ test('does not verify stale or unrequested messages', () => {
   expect(node.checked).toEqual(['vote']);
 });
 
-describe('a key whose votes are lost', () => {
+describe('a validator whose votes are lost', () => {
   test('only follows the chain, even after a restart', () => {
     const node = new Node([{ kind: 'lost' }, { kind: 'body', block: last }, final]);
     expect(node.lost).toBe(1);
@@ -315,7 +315,7 @@ describe('a key whose votes are lost', () => {
   });
 });
 
-test('firstFitting limits count and size, and always returns one value', () => {
+test('firstFitting limits count and size, but always includes the first value', () => {
   const fitting = (values: readonly number[], count: number, bytes: number) => firstFitting(values, { count, bytes }, (value) => value);
   expect(fitting([], 3, 10)).toEqual([]);
   expect(fitting([50, 1], 3, 10)).toEqual([50]);

@@ -1,4 +1,4 @@
-/** Attacks rule V1: unproven VIEW-CHANGEs must not count, and a NEW-VIEW must not hide an honest lock. */
+/** Attacks rule V1 of docs/consensus.md. Unproven VIEW-CHANGEs must not count, and a NEW-VIEW must not hide an honest lock. */
 import { describe, expect, test } from 'vitest';
 import { isNewView, isProvenViewChange, type NewView, type ProvenViewChange } from '../../../../core/consensus/view-change.ts';
 import { isCertificate, isGroupVote } from '../../../../core/consensus/vote.ts';
@@ -25,7 +25,7 @@ const next = certificate(committee, 'prepare', { height: 2, view: 1, blockHash: 
 
 const holds = (newView: NewView) => isNewView(committee, verify, start, newView);
 const isProven = (proven: ProvenViewChange) => isProvenViewChange(committee, verify, start, proven);
-/** A quorum's VIEW-CHANGEs for view 2. `special` replaces the first. */
+/** Returns a quorum's VIEW-CHANGEs for view 2, with `special` as the first message. */
 const viewChanges = (
   special: ProvenViewChange,
   others: (member: number) => ProvenViewChange = (member) => viewChange(committee, member, 2, null, null),
@@ -66,14 +66,14 @@ describe('votes and certificates', () => {
   });
 });
 
-describe('a VIEW-CHANGE with an unproven field is invalid', () => {
+describe('a VIEW-CHANGE is valid only if every field is proven', () => {
   test.each([
     ['nothing final, no lock', viewChange(committee, 0, 2, null, null), true],
     ['a final block', viewChange(committee, 0, 2, final, null), true],
     ['a lock', viewChange(committee, 0, 2, null, lockB), true],
     ['a final block and a lock after it', viewChange(committee, 0, 2, final, next), true],
     ['a height without a certificate', viewChange(committee, 0, 2, null, null, { finalHeight: 1, finalHash: hashOf(1) }), false],
-    ['another hash than the certificate', viewChange(committee, 0, 2, final, null, { finalHash: hashOf(2) }), false],
+    ['a hash that differs from the certificate', viewChange(committee, 0, 2, final, null, { finalHash: hashOf(2) }), false],
     ['another genesis', viewChange(committee, 0, 2, null, null, { finalHash: hashOf(5) }), false],
     ['a PREPARE certificate for finality', viewChange(committee, 0, 2, lockA, null), false],
     ['a lock without a certificate', viewChange(committee, 0, 2, null, null, { lock: { view: 1, blockHash: hashOf(2) } }), false],
@@ -85,7 +85,7 @@ describe('a VIEW-CHANGE with an unproven field is invalid', () => {
     ['a lock of the new view itself', viewChange(committee, 0, 1, null, lockB), false],
     ['a lock at a height that is not the next', viewChange(committee, 0, 2, final, lockB), false],
     ['a COMMIT certificate for a lock', viewChange(committee, 0, 2, null, final), false],
-    ['a certificate of a lock that is not named', { ...viewChange(committee, 0, 2, null, null), lockCertificate: lockB }, false],
+    ['a lock certificate without a lock', { ...viewChange(committee, 0, 2, null, null), lockCertificate: lockB }, false],
   ] as const)('%s', (_, proven, expected) => {
     expect(isProven(proven)).toBe(expected);
   });
@@ -139,7 +139,7 @@ describe('a NEW-VIEW', () => {
     }
   });
 
-  test('cannot hide a final height, nor claim one', () => {
+  test('cannot hide a final height or claim an unproven height', () => {
     expect(holds(newViewOf(2, ahead))).toBe(false);
     const lie = viewChange(committee, 3, 2, null, null, { finalHeight: 2, finalHash: hashOf(3) });
     expect(holds(newViewOf(2, viewChanges(lie)))).toBe(false);
@@ -158,7 +158,7 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(3, free))).toBe(false);
     const mixedViews = [...free.slice(1), viewChange(committee, 0, 3, null, null)];
     expect(holds(newViewOf(2, mixedViews))).toBe(false);
-    // The quorum's size, but two groups only.
+    // Six members could form a quorum, but these six cover only two groups.
     const members = [0, 1, 2, 3, 4, 5].map((member) => viewChange(committee, member, 2, null, null));
     expect(holds(newViewOf(2, members))).toBe(false);
   });

@@ -1,4 +1,4 @@
-/** Checks that the vote book never signs two hashes for a slot, and never signs in an earlier view. */
+/** Checks that the vote book never signs two hashes for one slot (phase, height and view), and never signs in an earlier view. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { forgets } from '../../../../core/consensus/evidence.ts';
@@ -118,11 +118,11 @@ describe('vote book', () => {
     );
   });
 
-  test('leaves it to the replica to put the lock into a VIEW-CHANGE', () => {
+  test('does not add the lock to a VIEW-CHANGE, because the replica does that', () => {
     const votes = book();
     const commit = votes.vote({ phase: 'commit', height: 1, view: 0, blockHash: hashOf(1) });
     const bare = votes.signViewChange(1, 0, genesisHash, null);
-    if (commit.outcome !== 'new' || bare.outcome !== 'new') throw new Error('both are signed');
+    if (commit.outcome !== 'new' || bare.outcome !== 'new') throw new Error('the COMMIT and the VIEW-CHANGE must both be signed');
     expect(forgets(bare.value, commit.value)).toBe(true);
   });
 });

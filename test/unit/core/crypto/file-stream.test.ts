@@ -31,7 +31,7 @@ const header = { chunkBytes };
 const freshKey = () => fromHex(answers.encapsulatedKey);
 const plaintextOf = (length: number) => Uint8Array.from({ length }, (_, index) => index % 251);
 
-/** The chunks of a plaintext, sealed by the code under test. */
+/** Encrypts a plaintext with the code under test and returns the chunks. */
 function sealAll(plaintext: Uint8Array): Uint8Array[] {
   const sealer = new FileSealer(nodeAead, freshKey(), context, header);
   const chunks = chunkCount(plaintext.length, chunkBytes);
@@ -73,7 +73,7 @@ describe('the encrypted file', () => {
     }
   });
 
-  test('a counter above 32 bits is not truncated', () => {
+  test('the chunk counter in the nonce does not wrap after 255', () => {
     const nonces: string[] = [];
     const recording = { key: () => ({ sealInto: (_: Uint8Array, nonce: Uint8Array) => nonces.push(toHex(nonce)), openInto: () => true }) };
     const sealer = new FileSealer(recording, freshKey(), context, header);

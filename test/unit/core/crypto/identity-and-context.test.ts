@@ -1,4 +1,4 @@
-/** Each identity and context has one encoding. A context must name the same dataset and offer as its identities. */
+/** Each identity and context has one encoding. A context must refer to the same dataset and offer as its identities. */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, toHex } from '../../../../core/base/bytes.ts';
 import { DecodeError } from '../../../../core/base/codec.ts';
@@ -33,22 +33,22 @@ describe('identities', () => {
   const text = formatIdentity(dataset);
   const receiveText = formatIdentity({ ...reception, offerId: 7n });
   test.each([
-    ['nothing', ''],
+    ['an empty string', ''],
     ['another version', text.replace(':1:', ':2:')],
     ['another kind', text.replace('dataset', 'person')],
     ['the id of the other kind', text.replace('dataset', 'receive')],
     ['upper case', text.replace('0f', '0F')],
-    ['no prefix of hexadecimal', text.replace(':0x0f', ':0f')],
+    ['a missing 0x prefix', text.replace(':0x0f', ':0f')],
     ['a short address', text.replace('a1', '')],
     ['a space', `${text} `],
-    ['a line end', `${text}\n`],
-    ['one field more', `${text}:`],
+    ['a trailing newline', `${text}\n`],
+    ['an extra field', `${text}:`],
     ['a leading zero', receiveText.replace(/7$/, '07')],
-    ['a sign', receiveText.replace(/7$/, '+7')],
-    ['a digit of another script', receiveText.replace(/7$/, '٧')],
+    ['a plus sign', receiveText.replace(/7$/, '+7')],
+    ['a non-ASCII digit', receiveText.replace(/7$/, '٧')],
     ['a chain id of 65 bits', text.replace(':31337:', `:${2n ** 64n}:`)],
     ['an offer id of 257 bits', receiveText.replace(/7$/, `${2n ** 256n}`)],
-    ['endless digits', receiveText.replace(/7$/, '9'.repeat(10_000))],
+    ['an offer id of 10,000 digits', receiveText.replace(/7$/, '9'.repeat(10_000))],
   ])('%s is refused', (_, malformed) => {
     expect(() => parseIdentity(malformed)).toThrow(DecodeError);
   });
@@ -93,7 +93,7 @@ describe('contexts', () => {
   test.each([
     ['source', encodeSourceContext(source), decodeSourceContext],
     ['grant', encodeGrantContext(grant), decodeGrantContext],
-  ] as const)('a %s context that was cut, extended, retagged or made inconsistent is refused', (_, bytes, decode) => {
+  ] as const)('a %s context that was truncated, extended, retagged or made inconsistent is refused', (_, bytes, decode) => {
     for (let length = 0; length < bytes.length; length++) expect(() => decode(bytes.slice(0, length))).toThrow(DecodeError);
     expect(() => decode(concatBytes(bytes, Uint8Array.of(0)))).toThrow(DecodeError);
     // The first 54 bytes hold the tag, chain id and contract address. The tag is fixed, and the identities repeat the other two.

@@ -81,7 +81,7 @@ describe('sealed documents', () => {
     expect(await openDocument(systemSealing, name, { passphrase: 'cafe\u0301 cafe\u0301' }, sealed)).toEqual(value);
   });
 
-  test('every changed byte is refused: header and body as damage, the check value as a wrong passphrase', async () => {
+  test('a changed byte is reported as damage, except in the version and the passphrase check value', async () => {
     for (let index = 0; index < sealedByPassphrase.length; index++) {
       const changed = sealedByPassphrase.slice();
       changed[index] = (changed[index] ?? 0) ^ 0x10;
@@ -107,7 +107,7 @@ describe('sealed documents', () => {
     expect((await failureOf(withHeader(sealedByPassphrase, (header) => header.setUint16(8, 2)))).code).toBe('SEALED_NEWER_VERSION');
   });
 
-  test('a hostile header cannot demand memory or time', async () => {
+  test('a hostile header cannot demand excessive memory or time', async () => {
     const memory = withHeader(sealedByPassphrase, (header) => header.setUint32(11, 10 << 20));
     const passes = withHeader(sealedByPassphrase, (header) => header.setUint32(15, 1_000_000));
     const lanes = withHeader(sealedByPassphrase, (header) => header.setUint8(19, 255));
@@ -127,7 +127,7 @@ describe('sealed documents', () => {
       expect(messages).not.toContain(secret);
   });
 
-  test('the same value sealed twice shares no key and no byte of the body', async () => {
+  test('sealing a value twice gives different salts and ciphertexts', async () => {
     const [one, two] = [await sealDocument(systemSealing, name, byKey, value), await sealDocument(systemSealing, name, byKey, value)];
     expect(toHex(one.subarray(20, 52))).not.toBe(toHex(two.subarray(20, 52)));
     expect(toHex(one.subarray(headerBytes + 24))).not.toBe(toHex(two.subarray(headerBytes + 24)));

@@ -6,7 +6,7 @@ import { readTable } from '../../../../core/dataset/import/reading.ts';
 import { EMPTY } from '../../../../core/dataset/table/table.ts';
 import { textSource } from '../../../kit/text-source.ts';
 
-/** Each column as `kind title [unit] decimals: cells`. */
+/** Imports `text` and formats each column as `kind title [unit] decimals: cells`. */
 async function filled(text: string, answers?: ReadingAnswers): Promise<string[]> {
   const table = await tableOf(await readTable(textSource(text), answers));
   return Promise.all(
@@ -20,7 +20,7 @@ async function filled(text: string, answers?: ReadingAnswers): Promise<string[]>
 }
 
 describe('a filled table', () => {
-  test('is sorted by time; equal times keep their order, and rows without a time come last', async () => {
+  test('is sorted stably by time, and rows without a time come last', async () => {
     const text =
       'x,time,state\n1,2024-01-30T10:00:00Z,on\n2,2024-01-30T09:00:00.5Z,\n3,,off\n4,2024-01-30T10:00:00Z,n/a\n5,2024-01-30T08:00:00Z,on\n';
     expect(await filled(text)).toEqual([
@@ -73,7 +73,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('has a column for each sensor of a long table', async () => {
+  test('has one column per sensor if the file has one row per sensor and time', async () => {
     const text =
       'sensor,time,value\nT1,2024-01-30T08:00Z,1.5\nT2,2024-01-30T08:00Z,7\nT1,2024-01-30T09:00Z,2.5\nT2,2024-01-30T09:30Z,8\nT2,2024-01-30T09:30Z,9\n';
     expect(await filled(text)).toEqual([

@@ -1,4 +1,4 @@
-/** Several files that are read as one. */
+/** Tests reading several files as one table. */
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import { joinedRows } from '../../../../core/dataset/import/joined-rows.ts';
@@ -13,8 +13,8 @@ const joined = async (...texts: string[]) =>
     ),
   );
 
-describe('files of one kind', () => {
-  test('follow each other in the order of their times, without their titles and totals', async () => {
+describe('files with the same columns', () => {
+  test('are joined in time order, without their titles and totals', async () => {
     const file = (month: string) =>
       `Report of month ${month}\n\ntime;level [m]\n03.${month}.2024 00:00;1,5\n04.${month}.2024 00:00;2,5\nTotal;4\n`;
     const { rows, columns, time } = await joined(file('02'), file('01'), file('03'));
@@ -37,7 +37,7 @@ describe('files of one kind', () => {
     expect(decisions.map(english).filter((decision) => decision.includes('no header'))).toHaveLength(1);
   });
 
-  test('each count from their own start', async () => {
+  test('each use their own start time for elapsed seconds', async () => {
     const file = (hour: string) =>
       `LabVIEW Measurement\t\nSeparator\tTab\nDate\t2024/01/30\nTime\t${hour}:00:00\n***End_of_Header***\t\n\nX_Value\tVoltage\n0.0\t1\n0.5\t2\n`;
     expect((await joined(file('09'), file('08'))).time).toMatchObject({ first: '2024-01-30T08:00:00', last: '2024-01-30T09:00:00.500000' });
@@ -47,8 +47,8 @@ describe('files of one kind', () => {
 describe('files are refused', () => {
   const model = 'time,level (m)\n2024-01-01,1\n';
   test.each([
-    ['without a column', 'time\n2024-01-01\n', '2.csv has no column "level (m)", but 1.csv has one.'],
-    ['with another column', 'time,level (m),flow\n2024-01-01,1,1\n', '1.csv has no column "flow", but 2.csv has one.'],
+    ['with a missing column', 'time\n2024-01-01\n', '2.csv has no column "level (m)", but 1.csv has one.'],
+    ['with an extra column', 'time,level (m),flow\n2024-01-01,1,1\n', '1.csv has no column "flow", but 2.csv has one.'],
     ['with a damaged row', `${model}2024-01-02,1,5\n2024-01-03,1\n`, '2.csv: Line 3 of the file has 3 cells, but the table has 2 columns.'],
   ])('%s', async (_, text, what) => {
     await expect(joined(model, text)).rejects.toMatchObject({ text: { what } });

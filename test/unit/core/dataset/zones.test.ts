@@ -1,4 +1,4 @@
-/** Local times in zones with summer time. */
+/** Tests importing local times in zones with summer time. */
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import type { ReadingAnswers } from '../../../../core/dataset/import/answers.ts';
@@ -23,10 +23,20 @@ const autumn = (...clocks: string[]) => day('2024-10-27', ...clocks);
 
 describe('when summer time ends', () => {
   test.each([
-    ['hours', autumn('01:00', '02:00', '02:00', '03:00'), '23:00 00:00 01:00 02:00', 'ascending'],
-    ['half hours', autumn('01:30', '02:00', '02:30', '02:00', '02:30', '03:00'), '23:30 00:00 00:30 01:00 01:30 02:00', 'ascending'],
-    ['the newest first', autumn('03:00', '02:30', '02:00', '02:30', '02:00', '01:30'), '23:30 00:00 00:30 01:00 01:30 02:00', 'descending'],
-  ])('the row order resolves %s', async (_, times, hours, order) => {
+    ['hourly readings', autumn('01:00', '02:00', '02:00', '03:00'), '23:00 00:00 01:00 02:00', 'ascending'],
+    [
+      'half-hourly readings',
+      autumn('01:30', '02:00', '02:30', '02:00', '02:30', '03:00'),
+      '23:30 00:00 00:30 01:00 01:30 02:00',
+      'ascending',
+    ],
+    [
+      'readings in descending order',
+      autumn('03:00', '02:30', '02:00', '02:30', '02:00', '01:30'),
+      '23:30 00:00 00:30 01:00 01:30 02:00',
+      'descending',
+    ],
+  ])('the row order resolves the repeated hour for %s', async (_, times, hours, order) => {
     expect(await read(times)).toMatchObject({ hours, order, questions: [] });
   });
 
@@ -43,7 +53,7 @@ describe('when summer time ends', () => {
     });
   });
 
-  test('each sensor of a long table has its own order', async () => {
+  test('resolves the repeated hour separately for each sensor', async () => {
     const rows = autumn('02:00', '02:30', '02:00', '02:30').map((time, row) => `${time},A,${row}\n${time},B,${row}`);
     const reading = await readTable(textSource(`time,sensor,value\n${rows.join('\n')}\n`), berlin);
     expect(reading.series.map(({ first, last, duplicates }) => [first, last, duplicates])).toEqual([

@@ -18,7 +18,7 @@ const chainId = 7331;
 const certificate = { kind: 'local', votes: new Uint8Array(0) };
 const zero: Hex = '0x0000000000000000000000000000000000000000';
 
-/** A store that counts reads. */
+/** Creates a store that counts reads. */
 function countingStore(): LedgerStore & { reads: number } {
   const store = memoryStore();
   const counting = {
@@ -111,11 +111,11 @@ describe('calls', () => {
 
   it('yield to the event loop between one call and the next', async () => {
     const ledger = await openLedger(memoryStore());
-    let heard = 0;
-    const timer = setInterval(() => heard++, 0);
+    let timerTicks = 0;
+    const timer = setInterval(() => timerTicks++, 0);
     await Promise.all(Array.from({ length: 5 }, () => run(ledger, '5b5f56')));
     clearInterval(timer);
-    expect(heard).toBeGreaterThan(0);
+    expect(timerTicks).toBeGreaterThan(0);
   });
 
   it('from a contract address are refused with a reason', async () => {
@@ -155,7 +155,7 @@ describe('calls', () => {
 describe('answers', () => {
   it('to a log query are bounded in bytes', async () => {
     const ledger = await openLedger(memoryStore());
-    // PUSH3 1 MiB PUSH0 LOG0: the creation logs a mebibyte of zeros.
+    // PUSH3 1 MiB PUSH0 LOG0: the constructor logs a mebibyte of zeros.
     for (let nonce = 0; nonce < 9; nonce++) await addBlock(ledger, nonce, { data: '0x621000005fa000', gasLimit: 12_000_000n });
     const all = { addresses: [], topics: [] };
     expect(await ledger.blocks.logs(all, 0, 8)).toMatchObject({ ok: true, logs: { length: 8 } });

@@ -37,7 +37,7 @@ const genesis = createGenesisDocument({
 const one = (number: number) => ({ key: hash(number), transportKey: hash(number + 100), host: '127.0.0.1', port: 1 });
 const network = [0, 3, 6, 9].map((first) => [one(first), one(first + 1), one(first + 2)]);
 
-/** Returns every truncation, one extension, and random single-byte changes. */
+/** Returns copies of `bytes` that are 1 to 64 bytes too short, and one copy that is a byte too long. */
 function damaged(bytes: Uint8Array): Uint8Array[] {
   const cut = Array.from({ length: Math.min(bytes.length, 64) }, (_, index) => bytes.slice(0, bytes.length - 1 - index));
   return [...cut, Uint8Array.from([...bytes, 0])];
@@ -90,14 +90,14 @@ describe('receipts', () => {
     for (const bytes of damaged(encodeReceipts(receipts))) expect(() => decodeReceipts(new Decoder(bytes))).toThrow(DecodeError);
   });
 
-  it('have the encoding of EIP-2718 under the receipt root', () => {
+  it('use the EIP-2718 encoding in the receipt trie', () => {
     expect(toHex(ethereumReceipt(receipts[0] as Receipt, logsBloom([], keccak_256)))).toBe(`0xf9010801825208b90100${'00'.repeat(256)}c0`);
     expect(toHex(ethereumReceipt(receipts[1] as Receipt, new Uint8Array(256))).slice(0, 4)).toBe('0x02');
   });
 });
 
 describe('the genesis document', () => {
-  it('names the network by the hash of its block, which covers every field', () => {
+  it('identifies the network by the genesis block hash, which covers every field', () => {
     expect(genesisHash(genesis)).toBe('0x7a78595ffcdaa46b22dc8d173f6560b7b08bc2c617414b5ff17bd61b0652e157');
     const variants = [
       { ...genesis, chainId: 7332 },

@@ -1,4 +1,4 @@
-/** A ledger copied without execution must equal the original in every entry, or be refused. */
+/** A ledger can be copied without executing its blocks. The copy must equal the original in every entry, or be refused. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { toHex } from '../../../../core/base/bytes.ts';
 import type { PastBlock, StateEntry } from '../../../../core/consensus/rbft/message.ts';
@@ -12,7 +12,7 @@ import { Seeded } from '../../../simulator/seeded.ts';
 
 let original: LedgerStore;
 let blocks: readonly PastBlock[];
-/** The state in the parts that a server sends, one kind of entry per part. */
+/** The ledger state, split as a server sends it. Each part holds one kind of entry. */
 const parts: (readonly StateEntry[])[] = [];
 
 const all = { from: Uint8Array.of(0), to: Uint8Array.of(255), limit: 100_000 };

@@ -1,4 +1,4 @@
-/** The rules of the mempool. */
+/** Tests admission, ordering and eviction in the mempool. */
 import { describe, expect, it } from 'vitest';
 import { type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
 import {
@@ -49,7 +49,7 @@ const reasonOf = (mempool: Mempool, of: SignedTransaction): string => {
 };
 
 describe('the mempool', () => {
-  it('lets accounts take turns in order of arrival, and of nonce within an account', () => {
+  it('serves accounts in turn by arrival, and orders each account by nonce', () => {
     const mempool = pool();
     for (const [sender, nonce] of [
       [1, 1],
@@ -181,7 +181,7 @@ describe('the mempool', () => {
     // A transaction that this pool never saw is no evidence about order.
     expect(mempool.passedOver([transaction(6, 0)])).toEqual([]);
     expect(mempool.passedOver([later])).toEqual([early.hash]);
-    // The block includes the waiting account.
+    // An account was not skipped if the block includes any of its transactions.
     expect(mempool.passedOver([later, transaction(1, 0)])).toEqual([]);
   });
 

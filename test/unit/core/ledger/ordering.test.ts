@@ -61,7 +61,7 @@ async function storeWith(raw: Uint8Array): Promise<LedgerStore> {
 const balance = (ledger: Ledger, index: number): bigint => ledger.account(testWallet(index).address.toLowerCase() as Hex).balance;
 
 describe('the ordering port', () => {
-  it('executes proposals without committing them, and commits the one that became final', async () => {
+  it('executes proposals without committing them, and commits the proposal that became final', async () => {
     const [proposer, follower] = [await openLedger(), await openLedger()];
     expect(proposer.head()).toEqual(follower.head());
     await proposer.submit(await transfer(0, 0));
@@ -138,7 +138,7 @@ describe('the ordering port', () => {
     });
   });
 
-  it('bounds a block in transactions and in time', async () => {
+  it('limits the transaction count and execution time of a block', async () => {
     let elapsedMs = 0;
     const ledger = await openLedger();
     const raws = await Promise.all(
@@ -175,14 +175,14 @@ describe('the ordering port', () => {
 
   it('reports a transaction that five blocks skipped, but not one that waits its turn', async () => {
     const [censor, watcher] = [await openLedger(), await openLedger()];
-    let told = 0;
-    watcher.onLeftOut(() => told++);
+    let reports = 0;
+    watcher.onLeftOut(() => reports++);
     expect(watcher.take(await transfer(1, 0))).toBe(true);
     for (let nonce = 0; nonce <= blocksLeftOutMax; nonce++) {
       const other = await transfer(0, nonce);
       expect([censor.take(other), watcher.take(other)]).toEqual([true, true]);
       const executed = await censor.propose(place);
-      expect(told).toBe(0);
+      expect(reports).toBe(0);
       for (const ledger of [censor, watcher]) {
         const verdict = await ledger.verify(executed.block, { checkClock: true });
         if (!verdict.ok) throw new Error(verdict.reason);
@@ -190,7 +190,7 @@ describe('the ordering port', () => {
       }
     }
     // The first block does not count, because its transaction arrived in the same block interval.
-    expect(told).toBe(1);
+    expect(reports).toBe(1);
   });
 
   it('drops and reports transactions that a final block made invalid', async () => {
@@ -207,7 +207,7 @@ describe('the ordering port', () => {
 });
 
 describe('quotas', () => {
-  /** Creates a contract with a single INVALID opcode. It burns all its gas faster than a loop would. */
+  /** Signs a contract creation that runs the INVALID opcode, which burns all gas faster than a loop would. */
   const burn = async (from: number, nonce: number, gasLimit: bigint): Promise<Uint8Array> =>
     fromHex(await testWallet(from).signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit, to: null, nonce, data: '0xfe' }));
   const senders = ({ transactions }: { transactions: readonly { sender: Hex }[] }): number[] =>

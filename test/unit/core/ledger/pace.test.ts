@@ -18,7 +18,7 @@ function history() {
   const pace = new PaceHistory(ledger, { nowMs: () => nowMs }, (raw) => hashOf(Number(new TextDecoder().decode(raw))));
   return {
     pace,
-    handIn: (atMs: number, ...numbers: number[]) => {
+    submit: (atMs: number, ...numbers: number[]) => {
       nowMs = atMs;
       for (const number of numbers) for (const listener of submitted) listener(rawOf(number));
     },
@@ -35,9 +35,9 @@ function history() {
 
 describe('a history', () => {
   test('records the contents of each block and the latency of locally submitted transactions', () => {
-    const { pace, handIn, block } = history();
-    handIn(2_000, 1);
-    handIn(2_300, 2);
+    const { pace, submit, block } = history();
+    submit(2_000, 1);
+    submit(2_300, 2);
     block(2_500, 1, 2, 7);
     block(3_000, 8);
     expect(pace.since(0)).toEqual({
@@ -51,14 +51,14 @@ describe('a history', () => {
   });
 
   test('counts a transaction once, and records no negative latency if the clock is set back', () => {
-    const { pace, handIn, block } = history();
-    handIn(5_000, 1);
+    const { pace, submit, block } = history();
+    submit(5_000, 1);
     block(4_000, 1);
     block(6_000, 1);
     expect(pace.since(0).blocks.map(({ waits }) => waits?.greatestMs ?? null)).toEqual([0, null]);
   });
 
-  test('drops the oldest blocks and reports where it starts', () => {
+  test('drops the oldest blocks and reports the time of the first remaining block', () => {
     const { pace, block } = history();
     for (let count = 1; count <= 2 * paceBlocksMax + 1; count++) block(10_000 + count);
     const { sinceMs, blocks } = pace.since(0);
@@ -68,14 +68,14 @@ describe('a history', () => {
   });
 
   test('drops the oldest submission times when too many transactions are pending', () => {
-    const { pace, handIn, block } = history();
-    handIn(2_000, ...Array.from({ length: mempoolTransactionsMax + 1 }, (_, number) => number));
+    const { pace, submit, block } = history();
+    submit(2_000, ...Array.from({ length: mempoolTransactionsMax + 1 }, (_, number) => number));
     block(3_000, 0, 1);
     expect(pace.since(0).blocks[0]?.waits?.count).toBe(1);
   });
 });
 
-describe('figures', () => {
+describe('statistics', () => {
   const block = (height: number, atMs: number, transactions: number, waitMs?: number): BlockPace => ({
     height,
     atMs,

@@ -94,7 +94,7 @@ async function refusal(ledger: Ledger, ...transactions: Uint8Array[]): Promise<s
   return verdict.ok ? 'taken' : verdict.reason;
 }
 
-describe('a membership order', () => {
+describe('a transaction that changes the validators', () => {
   const orderOf = (ledger: Ledger, order: Partial<MembershipOrder> = {}): Uint8Array =>
     encodeMembershipOrder({ genesisHash: ledger.genesisHash, epoch: 0, validators: replaced(4, listed(20)), ...order });
   const send = (ledger: Ledger, order: Partial<MembershipOrder> = {}, call: Call = {}, wallet = 0) =>
@@ -331,7 +331,7 @@ describe('misbehaviour', () => {
     ).toBe('the same misbehaviour twice');
   });
 
-  test('is checked against the members of its epoch, even a past one', async () => {
+  test('is checked against the validators of its epoch, even after that epoch ends', async () => {
     const ledger = await openLedger();
     const before = committeeFor(ledger);
     const list = replaced(4, listed(20));
@@ -380,16 +380,16 @@ describe('misbehaviour', () => {
       expect(await ledger.submit(raw)).toMatchObject({ ok: false, reason: 'it records no misbehaviour: its data prove none' });
       expect(await refusal(ledger, raw)).toContain('its data prove none');
     }
-    // A valid proof with a wrong name, kind or position, or with trailing bytes.
+    // A valid proof is refused if the call has the wrong validator, kind, epoch, height or view, or the wrong length.
     const call = encodeRecordCall(committee, { epoch: 0, evidence: twoVotes(committee) });
     const iface = abi();
     const parts = iface.decodeFunctionData('record', call).toArray() as unknown[];
-    const slanders: unknown[][] = [
+    const wrongArguments: unknown[][] = [
       [listed(5).key, ...parts.slice(1)],
       [parts[0], 0, ...parts.slice(2)],
       ...[2, 3, 4].map((at) => parts.map((part, index) => (index === at ? 8n : part))),
     ];
-    const encoded = slanders.map((values) => fromHex(iface.encodeFunctionData('record', values) as Hex));
+    const encoded = wrongArguments.map((values) => fromHex(iface.encodeFunctionData('record', values) as Hex));
     for (const data of [...encoded, Uint8Array.from([...call, 0]), call.slice(0, -1), call.slice(0, 4), new Uint8Array(0)])
       expect(await ledger.submit(await signed(11, { to: misbehaviourAddress, data }))).toMatchObject({ ok: false });
     const withView = fromHex(iface.encodeFunctionData('count', []) as Hex);

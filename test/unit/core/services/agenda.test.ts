@@ -1,4 +1,4 @@
-/** Tests the agenda: the state after a run, when an entry is due, and how the loop pauses and resumes entries. */
+/** Tests the agenda, the stored list of unfinished work. Covers retries, scheduling, pausing and resuming. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { Agenda, type AgendaEntry, type AgendaPorts, isDue, verdictOf } from '../../../../core/services/agenda.ts';
@@ -25,7 +25,7 @@ describe('the verdict on a run', () => {
 
   it.each(['SERVICE_UNREACHABLE', 'SERVICE_FAILED', 'SERVICE_STOPPING', 'CHAIN_UNREACHABLE'])('retries automatically after %s', (code) => {
     expect(verdictOf(failure(code), 0)).toEqual({ state: 'waiting-for-network', retryMs: 2000 });
-    // The dataset screen must agree.
+    // The dataset screen must also treat this error as temporary.
     expect(goesOnByItself({ publishing: true, obstacle: { code, ...text, data: {} } })).toBe(true);
   });
 
@@ -138,7 +138,7 @@ describe('the loop', () => {
     run = async () => {
       throw fault;
     };
-    onFault = () => undefined; // The error is logged.
+    onFault = () => undefined; // This test expects the fault.
     await expect(agenda.attend(dataset, silent)).rejects.toBe(fault);
     expect(agenda.view(dataset)).toMatchObject({ state: 'failed', error: fault });
   });

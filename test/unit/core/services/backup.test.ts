@@ -23,7 +23,7 @@ import { z } from 'zod';
 import { systemSealing } from '../../../../core/adapters/home/argon2id.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import { nodeAead } from '../../../../core/adapters/system/node-aead.ts';
-import { concatBytes, fromHex, toHex, utf8 } from '../../../../core/base/bytes.ts';
+import { concatBytes, toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { Encoder } from '../../../../core/base/codec.ts';
 import { encodeFileHeader, FileSealer } from '../../../../core/crypto/file-stream.ts';
 import { openDocument, sealDocument } from '../../../../core/crypto/sealed-document.ts';
@@ -88,7 +88,7 @@ describe('a backup', () => {
   /** A refused restore must leave no files. */
   const expectNothing = () => expect(readdirSync(folder).filter((name) => name.includes('restor'))).toEqual([]);
 
-  test('of an open home is restored completely under another lock', async () => {
+  test('of an open home is restored completely under another key', async () => {
     const { bytes, summary } = await save();
     expect(statSync(at('backup')).size).toBe(bytes);
     expect(summary).toMatchObject({ documents: 3, datasets: 1, received: 1, ciphertexts: 1, files: 10 });
@@ -128,19 +128,22 @@ describe('a backup', () => {
     expect(existsSync(at('restored', 'datasets', dataset, 'original'))).toBe(true);
   });
 
-  test.each(['the process that has it open', 'another'])('is consistent during concurrent writes when saved by %s', async (by) => {
-    const source = by === 'another' ? await HomeStore.openForBackup(at('home'), lock) : home;
-    const saving = saveBackup(source, at('backup'), passphrase, { cost });
-    const writes = Array.from({ length: 20 }, (_, index) => home.write(`later-${index}`, index));
-    await Promise.all([saving, ...writes]);
-    await restore();
-    const restored = await HomeStore.open(at('restored'), otherLock);
-    const later = (await restored.list()).filter((name) => name.startsWith('later-'));
-    await restored.close();
-    expect(later.map((_, index) => `later-${index}`)).toEqual(
-      [...later].sort((left, right) => Number(left.slice(6)) - Number(right.slice(6))),
-    );
-  });
+  test.each(['the process that has the home open', 'another process'])(
+    'is consistent during concurrent writes when saved by %s',
+    async (by) => {
+      const source = by === 'another process' ? await HomeStore.openForBackup(at('home'), lock) : home;
+      const saving = saveBackup(source, at('backup'), passphrase, { cost });
+      const writes = Array.from({ length: 20 }, (_, index) => home.write(`later-${index}`, index));
+      await Promise.all([saving, ...writes]);
+      await restore();
+      const restored = await HomeStore.open(at('restored'), otherLock);
+      const later = (await restored.list()).filter((name) => name.startsWith('later-'));
+      await restored.close();
+      expect(later.map((_, index) => `later-${index}`)).toEqual(
+        [...later].sort((left, right) => Number(left.slice(6)) - Number(right.slice(6))),
+      );
+    },
+  );
 
   test('holds a dataset whose import was interrupted after its document was saved', async () => {
     renameSync(at('home', 'datasets', dataset), at('home', 'datasets', `${dataset}.import`));
@@ -155,7 +158,7 @@ describe('a backup', () => {
     for (const word of ['words', 'network', 'received', 'manifest', dataset.slice(0, 16)]) expect(bytes).not.toContain(word);
   });
 
-  test('fails for a damaged document, a service or a missing disk, and keeps the existing file', async () => {
+  test('keeps the existing backup file if saving fails', async () => {
     writeFileSync(at('backup'), 'earlier');
     expect(await codeOf(saveBackup(home, at('nowhere', 'backup'), passphrase, { cost }))).toBe('DISK_NOT_WRITABLE');
     expect(await codeOf(saveBackup(home, at('backup'), 'short', { cost }))).toBe('PASSPHRASE_TOO_SHORT');
@@ -231,21 +234,21 @@ describe('a backup', () => {
       ['first byte of a chunk', flipped(start), 'BACKUP_DAMAGED'],
       ['middle', flipped(start + 2 * SEALED + 1000), 'BACKUP_DAMAGED'],
       ['last tag', flipped(whole.length - 1), 'BACKUP_DAMAGED'],
-      ['nothing', Buffer.alloc(0), 'BACKUP_NOT_A_BACKUP'],
-      ['cut in the prefix', whole.subarray(0, 12), 'BACKUP_DAMAGED'],
-      ['cut in the sealed key', whole.subarray(0, 100), 'BACKUP_DAMAGED'],
-      ['cut before the chunks', whole.subarray(0, start), 'BACKUP_DAMAGED'],
-      ['cut at a chunk', whole.subarray(0, start + 2 * SEALED), 'BACKUP_DAMAGED'],
-      ['cut in a chunk', whole.subarray(0, start + 2 * SEALED + 5), 'BACKUP_DAMAGED'],
-      ['cut by a byte', whole.subarray(0, -1), 'BACKUP_DAMAGED'],
-      ['a byte more', Buffer.concat([whole, Buffer.alloc(1)]), 'BACKUP_DAMAGED'],
-      ['a chunk more', Buffer.concat([whole, chunk(0)]), 'BACKUP_DAMAGED'],
+      ['empty file', Buffer.alloc(0), 'BACKUP_NOT_A_BACKUP'],
+      ['truncated in the prefix', whole.subarray(0, 12), 'BACKUP_DAMAGED'],
+      ['truncated in the sealed key', whole.subarray(0, 100), 'BACKUP_DAMAGED'],
+      ['truncated before the chunks', whole.subarray(0, start), 'BACKUP_DAMAGED'],
+      ['truncated at a chunk boundary', whole.subarray(0, start + 2 * SEALED), 'BACKUP_DAMAGED'],
+      ['truncated in a chunk', whole.subarray(0, start + 2 * SEALED + 5), 'BACKUP_DAMAGED'],
+      ['truncated by a byte', whole.subarray(0, -1), 'BACKUP_DAMAGED'],
+      ['an extra byte', Buffer.concat([whole, Buffer.alloc(1)]), 'BACKUP_DAMAGED'],
+      ['an extra chunk', Buffer.concat([whole, chunk(0)]), 'BACKUP_DAMAGED'],
       ['swapped', Buffer.concat([whole.subarray(0, start), chunk(1), chunk(0), chunk(2), chunk(3)]), 'BACKUP_DAMAGED'],
-      ['doubled', Buffer.concat([whole.subarray(0, start), chunk(0), chunk(0), chunk(2), chunk(3)]), 'BACKUP_DAMAGED'],
-      ['left out', Buffer.concat([whole.subarray(0, start), chunk(0), chunk(2), chunk(3)]), 'BACKUP_DAMAGED'],
-      ['header of another', Buffer.concat([other.subarray(0, start), whole.subarray(start)]), 'BACKUP_DAMAGED'],
+      ['duplicated', Buffer.concat([whole.subarray(0, start), chunk(0), chunk(0), chunk(2), chunk(3)]), 'BACKUP_DAMAGED'],
+      ['a missing chunk', Buffer.concat([whole.subarray(0, start), chunk(0), chunk(2), chunk(3)]), 'BACKUP_DAMAGED'],
+      ['header of another backup', Buffer.concat([other.subarray(0, start), whole.subarray(start)]), 'BACKUP_DAMAGED'],
       [
-        'chunk of another',
+        'chunk of another backup',
         Buffer.concat([whole.subarray(0, start), other.subarray(start, start + SEALED), chunk(1), chunk(2), chunk(3)]),
         'BACKUP_DAMAGED',
       ],
@@ -319,7 +322,7 @@ describe('a backup', () => {
       expect(await openDocument(systemSealing, 'identity', { key: homeKey }, sealed)).toEqual({ phrase: 'forged' });
     });
 
-    test('is refused if a home is outside its network or has no key', async () => {
+    test("is refused if a home has no key or lies outside the network's folder", async () => {
       const key = toHex(homeKey);
       const sealed = (name: string) => sealDocument(systemSealing, name, { key: homeKey }, {});
       const entries = named([
@@ -388,7 +391,7 @@ describe('a backup', () => {
         ['text', 'x', 'BACKUP_CONTENT_INVALID'],
         ['more fields', manifestOf(good, { extra: 1 }), 'BACKUP_CONTENT_INVALID'],
         ['order', manifestOf(good, { files: [second, first, third] }), 'BACKUP_CONTENT_INVALID'],
-        ['doubled', manifestOf(good, { files: [first, first, second, third] }), 'BACKUP_CONTENT_INVALID'],
+        ['duplicated', manifestOf(good, { files: [first, first, second, third] }), 'BACKUP_CONTENT_INVALID'],
         ['no identity', manifestOf(good, { files: [first, third] }), 'BACKUP_CONTENT_INVALID'],
         ['no network', manifestOf(good, { files: [first, second] }), 'BACKUP_CONTENT_INVALID'],
         ['huge', manifestOf(good, { files: [{ ...first, size: 2 ** 41 }, second, third] }), 'BACKUP_CONTENT_INVALID'],
@@ -416,11 +419,11 @@ describe('a backup', () => {
       const [first, second, third] = good as [Named, Named, Named];
       const archives: [string, Named[]][] = [
         ['swapped', [second, first, third]],
-        ['doubled', [first, first, second, third]],
+        ['duplicated', [first, first, second, third]],
         ['missing at the end', [first, second]],
         ['missing in the middle', [first, third]],
-        ['more', [first, second, third, { ...first, name: 'zzz' }]],
-        ['doubled at the end', [first, second, third, third]],
+        ['an extra entry', [first, second, third, { ...first, name: 'zzz' }]],
+        ['duplicated at the end', [first, second, third, third]],
         ['other content', [{ ...first, bytes: utf8('CIPHER') }, second, third]],
         ['extended header', [{ ...first, header: { pax: { comment: 'x' } } }, second, third]],
         ['renamed by an extended header', [{ ...first, header: { pax: { path: '../outside' } } }, second, third]],
@@ -451,7 +454,6 @@ describe('a backup', () => {
         expect(await codeOf(rehearseBackup(at('backup'), passphrase)), name).toBe(code);
         expectNothing();
       }
-      expect(fromHex(toHex(homeKey))).toEqual(homeKey);
     });
   });
 });

@@ -36,7 +36,7 @@ async function start(name = 'proxy', limits: ProxyConfig['limits'] = {}) {
 const heldBy = async (proxy: ProxyClient) => (await proxy.cataloguePage(id(0))).entries;
 
 describe('a proxy', () => {
-  test('refuses an entry that was taken back, and takes a newer one', async () => {
+  test('refuses a withdrawn entry, and accepts a newer entry', async () => {
     const { own } = await start();
     for (const each of [entry(1), entry(1), entry(2, '')]) await own.putEntry(each);
     for (const old of [entry(1), entry(2)]) expect(await codeOf(own.putEntry(old))).toBe('PROXY_ENTRY_OUTDATED');
@@ -68,7 +68,7 @@ describe('a proxy', () => {
   });
 
   test.each([{ ownerEntriesMax: 1 }, { totalEntriesMax: 1 }])(
-    'enforces %o, and still lets an expired owner take an entry back',
+    'enforces %o, and lets an owner with an expired enrolment withdraw an entry',
     async (limits) => {
       const { own } = await start('proxy', limits);
       await own.putEntry(entry(1));
@@ -82,7 +82,7 @@ describe('a proxy', () => {
     },
   );
 
-  test('keeps the longest terms under their hash, and refuses hidden characters', async () => {
+  test('stores terms of the maximum length by hash, and refuses hidden characters', async () => {
     const { own, others } = await start();
     const text = '約'.repeat(TERMS_LENGTH_MAX);
     await own.putTerms(text);
@@ -141,7 +141,7 @@ test('a listing of a wide table says how many columns it leaves out', () => {
   expect(columns.length + moreColumns).toBe(1024);
 });
 
-test('malformed rows in an offer do not hide its terms', () => {
+test('an invalid row count does not hide the terms of an offer', () => {
   expect(statedIn(JSON.stringify({ terms: id(1), extent: { rows: -1 } }))).toEqual({ terms: id(1), extent: null });
   for (const text of ['', 'null', '{}', '{"terms":5}']) expect(statedIn(text)).toEqual({ terms: null, extent: null });
 });

@@ -25,7 +25,7 @@ afterEach(async () => {
   await world.end();
 });
 
-/** Returns a handler that serves `header` and passes file requests to `file`. */
+/** Returns a handler that serves the dataset's header and passes file requests to `file`. */
 const answering =
   ({ encoded }: RecordedDataset, file: RequestListener): RequestListener =>
   (request, response) => {
@@ -34,9 +34,9 @@ const answering =
   };
 
 test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => RequestListener]>([
-  ['gives another header', (_, other) => answering(other, () => undefined)],
+  ['sends the wrong header', (_, other) => answering(other, () => undefined)],
   [
-    'gives another file',
+    'sends the wrong file',
     (dataset) =>
       answering(dataset, (_, response) => {
         response.writeHead(206).end(new Uint8Array(dataset.file.bytes));
@@ -49,7 +49,7 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
         response.writeHead(206).write(readFileSync(dataset.file.path).subarray(0, 1));
       }),
   ],
-  ['gives no JSON', () => (_, response) => response.end('<html>')],
+  ['sends invalid JSON', () => (_, response) => response.end('<html>')],
 ])('the judge gets header and file although the first proxy %s', async (manner, liar) => {
   const { engine, chain, masterSecret, publicParameters, clock } = world;
   const trade = new MemoryTrade();

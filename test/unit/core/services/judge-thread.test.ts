@@ -65,24 +65,24 @@ describe('the judge reaches a verdict on', () => {
       3,
       () => payload(manifestOf([text], 1), frame(new Encoder().bytes(new Uint8Array(100_000_000).fill(0x41)).finish())),
     ],
-    ['a manifest that is longer than it may be', 3, () => payload(new Uint8Array(2 ** 21).fill(0x20))],
+    ['an oversized manifest', 3, () => payload(new Uint8Array(2 ** 21).fill(0x20))],
     ['a manifest of half a million columns', 3, () => payload(`{"columns":[${'0,'.repeat(500_000)}0]}`)],
     ['a manifest in which lists are nested half a million times', 3, () => payload('['.repeat(500_000))],
-    ['a table without its last part', 3, () => payload(manifestOf([number, number], 1), frame(new Uint8Array(8)))],
+    ['a table without its last frame', 3, () => payload(manifestOf([number, number], 1), frame(new Uint8Array(8)))],
     ['an empty payload', 3, () => new Uint8Array()],
-    ['a frame without bytes', 3, () => payload(manifestOf([number], 1), new Uint8Array(4))],
-    ['a frame that is cut off', 3, () => payload(manifestOf([number], 1), new Encoder().bytes(zero.subarray(4, -1)).finish())],
-    ['a unit too large for the field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
-    ['a unit too small for the field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
+    ['an empty frame', 3, () => payload(manifestOf([number], 1), new Uint8Array(4))],
+    ['a truncated frame', 3, () => payload(manifestOf([number], 1), new Encoder().bytes(zero.subarray(4, -1)).finish())],
+    ['a unit too large for the finite field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
+    ['a unit too small for the finite field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
     // Capital letters force the judge to fold the case of every character.
     [
-      'a text as long as a frame takes',
+      'the longest text that fits in a frame',
       4,
       () => payload(manifestOf([text], 1), frame(new Encoder().bytes(new Uint8Array(2 ** 26 - 4).fill(0x41)).finish())),
     ],
     [
       // These 2 MB would take the judge a day to read.
-      'more empty cells than anybody can read in time',
+      'too many empty cells to read before the deadline',
       3,
       () => {
         const blocks = Math.ceil(ROWS_MAX / BLOCK_ROWS);

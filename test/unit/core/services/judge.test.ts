@@ -37,7 +37,7 @@ beforeEach(() => {
   vi.useFakeTimers();
   sold = [];
   judge = new SlowJudge({
-    // Two pseudonyms of one person.
+    // All pseudonyms that start with 0xa belong to one person.
     applications: { byPseudonym: (owner: Hex) => (owner.startsWith('0xa') ? { applicationId: 'a' } : undefined) },
     authority: { enrolmentAccount: { address: `0x${'00'.repeat(20)}`, privateKey: `0x${'01'.repeat(32)}` } },
     trade: { timeSeconds: async () => NOW, soldOffers: async () => sold },
@@ -52,7 +52,7 @@ function sale(offerId: bigint, owner: Hex, days = 2n): void {
   sold.push({ offerId, owner, dueAt: NOW + (7n - days) * DAY } as TradeOffer);
 }
 /** Advances the clock to the judge's next scan. */
-const later = () => vi.advanceTimersByTimeAsync(10 * 60 * 1000);
+const nextScan = () => vi.advanceTimersByTimeAsync(10 * 60 * 1000);
 const soon = () => vi.advanceTimersByTimeAsync(1);
 
 test('the judge decides unfinished sales that are older than a day', async () => {
@@ -71,9 +71,9 @@ test('a slow sale delays only other sales of the same person', async () => {
   await judge.start();
   await soon();
   expect(judge.begun).toEqual([1n]);
-  // Sold later, while the first is still being judged.
+  // This sale arrives while the first sale is still being judged.
   sale(3n, '0xb');
-  await later();
+  await nextScan();
   expect(judge.begun).toEqual([1n, 3n]);
   judge.end(1n);
   await soon();
@@ -106,7 +106,7 @@ test("a sale that cannot be judged waits for the next scan without blocking its 
   judge.fail(2n);
   await soon();
   expect(judge.begun).toEqual([1n, 2n]);
-  await later();
+  await nextScan();
   expect(judge.begun).toEqual([1n, 2n, 1n]);
 });
 

@@ -17,7 +17,7 @@ const { chain, contracts, pkg } = known.network;
 const other = repeated('ee', 20);
 
 describe('a network file', () => {
-  test('is replaced by a newer one that names other services', () => {
+  test('is replaced by a newer file that lists other services', () => {
     expect(mayReplace(known, next({ name: 'Another name', pkg: { ...pkg, url: 'https://other.example' }, proxies: [] }))).toBe(true);
   });
 
@@ -32,8 +32,8 @@ describe('a network file', () => {
     ['another market of version 1', next({ contracts: { ...contracts, sharingMarket: other } })],
     ['other public parameters', next({ pkg: { ...pkg, parameters: '0x01' } })],
     ['another enrolment account', next({ pkg: { ...pkg, enrolmentAddress: other } })],
-    ['keys of another kind', next({ development: false })],
-  ])('is not replaced by one with %s', (_, file) => {
+    ['a different development flag', next({ development: false })],
+  ])('is not replaced by a file with %s', (_, file) => {
     expect(mayReplace(known, file)).toBe(false);
   });
 });

@@ -90,18 +90,18 @@ describe('a survey', () => {
   });
 
   test('counts a member that joined later if most members are connected to it', () => {
-    const comer = keyOf(4, 0);
-    const present = [...groups.slice(0, 3), [keyOf(3, 0), keyOf(3, 1), comer]];
+    const newcomer = keyOf(4, 0);
+    const present = [...groups.slice(0, 3), [keyOf(3, 0), keyOf(3, 1), newcomer]];
     const seenBy = (count: number) => {
       const change = (key: Hex, position: number): Partial<ValidatorStatus> => ({
         epoch: 1,
         groups: present,
-        peers: [...statusOf(key).peers, peerOf(comer, { state: position < count ? 'connected' : 'waiting' })],
+        peers: [...statusOf(key).peers, peerOf(newcomer, { state: position < count ? 'connected' : 'waiting' })],
       });
       return survey(Object.fromEntries(groups.flat().map((key, position) => [key, change(key, position)]))).of(3, 2);
     };
-    expect(seenBy(7)).toMatchObject({ key: comer, state: 'running', role: 'follower', url: null, height: null });
-    expect(seenBy(6)).toMatchObject({ key: comer, state: 'unreachable', role: null });
+    expect(seenBy(7)).toMatchObject({ key: newcomer, state: 'running', role: 'follower', url: null, height: null });
+    expect(seenBy(6)).toMatchObject({ key: newcomer, state: 'unreachable', role: null });
   });
 
   test('reports clock skew, and connection problems between running members', () => {

@@ -174,7 +174,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(second, secondId, [{ keys, roles: 1 }]))).toBe('PKG_PSEUDONYM_TAKEN');
   });
 
-  it('gives all enrolments of a quarter the same expiry, and moves a changed one to the next quarter', async () => {
+  it('gives all enrolments of a quarter the same expiry, and lets a changed enrolment expire a quarter later', async () => {
     const { client, applicant, applicationId } = await approved();
     const expiryAt = async (time: string, keys = freshPseudonym(), roles = 1) => {
       world.clock.offsetMs = Date.parse(time) - Date.now();
@@ -210,7 +210,7 @@ describe('the PKG', () => {
     await client.decide(world.operator, applicationId, { outcome: 'approve', roles: asked?.roles ?? 0, reason: '' });
     expect(await client.enrol(applicant, applicationId, [{ keys: freshPseudonym(), roles: 3 }])).toHaveLength(1);
   });
-  it('bounds applications and the pseudonyms of one person', async () => {
+  it('limits the pending applications, and the pseudonyms per person', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg({ limits: { applicationsMax: 2, pseudonymsMax: 2 } });
     const client = world.pkgClient(url, (await world.pkgClient(url, '0x').info()).enrolmentAddress);
@@ -233,7 +233,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.apply(freshKeySigner(), person))).toBe('PKG_APPLICATIONS_FULL');
   });
 
-  it('limits new applications of one network address', async () => {
+  it('limits new applications per IP address', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg({ limits: { applicationRate: { burst: 1, perSecond: 0.01 } } });
     const client = world.pkgClient(url, '0x');

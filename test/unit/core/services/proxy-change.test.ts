@@ -31,13 +31,13 @@ const next = (change: Partial<ProxyChange>) => nextProxies(known, { join: [], re
 test.each<[string, Partial<ProxyChange>, number[]]>([
   ['adds a proxy once', { join: [file(5), file(5)] }, [2, 3, 4, 5]],
   ['replaces a proxy', { join: [file(5)], retire: [url(2)] }, [3, 4, 5]],
-  ['takes a retired proxy back', { join: [file(1)] }, [2, 3, 4, 1]],
+  ['adds a retired proxy again', { join: [file(1)] }, [2, 3, 4, 1]],
   ['raises the threshold', { join: [file(5), file(6)], threshold: 3 }, [2, 3, 4, 5, 6]],
 ])('%s', (_, change, names) => {
   expect(next(change)).toEqual({ threshold: change.threshold ?? 2, proxies: listed(names) });
 });
 
-test('replaces a proxy that lost its keys at the same address', () => {
+test('replaces a proxy with a new proxy at the same URL', () => {
   expect(next({ join: [file(5, { url: url(2) })], retire: [url(2)] })?.proxies[2]).toEqual({ ...proxy(5), url: url(2), index: 3 });
 });
 
@@ -58,7 +58,7 @@ test.each<[Partial<ProxyChange>, string]>([
   expect(() => next(change)).toThrow(reason);
 });
 
-test('knows the first and the retired proxies', () => {
+test("lists the first market's proxies and the retired proxies", () => {
   expect(firstProxies(known.network).proxies).toEqual(listed([1, 2, 3]));
   expect(retiredProxies(known.network)).toEqual(listed([1]));
 });

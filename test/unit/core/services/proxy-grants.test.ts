@@ -54,7 +54,7 @@ describe('a proxy', () => {
 
   function changeGrant(trade: Trade, change: object): void {
     const grant = world.chain.grants.get(trade.offerId);
-    if (grant === undefined) throw new Error('the trade has a grant');
+    if (grant === undefined) throw new Error('the trade must have a grant');
     world.chain.grants.set(trade.offerId, { ...grant, ...change });
   }
 
@@ -150,7 +150,7 @@ describe('a proxy', () => {
     expect(world.events.map(({ event }) => event)).toContain('share-deleted');
   });
 
-  it('deletes on revocation and signs a receipt, the same one every time', async () => {
+  it('deletes a revoked share, and returns the same signed receipt every time', async () => {
     const { owner, consumer, trade, info } = await delivered();
     expect(await codeOf(owner.deleteGrant(trade.offerId, trade.grantHash))).toBe('PROXY_GRANT_STILL_LIVE');
     changeGrant(trade, { revoked: true, live: false });
@@ -177,15 +177,15 @@ describe('a proxy', () => {
     expect((await service.storage()).grants).toEqual([{ ...kept, state: 'deleted' }]);
   });
 
-  it('transforms only the header that the chain names', async () => {
+  it('re-encrypts only the header that is recorded on the chain', async () => {
     const { consumer, trade } = await delivered();
     const record = world.chain.records.get(trade.datasetId);
-    if (record === undefined) throw new Error('the trade has a record');
+    if (record === undefined) throw new Error('the trade must have a record');
     world.chain.records.set(trade.datasetId, { ...record, headerHash: toHex(systemRandom.bytes(32)) });
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_HEADER_NOT_RECORDED');
   });
 
-  it('needs the header before it can serve', async () => {
+  it('serves no fragment until it has the header', async () => {
     const { consumer, owner, trade, message } = await begin();
     await owner.putGrant(trade.offerId, message.grant, message.context, message.shareBox);
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_HEADER_UNKNOWN');
@@ -209,7 +209,7 @@ describe('a proxy', () => {
     const seal = (share: Uint8Array) => sealBox(systemRandom, messageKey, proxyShareLabel(trade.grantContext), share);
 
     const [own, other] = trade.shares;
-    if (own === undefined || other === undefined) throw new Error('the trade has shares');
+    if (own === undefined || other === undefined) throw new Error('the trade must have shares');
     expect(await put(await seal(encodeProxyShare(world.engine, other)))).toBe('PROXY_SHARE_REFUSED');
     expect(await put(await seal(encodeProxyShare(world.engine, { index: 1, share: other.share })))).toBe('PROXY_SHARE_REFUSED');
     expect(await put(await seal(systemRandom.bytes(98)))).toBe('PROXY_SHARE_REFUSED');
@@ -233,7 +233,7 @@ describe('a proxy', () => {
     const unread = consumer.putGrant(trade.offerId, message.grant.slice(1), message.context, message.shareBox);
     expect(await codeOf(unread)).toBe('PROXY_GRANT_REFUSED');
     const recorded = world.chain.grants.get(trade.offerId);
-    if (recorded === undefined) throw new Error('the trade has a grant');
+    if (recorded === undefined) throw new Error('the trade must have a grant');
     for (const change of [{ grantHash: toHex(systemRandom.bytes(32)) }, { threshold: 2 }, { proxies: 2 }]) {
       world.chain.grants.set(trade.offerId, { ...recorded, ...change });
       expect(await put()).toBe('PROXY_GRANT_NOT_RECORDED');
@@ -250,7 +250,7 @@ describe('a proxy', () => {
   it('refuses a grant whose commitments are not on a polynomial of the right degree', async () => {
     const { owner, trade, message } = await begin({ otherProxies: 2, threshold: 2 });
     const [first, second] = trade.grant.commitments;
-    if (first === undefined || second === undefined) throw new Error('the trade has commitments');
+    if (first === undefined || second === undefined) throw new Error('the trade must have commitments');
     const bent = { ...trade.grant, commitments: [first, second, second] };
     changeGrant(trade, { grantHash: toHex(grantHash(world.engine, trade.grantContext, bent)) });
     const put = owner.putGrant(trade.offerId, encodeGrant(world.engine, bent), message.context, message.shareBox);

@@ -170,7 +170,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(file.sha256)).toBe(true);
   });
 
-  it('refuse a part at a wrong offset, past the end, or from another pseudonym', async () => {
+  it('are refused if a chunk has a wrong offset, is too long, or comes from another pseudonym', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000);
     await create(url, file);
@@ -216,7 +216,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await create(url, sourceFile(12))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
-  it('count against shared space only after they arrive, and once for all their owners', async () => {
+  it('count against the total quota only after they arrive, and only once if several owners upload them', async () => {
     const { url } = await world.startProxy({ limits: { totalBytesMax: 1500 } });
     const [first, second] = [freshPseudonym(), freshPseudonym()];
     for (const keys of [first, second]) world.enrolOnChain(keys, entityRoles.owner);

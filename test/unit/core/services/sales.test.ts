@@ -67,7 +67,7 @@ describe('a proxy', () => {
     client = await world.proxyClient(service.url, dataset.owner);
   });
 
-  async function leaveFiles({ record, encoded, file }: RecordedDataset = dataset): Promise<void> {
+  async function uploadFiles({ record, encoded, file }: RecordedDataset = dataset): Promise<void> {
     await client.putHeader(record.headerHash, encoded.header, encoded.context);
     await client.uploadCiphertext(file);
   }
@@ -96,8 +96,8 @@ describe('a proxy', () => {
     return (await world.proxyClient(service.url, asked.buyer)).saleFragment(offerIdOf());
   }
 
-  test('that lost the file signs again after a new upload', async () => {
-    await leaveFiles();
+  test('signs a receipt for a lost file only after a new upload', async () => {
+    await uploadFiles();
     await sign();
     rmSync(join(world.folder, 'proxy', 'ciphertexts', dataset.file.sha256.slice(2)));
     expect(await codeOf(sign())).toBe('PROXY_FILE_MISSING');
@@ -105,18 +105,18 @@ describe('a proxy', () => {
     expect(await codeOf(sign())).toBe('no error');
   });
 
-  test('does not sign for a file that is shorter than its recorded length', async () => {
+  test('signs no receipt for a file that is shorter than its recorded length', async () => {
     const { context, record, header } = dataset;
     const longer = { ...context, plaintextLength: context.plaintextLength + 1n };
     const changed = { ...record, ciphertextSize: record.ciphertextSize + 1n, headerHash: toHex(headerHash(world.engine, longer, header)) };
     world.chain.records.set(record.datasetId, changed);
     dataset = { ...dataset, context: longer, record: changed, encoded: { ...dataset.encoded, context: encodeSourceContext(longer) } };
-    await leaveFiles();
+    await uploadFiles();
     expect(await codeOf(sign())).toBe('PROXY_FILE_MISSING');
   });
 
-  test('does not sign for a grant that differs from the chain', async () => {
-    await leaveFiles();
+  test('signs no receipt for a grant that differs from the chain', async () => {
+    await uploadFiles();
     const stranger = freshPseudonym();
     const otherMarket = { ...market, address: network.sharingMarket };
     const other = recordDataset(world, world.publicParameters, { owner: dataset.owner });
@@ -153,7 +153,7 @@ describe('a proxy', () => {
   });
 
   test('serves only the buyer, from the sale until 30 days after the payment', async () => {
-    await leaveFiles();
+    await uploadFiles();
     await sign();
     const dueAt = trade.now;
     const buyer = await world.proxyClient(service.url, asked.buyer);
@@ -178,7 +178,7 @@ describe('a proxy', () => {
   });
 
   test('keeps file and share as long as its receipt requires, even across a restart', async () => {
-    await leaveFiles();
+    await uploadFiles();
     await sign();
     const now = trade.now;
     const bound: [SaleState | null, bigint][] = [
@@ -210,7 +210,7 @@ describe('a proxy', () => {
       await service.stop();
       service = await start();
       client = await world.proxyClient(service.url, dataset.owner);
-      await leaveFiles();
+      await uploadFiles();
       await sign();
       trade.now += 7n * DAY + 1n;
       vi.advanceTimersByTime(Number(DAY) * 1000);
@@ -224,7 +224,7 @@ describe('a proxy', () => {
     await service.stop();
     service = await start({ heavyRate: { burst: 2, perSecond: 0.001 } });
     client = await world.proxyClient(service.url, dataset.owner);
-    await leaveFiles();
+    await uploadFiles();
     await sign();
     expect(await codeOf(fragmentOfSold())).toBe('no error');
     expect(await codeOf(fragmentOfSold())).toBe('no error');
@@ -232,7 +232,7 @@ describe('a proxy', () => {
   });
 
   test('keeps the share of an offer that is bought at the deadline, during the expiry check', async () => {
-    await leaveFiles();
+    await uploadFiles();
     await sign();
     setOffer(trade, dataset, asked, 'open', 0n);
     trade.now += 7n * DAY;
@@ -257,8 +257,8 @@ describe('a proxy', () => {
     };
   }
 
-  test('does not sign for a file that is deleted while it checks the share', async () => {
-    await leaveFiles();
+  test('signs no receipt for a file that is deleted while it checks the share', async () => {
+    await uploadFiles();
     const check = vi.spyOn(ProxyShares.prototype, 'requireShare').mockImplementationOnce(async () => {
       expect(await remove()).toBe('no error');
     });
@@ -266,7 +266,7 @@ describe('a proxy', () => {
   });
 
   test('does not delete a file that gets a new receipt while older receipts are being checked', async () => {
-    await leaveFiles();
+    await uploadFiles();
     await sign();
     trade.now += 8n * DAY;
     asked = askOnChain(world, trade);
@@ -275,7 +275,7 @@ describe('a proxy', () => {
   });
 
   test('refuses to replace the grant of an open offer', async () => {
-    await leaveFiles();
+    await uploadFiles();
     await sign();
     expect(await codeOf(sign())).toBe('no error');
     setOffer(trade, dataset, asked, 'open', 0n);
@@ -292,7 +292,7 @@ describe('the PKG', () => {
   beforeEach(async () => {
     const sales = { trade: trade.readerOf(market), sender: {} as TransactionSender, coinsOf: async () => 0n };
     // The chain stays unreachable until the test has recorded the PKG's parameters.
-    world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is away.', consequence: 'None.', remedy: 'Wait.' });
+    world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is offline.', consequence: 'None.', remedy: 'Wait.' });
     const service = await world.startPkg({ sales });
     const info = await world.pkgClient(service.url, '0x').info();
     [world.chain.failure, world.chain.parameters] = [null, info.parametersHash];
@@ -337,9 +337,9 @@ describe('the PKG', () => {
     const copy = recordDataset(world, parameters, { header: dataset.header });
     const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);
     expect(await opened(copy, offerId)).toBe('PKG_HEADER_NOT_OPENED');
-    // The original header is sent for a dataset that records a different one.
+    // The buyer sends the original header, but the copy's record has a different header hash.
     expect(await opened(dataset, offerId)).toBe('PKG_HEADER_NOT_OPENED');
-    // The original header is sent, and the copy's record has its hash.
+    // The buyer sends the original header, and the copy's record has that header's hash.
     world.chain.records.set(copy.record.datasetId, { ...copy.record, headerHash: dataset.record.headerHash });
     expect(await opened(dataset, offerId)).toBe('PKG_HEADER_NOT_OPENED');
   });

@@ -24,8 +24,8 @@ const privateKey = createPrivateKey({
 const random = { bytes: (length: number) => new Uint8Array(length).fill(0xab) };
 const clock = { nowMs: () => 1_790_000_000_500 };
 
-describe('the formats of the services', () => {
-  it('sign exactly the signature base of RFC 9421', async () => {
+describe('service formats', () => {
+  it('a request signature covers exactly the signature base of RFC 9421', async () => {
     const body = utf8('{"version":1}');
     const headers = await signRequest(
       { method: 'PATCH', url: 'https://proxy.example/v1/uploads/x', headers: { 'upload-offset': '7' }, body },
@@ -53,7 +53,7 @@ describe('the formats of the services', () => {
 
   const word = (byte: string): Hex => `0x${byte.repeat(32)}`;
 
-  it('sign fragments with their tag, hashes and length', () => {
+  it('a fragment signature covers the tag, hashes and length', () => {
     const statement = fragmentStatement(word('11'), word('22'), fromHex('0xaabbcc'));
     const text = Buffer.from('vouchsafe:fragment:1').toString('hex');
     expect(toHex(statement)).toBe(`0x00000014${text}${'11'.repeat(32)}${'22'.repeat(32)}00000003aabbcc`);
@@ -76,7 +76,7 @@ describe('the formats of the services', () => {
       expect(isFragmentSignedBy(keyId, { ...fragment, ...change })).toBe(false);
   });
 
-  it('sign receipts with their tag, hash and time', () => {
+  it('a receipt signature covers the tag, hash and time', () => {
     const statement = deletionStatement(word('11'), 258);
     const text = Buffer.from('vouchsafe:share-deleted:1').toString('hex');
     expect(toHex(statement)).toBe(`0x00000019${text}${'11'.repeat(32)}0000000000000102`);
@@ -86,7 +86,7 @@ describe('the formats of the services', () => {
     expect(isReceiptSignedBy(keyId, { ...receipt, grantHash: word('12') })).toBe(false);
   });
 
-  it('name an upload by its hash and owner', () => {
+  it('an upload id consists of the hash and the owner', () => {
     expect(uploadIdOf(`0x${'cd'.repeat(20)}`, word('ab'))).toBe(`${'ab'.repeat(32)}-${'cd'.repeat(20)}`);
   });
 });

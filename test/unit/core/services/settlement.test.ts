@@ -1,4 +1,4 @@
-/** Tests monthly statements, and marks for payments made outside the network. */
+/** Tests monthly statements, and marking their lines as paid outside the network. */
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { Settlement } from '../../../../core/services/settlement.ts';
@@ -28,7 +28,7 @@ function booksOf(payments: readonly TradePayment[], hasOwnChain = true): Settlem
 }
 const linesOf = async (books: Settlement) => (await books.statements())[0]?.lines;
 
-it('adds up all pseudonyms of a member, with lost deposits', async () => {
+it('sums the trades and lost deposits of all pseudonyms of a member', async () => {
   expect(await linesOf(booksOf([price('c', 'a', 50n), price('c', 'b', 30n), { ...price('a', 'c', 4n), kind: 'deposit' }]))).toMatchObject([
     { name: 'Ada', bought: 0n, sold: 80n, deposits: -4n, owed: 76n },
     { name: 'Carl', bought: 80n, sold: 0n, deposits: 4n, owed: -76n },
@@ -47,7 +47,7 @@ it('ends a month at midnight UTC, and marks each month separately', async () => 
   ]);
 });
 
-it('shows trades made after a mark as unpaid, and can remove the mark', async () => {
+it('shows new trades as unpaid after a line was marked as paid, and can remove the mark', async () => {
   const payments = [price('c', 'a', 5n)];
   const books = booksOf(payments);
   await books.mark('2026-03', carl.applicationId, { paid: '-5', note: 'Invoice 17' });

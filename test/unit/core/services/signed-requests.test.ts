@@ -57,12 +57,12 @@ describe('signed requests', () => {
     return { status: answer.status, code: error.code, headers: answer.headers };
   }
 
-  /** The answer to an authenticated request, since the grant does not exist. */
-  const letIn = { status: 404, code: 'PROXY_GRANT_UNKNOWN' };
+  /** The response that shows that authentication succeeded. It is a 404, because the requested grant does not exist. */
+  const authenticated = { status: 404, code: 'PROXY_GRANT_UNKNOWN' };
 
   it('are accepted once, and a replay is refused even after a restart', async () => {
     const request = await signed();
-    expect(await send(request)).toMatchObject(letIn);
+    expect(await send(request)).toMatchObject(authenticated);
     expect(await send(request)).toMatchObject({ status: 409, code: 'REQUEST_REPLAYED' });
     await service.stop();
     const port = Number(new URL(url).port);
@@ -83,7 +83,7 @@ describe('signed requests', () => {
     world.clock.offsetMs = -5 * 60_000 - 2_000;
     expect(await send(request)).toMatchObject({ status: 401, code: 'REQUEST_STALE' });
     world.clock.offsetMs = 4 * 60_000;
-    expect(await send(request)).toMatchObject(letIn);
+    expect(await send(request)).toMatchObject(authenticated);
   });
 
   it('are refused if body, path, method or service differs from the signed one', async () => {
@@ -132,7 +132,7 @@ describe('signed requests', () => {
     const field = Object.keys(forged.headers).find((name) => name.toLowerCase() === 'signature') ?? '';
     forged.headers[field] = `vouchsafe=:${Buffer.alloc(64, 1).toString('base64')}:`;
     expect(await send(forged)).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
-    expect(await send(request)).toMatchObject(letIn);
+    expect(await send(request)).toMatchObject(authenticated);
   });
 
   it.each([
@@ -141,7 +141,7 @@ describe('signed requests', () => {
     ['too few components', 'vouchsafe=("@method");created=1;nonce="00";keyid="0x";tag="vouchsafe"'],
     ['a component of the response', 'vouchsafe=("@method";req);created=1;nonce="00";keyid="0x";tag="vouchsafe"'],
     ['another label', 'sig=("@method");created=1'],
-    ['an item', 'vouchsafe="@method"'],
+    ['a single item instead of a list', 'vouchsafe="@method"'],
   ])('are refused when the signature input is %s', async (_name, input) => {
     const request = await signed();
     const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => name.toLowerCase() !== 'signature-input'));
@@ -153,10 +153,10 @@ describe('signed requests', () => {
 
   it.each([
     ['another tag', 'tag="vouchsafe"', 'tag="other"'],
-    ['a further parameter', ';tag=', ';alg="ed25519";tag='],
-    ['a time that is no number', /created=\d+/, 'created="now"'],
+    ['an extra parameter', ';tag=', ';alg="ed25519";tag='],
+    ['a non-numeric time', /created=\d+/, 'created="now"'],
     ['a short nonce', /nonce="[0-9a-f]+"/, 'nonce="00"'],
-    ['a key id that is none', /keyid="0x[0-9a-f]+"/, 'keyid="alice"'],
+    ['a malformed key id', /keyid="0x[0-9a-f]+"/, 'keyid="alice"'],
   ])('are refused with %s', async (_name, part, replacement) => {
     const request = await signed();
     const field = Object.keys(request.headers).find((name) => name.toLowerCase() === 'signature-input') ?? '';

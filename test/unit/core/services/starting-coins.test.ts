@@ -1,4 +1,4 @@
-/** Starting coins arrive once, even after an interruption. */
+/** Tests that a new member receives the starting coins exactly once, even after an interruption. */
 import { expect, it, vi } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { takeTurns } from '../../../../core/base/in-turn.ts';
@@ -10,7 +10,7 @@ import { MemoryDocuments } from '../../../kit/services-scene.ts';
 const hex = (bytes: number): Hex => `0x${'11'.repeat(bytes)}`;
 const { signal } = new AbortController();
 
-async function promised(wei: bigint | null) {
+async function memberOwed(wei: bigint | null) {
   let nonce = 0;
   const member = { applicationId: hex(16), state: 'approved' as ApplicationState, addresses: [hex(20)] };
   const sign = vi.fn(async () => ({ raw: hex(100), hash: hex(32), from: hex(20), nonce: nonce++ }));
@@ -24,7 +24,7 @@ async function promised(wei: bigint | null) {
 }
 
 it('waits for the enrolment, then pays once', async () => {
-  const { coins, member, sign } = await promised(40n);
+  const { coins, member, sign } = await memberOwed(40n);
   member.addresses = [];
   expect(await coins.send(signal)).toBe(0);
   member.addresses = [hex(20)];
@@ -34,8 +34,8 @@ it('waits for the enrolment, then pays once', async () => {
   expect(sign.mock.calls).toEqual([[hex(20), 40n]]);
 });
 
-it('sends the same transfer after an interruption, and a new one only if its nonce was taken', async () => {
-  const { coins, deliver, nonces } = await promised(40n);
+it('resends an interrupted transfer, and signs again only if the nonce was used elsewhere', async () => {
+  const { coins, deliver, nonces } = await memberOwed(40n);
   deliver.mockRejectedValueOnce(new Error('gone')).mockResolvedValueOnce({ kind: 'replaced' });
   await expect(coins.send(signal)).rejects.toThrow('gone');
   expect(await coins.send(signal)).toBe(1);
@@ -46,8 +46,8 @@ it.each([
   [null, 'approved'],
   [0n, 'approved'],
   [40n, 'revoked'],
-] as const)('pays nothing for the promise %s to a member who is %s', async (wei, state) => {
-  const { coins, member, nonces } = await promised(wei);
+] as const)('pays nothing if the amount is %s and the member is %s', async (wei, state) => {
+  const { coins, member, nonces } = await memberOwed(wei);
   member.state = state;
   await coins.send(signal);
   expect(nonces()).toEqual([]);

@@ -47,7 +47,7 @@ function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   });
 }
 
-/** Advances the clock and scans the folder twice. */
+/** Scans the folder, advances the clock and scans again. Returns the name and state of each file. */
 async function later(watched: WatchedFolder, seconds = 61): Promise<readonly string[]> {
   await watched.look();
   nowMs += seconds * 1000;

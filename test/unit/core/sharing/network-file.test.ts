@@ -26,7 +26,7 @@ const codeOf = (text: string): string => {
 };
 
 describe('a network file', () => {
-  test('is read with any white space and field order, and names its signer', () => {
+  test('is read with any white space and field order, and reports its signer', () => {
     const { network: content, signer, signature } = JSON.parse(file);
     const reordered = { signature, network: Object.fromEntries(Object.entries(content).reverse()), signer };
     for (const text of [file, JSON.stringify(reordered), JSON.stringify(reordered, null, 7)])
@@ -68,7 +68,7 @@ describe('a network file', () => {
       expect(codeOf(text), text.slice(0, 80)).toBe('NETWORK_FILE_MALFORMED');
   });
 
-  test('may name plain http on this machine only', () => {
+  test('may use plain HTTP only for loopback addresses', () => {
     const at = (url: string) => codeOf(signedAnyway({ ...network, pkg: { ...network.pkg, url } }));
     for (const url of ['https://pkg.example', 'http://127.0.0.1:1', 'http://localhost:1', 'http://[::1]:1'])
       expect(at(url), url).toBe('read');
@@ -97,7 +97,7 @@ describe('the proxies of a network', () => {
   test('are refused if there are duplicates or too many for a grant', () => {
     const twice = networkOf(3, 2);
     const [first] = twice.proxies;
-    if (first === undefined) throw new Error('a network has proxies');
+    if (first === undefined) throw new Error('the network must have proxies');
     for (const wrong of [
       networkOf(33, 2),
       { ...twice, proxies: twice.proxies.map((proxy) => ({ ...proxy, signingKey: first.signingKey })) },

@@ -1,6 +1,6 @@
 /**
- * The outbox performs a step exactly once, unless the caller asks to repeat a final step. This must hold with concurrent steps, an
- * unreachable chain, and a phrase used on two machines.
+ * The outbox performs a step exactly once, unless the caller asks to repeat a finished step. This must hold with concurrent steps, an
+ * unreachable chain, and a recovery phrase used on two machines.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -63,7 +63,7 @@ test('performs a step once', async () => {
   expect([calls.size, delivered.length]).toEqual([1, 1]);
 });
 
-test('repeats a final step on request', async () => {
+test('repeats a finished step on request', async () => {
   const first = await outbox().perform('post-1', account, step);
   const second = await outbox().performAgain('post-1', account, step);
   expect(second.hash).not.toBe(first.hash);
@@ -82,7 +82,7 @@ test.each(['perform', 'performAgain'] as const)('%s resends the same bytes after
   expect(calls.size).toBe(1);
 });
 
-test('signs again if the nonce was used elsewhere, but after a revert only on request', async () => {
+test('signs again if the nonce was used elsewhere, but does not retry a reverted transaction', async () => {
   onDelivery = (transaction) => (delivered.length === 1 ? { kind: 'replaced' } : final(transaction));
   await outbox().performAgain('post-1', account, step);
   expect(calls.size).toBe(2);
@@ -151,7 +151,7 @@ test('signs nothing if a transaction cannot be prepared, and allows a retry', as
   expect(log).toEqual(['sign post 0', 'send 0']);
 });
 
-test('reports a phrase in use on two machines instead of retrying forever', async () => {
+test('reports a recovery phrase in use on two machines instead of retrying forever', async () => {
   onDelivery = () => ({ kind: 'replaced' });
   await expect(outbox().perform('step', account, step)).rejects.toMatchObject({
     code: 'CHAIN_ACCOUNT_IN_USE',

@@ -17,7 +17,7 @@ import { advance } from '../../../../core/sharing/workflow.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../kit/sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../kit/services-scene.ts';
 
-const away = () =>
+const unreachable = () =>
   new AppError('SERVICE_UNREACHABLE', { what: 'The service does not answer.', consequence: 'The step waits.', remedy: 'Repeat it.' });
 
 let world: World;
@@ -26,15 +26,14 @@ beforeEach(async () => {
 });
 afterEach(() => world.end());
 
-/** How a proxy behaves. */
-type Manner = 'honest' | 'lies' | 'sleeps' | 'lost its disk';
+type ProxyBehaviour = 'honest' | 'lies' | 'hangs' | 'lost its disk';
 
-/** A sold offer at a market with t = 2, whose buyer holds the file. */
-async function sold(manners: readonly Manner[]) {
+/** Creates a sold offer in a market with a threshold of two proxies. The buyer has already downloaded the ciphertext. */
+async function sold(behaviours: readonly ProxyBehaviour[]) {
   const { engine, publicParameters: parameters, masterSecret, chain } = world;
   const trade = new MemoryTrade();
-  const proxyKeys = manners.map(() => freshPseudonym().requestKey.publicKey);
-  const market = { ...marketOfOne(), threshold: 2, proxies: manners.map(() => ({})) } as unknown as TradeTools['place']['market'];
+  const proxyKeys = behaviours.map(() => freshPseudonym().requestKey.publicKey);
+  const market = { ...marketOfOne(), threshold: 2, proxies: behaviours.map(() => ({})) } as unknown as TradeTools['place']['market'];
   const place = { chainId: network.chainId, dataRecords: network.dataRecords, market };
   const dataset = recordDataset(world, parameters);
   const asked = askOnChain(world, trade);
@@ -53,19 +52,19 @@ async function sold(manners: readonly Manner[]) {
   const hash = toHex(grantHash(engine, context, grant));
   const otherHeader = recordDataset(world, parameters).header;
   const pkgAsked: string[] = [];
-  const pkg = { isAway: false };
+  const pkg = { isOffline: false };
   const calls: string[] = [];
 
-  const proxies = manners.map((manner, position): SaleProxy => {
+  const proxies = behaviours.map((behaviour, position): SaleProxy => {
     const answer = async <Value>(value: () => Value): Promise<Value> => {
-      if (manner === 'lost its disk') throw away();
+      if (behaviour === 'lost its disk') throw unreachable();
       // Simulates the client's timeout.
-      if (manner === 'sleeps') await new Promise((resolve) => setTimeout(resolve, 50)).then(() => Promise.reject(away()));
+      if (behaviour === 'hangs') await new Promise((resolve) => setTimeout(resolve, 50)).then(() => Promise.reject(unreachable()));
       return value();
     };
     const share = shares[position];
-    if (share === undefined) throw new TypeError('every proxy has a share');
-    const header = manner === 'lies' ? otherHeader : dataset.header;
+    if (share === undefined) throw new TypeError('every proxy must have a share');
+    const header = behaviour === 'lies' ? otherHeader : dataset.header;
     const fragment = () => toHex(encodeFragment(engine, createFragment(engine, parameters, context, grant, share, header, systemRandom)));
     return {
       saleFragment: () => answer(() => ({ fragment: fragment() })),
@@ -87,7 +86,7 @@ async function sold(manners: readonly Manner[]) {
     },
     pkg: {
       identityKey: async (_: unknown, identity: string) => {
-        if (pkg.isAway) throw away();
+        if (pkg.isOffline) throw unreachable();
         return generateIdentityKey(engine, masterSecret, identity, systemRandom);
       },
       opening: async () => {
@@ -126,24 +125,24 @@ async function sold(manners: readonly Manner[]) {
   return { run: () => advance(boughtMachine(tools, ports), work), trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
 }
 
-test.each<[readonly Manner[], 'proxies' | 'PKG']>([
+test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
   [['honest', 'honest', 'honest', 'honest'], 'proxies'],
-  [['lies', 'sleeps', 'honest', 'honest'], 'proxies'],
+  [['lies', 'hangs', 'honest', 'honest'], 'proxies'],
   [['lies', 'honest', 'lies', 'honest'], 'proxies'],
-  [['honest', 'lies', 'sleeps', 'lost its disk'], 'PKG'],
-  [['lost its disk', 'lost its disk', 'sleeps', 'sleeps'], 'PKG'],
-])('with the proxies %j, the buyer gets the key from the %s', async (manners, from) => {
-  const { run, pkgAsked, unpacked, expectedKey, calls, faulty } = await sold(manners);
+  [['honest', 'lies', 'hangs', 'lost its disk'], 'PKG'],
+  [['lost its disk', 'lost its disk', 'hangs', 'hangs'], 'PKG'],
+])('with the proxies %j, the buyer gets the key from the %s', async (behaviours, from) => {
+  const { run, pkgAsked, unpacked, expectedKey, calls, faulty } = await sold(behaviours);
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
   expect(unpacked).toEqual([expectedKey]);
   expect(pkgAsked).toEqual(from === 'PKG' ? ['opening'] : []);
   expect(calls).toEqual(['confirm']);
-  expect(faulty).toEqual(manners.flatMap((manner, position) => (manner === 'lies' ? [position + 1] : [])));
+  expect(faulty).toEqual(behaviours.flatMap((behaviour, position) => (behaviour === 'lies' ? [position + 1] : [])));
 });
 
 test('the price is refunded after the deadline if the PKG stays offline', async () => {
   const { run, trade, pkg, calls } = await sold(['honest', 'honest', 'honest', 'honest']);
-  pkg.isAway = true;
+  pkg.isOffline = true;
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   trade.now += 7n * DAY;
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
@@ -155,8 +154,8 @@ test('the price is refunded after the deadline if the PKG stays offline', async 
 
 test('a sale resumes when the PKG is back', async () => {
   const { run, pkg } = await sold(['honest', 'honest', 'honest', 'honest']);
-  pkg.isAway = true;
+  pkg.isOffline = true;
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
-  pkg.isAway = false;
+  pkg.isOffline = false;
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
 });

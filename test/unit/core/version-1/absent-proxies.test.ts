@@ -84,7 +84,7 @@ class MemoryProxy {
       const context = decodeGrantContext(kept.context);
       const { header } = this.#answer(this.#headers.get(context.headerHash), 'PROXY_HEADER_UNKNOWN');
       const plaintext = await openBox(this.#keys.messageKey, proxyShareLabel(context), kept.shareBox);
-      assert(plaintext !== null && chain.grant !== null, 'the share is for this proxy, and the grant on chain');
+      assert(plaintext !== null && chain.grant !== null, 'the share must be for this proxy, and the grant must be on the chain');
       const share = decodeProxyShare(engine, plaintext);
       const decoded = decodeHeader(engine, header);
       const grant = decodeGrant(engine, kept.grant);
@@ -177,7 +177,7 @@ const chunkBytes = 64 * 1024;
 
 async function publish(): Promise<DatasetWork> {
   const files = {
-    commit: () => Promise.reject(new Error('committed before')),
+    commit: () => Promise.reject(new Error('the dataset must not be committed again')),
     encrypt: async (_: unknown, key: Uint8Array) => {
       encryptedUnder = toHex(key);
       return { sha256, bytes: ciphertextLength(PAYLOAD_BYTES, chunkBytes) };
@@ -201,7 +201,7 @@ async function publish(): Promise<DatasetWork> {
 }
 
 async function grant(dataset: DatasetWork): Promise<OfferWork> {
-  assert(dataset.state === 'ready', 'the dataset is ready');
+  assert(dataset.state === 'ready', 'the dataset must be ready');
   return advance(offerMachine({ ...shared(), dataset, keysOf: () => owner }), {
     version: 1,
     state: 'accepted',
@@ -226,17 +226,17 @@ async function buy(work: PurchaseWork): Promise<PurchaseWork> {
 
 /** Runs a trade. Each argument lists the proxies that are offline during that step, numbered from 1. */
 async function trade(upload: readonly number[], fetching = upload, granting = upload, collecting = upload): Promise<PurchaseWork> {
-  const away = (indices: readonly number[]) => {
+  const setOffline = (indices: readonly number[]) => {
     for (const [position, proxy] of proxies.entries()) proxy.isDown = indices.includes(position + 1);
   };
-  away(upload);
+  setOffline(upload);
   const dataset = await publish();
-  away(fetching);
+  setOffline(fetching);
   const accepted = await buy({ version: 1, state: 'found', offerId: `${OFFER}`, requestId, datasetId, pseudonymIndex: 2 });
   expect([accepted.state, chain.state]).toEqual(['accepted', 'accepted']);
-  away(granting);
+  setOffline(granting);
   expect(await grant(dataset)).toMatchObject({ state: 'granted' });
-  away(collecting);
+  setOffline(collecting);
   return buy(accepted);
 }
 
@@ -255,7 +255,7 @@ test('does not wait for a hung proxy once enough others have answered', async ()
   const hung = (signal?: AbortSignal) =>
     new Promise<never>((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason), { once: true }));
   const [first] = proxies;
-  assert(first !== undefined, 'there are proxies');
+  assert(first !== undefined, 'the test must have proxies');
   first.port.getHeader = (_, signal) => hung(signal);
   const accepted = await buy({ version: 1, state: 'found', offerId: `${OFFER}`, requestId, datasetId, pseudonymIndex: 2 });
   first.port.getHeader = () => Promise.reject(failed('SERVICE_UNREACHABLE'));
@@ -275,7 +275,7 @@ test('records a dataset only after t proxies have its ciphertext and header', as
 
 test('resumes when offline proxies return, even if another refuses permanently', async () => {
   const [first, ...others] = proxies;
-  assert(first !== undefined, 'there are proxies');
+  assert(first !== undefined, 'the test must have proxies');
   first.port.uploadCiphertext = () => Promise.reject(failed('PROXY_STORAGE_FULL'));
   for (const proxy of others) proxy.isDown = true;
   // The temporary error must be reported, because the permanent one would stop the retries.
@@ -286,7 +286,7 @@ test('resumes when offline proxies return, even if another refuses permanently',
 
 test('does not mistake a local error for an offline proxy', async () => {
   const [first] = proxies;
-  assert(first !== undefined, 'there are proxies');
-  first.port.uploadCiphertext = () => Promise.reject(new TypeError('a mistake of the program'));
+  assert(first !== undefined, 'the test must have proxies');
+  first.port.uploadCiphertext = () => Promise.reject(new TypeError('a programming error'));
   await expect(publish()).rejects.toThrow(TypeError);
 });

@@ -81,7 +81,7 @@ describe('decimal numbers', () => {
     ['1e-400', 6, 0n],
     ['0.05', 1, 0n],
     ['9.999', 2, 1000n],
-  ])('%s with %i places rounds half to even: %s', (text, scale, integer) => {
+  ])('%s with %i decimal places rounds half to even: %s', (text, scale, integer) => {
     expect(fixed(text, scale)?.integer).toBe(integer);
   });
 
@@ -103,7 +103,7 @@ describe('decimal numbers', () => {
     expect(formatDecimal(value)).toBe(text);
   });
 
-  test('comparing and counting places do not depend on how a number is written', () => {
+  test('comparisons and decimal places do not depend on how a number is written', () => {
     const of = (text: string) => parseDecimal(text, '.') as Decimal;
     expect(compareDecimals(of('1.50'), of('15e-1'))).toBe(0);
     expect(compareDecimals(of('-2'), of('1e-9'))).toBe(-1);
@@ -180,7 +180,7 @@ describe('stored values', () => {
     expect(formatStored(number(2, 32), 2n ** 31n - 1234n)).toBe('-12.34');
   });
 
-  test('the limits of a width are stored, and values beyond them are refused', () => {
+  test('the minimum and maximum of each bit width are stored, and values beyond them are refused', () => {
     for (const width of [16, 32, 64] as const) {
       const column = number(0, width);
       const { low, high } = columnRange(column);

@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-function leave(...names: string[]): void {
+function createFolders(...names: string[]): void {
   for (const name of names) {
     mkdirSync(join(home, name), { recursive: true });
     writeFileSync(join(home, name, 'content'), 'x');
@@ -25,11 +25,11 @@ function leave(...names: string[]): void {
 }
 
 describe('opening the dataset folders of a home', () => {
-  it('finishes an import whose document was saved, and removes any other', async () => {
+  it('finishes an import whose document was saved, and removes other unfinished imports', async () => {
     const [saved, unsaved, whole] = [datasetId('1'), datasetId('2'), datasetId('3')];
     const name = (id: Hex) => id.slice(2);
-    leave(`datasets/${name(saved)}.import`, `datasets/${name(unsaved)}.import`, `datasets/${name(unsaved)}.import.partial`);
-    leave(`datasets/${name(whole)}`);
+    createFolders(`datasets/${name(saved)}.import`, `datasets/${name(unsaved)}.import`, `datasets/${name(unsaved)}.import.partial`);
+    createFolders(`datasets/${name(whole)}`);
     await settleFolders(home, [saved, whole]);
     expect(readdirSync(join(home, 'datasets')).sort()).toEqual([name(saved), name(whole)]);
     expect(readdirSync(join(home, 'datasets', name(saved)))).toEqual(['content']);
@@ -37,13 +37,13 @@ describe('opening the dataset folders of a home', () => {
 
   it('never removes a complete dataset, even if no document refers to it', async () => {
     const whole = datasetId('4').slice(2);
-    leave(`datasets/${whole}`);
+    createFolders(`datasets/${whole}`);
     await settleFolders(home, []);
     expect(readdirSync(join(home, 'datasets'))).toEqual([whole]);
   });
 
   it('removes decrypted payloads and partial files, but keeps a resumable download', async () => {
-    leave('received/7', 'received/8.partial');
+    createFolders('received/7', 'received/8.partial');
     writeFileSync(join(home, 'received', '7.payload'), 'plaintext');
     mkdirSync(join(home, 'ciphertexts'));
     writeFileSync(join(home, 'ciphertexts', '.abc.0011.partial'), 'x');

@@ -93,7 +93,7 @@ function withBytes(offset: number, bytes: Uint8Array): Buffer {
 }
 
 /** Returns the message of a refusal. */
-const wordsOf = (verdict: ReceivedPayload) => (verdict.ok ? '' : english(verdict.detail));
+const messageOf = (verdict: ReceivedPayload) => (verdict.ok ? '' : english(verdict.detail));
 
 describe('a payload', () => {
   test.each([1000, 7, 1_000_000])('survives a round trip in chunks of %i bytes', async (chunk) => {
@@ -130,8 +130,11 @@ describe('a payload', () => {
 });
 
 describe('an original file that does not match the cells', () => {
-  /** Builds the payload and record of an owner who proves valid cells but attaches this file. */
-  async function lie(file: string | Uint8Array, change: (manifest: PayloadManifest) => PayloadManifest = (manifest) => manifest) {
+  /** Receives a payload whose owner committed to valid cells but attached `file` as the original. Returns the verdict. */
+  async function receiveWithFile(
+    file: string | Uint8Array,
+    change: (manifest: PayloadManifest) => PayloadManifest = (manifest) => manifest,
+  ) {
     const folder = await DatasetFolder.open(join(built, 'sent'));
     const source = Buffer.from(file);
     const sha256 = toHex(createHash('sha256').update(source).digest());
@@ -153,8 +156,8 @@ describe('an original file that does not match the cells', () => {
   test.each<[string, string | Uint8Array, string]>([
     ['random bytes', Buffer.alloc(5000, 0xfb), 'not UTF-8'],
     ['zero bytes', new Uint8Array(5000), 'binary file'],
-    ['nothing', '', 'no rows'],
-    ['the names of the columns alone', `${header}\n`, 'no rows'],
+    ['an empty file', '', 'no rows'],
+    ['only a header', `${header}\n`, 'no rows'],
     ['other text', 'You have been had.\n'.repeat(1501), 'the file has 1'],
     ['a quote that never ends', `${header}\n"${'x'.repeat(2_000_000)}`, 'longer than'],
     ['columns left out', lines.map((line) => line.split(';').slice(0, 2).join(';')).join('\n'), 'the file has 2'],
@@ -166,10 +169,10 @@ describe('an original file that does not match the cells', () => {
       lines.map((line, row) => line.replace(/;o[nf]+;/, `;${row}${'x'.repeat(9_000)};`)).join('\n'),
       'characters together',
     ],
-  ])('is refused without a trace: %s', async (_, file, reason) => {
-    const verdict = await lie(file);
+  ])('is refused and leaves no files: %s', async (_, file, reason) => {
+    const verdict = await receiveWithFile(file);
     expect(verdict).toMatchObject({ ok: false, problem: 'file-contradicts-cells' });
-    expect(wordsOf(verdict)).toContain(reason);
+    expect(messageOf(verdict)).toContain(reason);
     expect(await readdir(home)).toEqual([]);
   });
 
@@ -184,19 +187,19 @@ describe('an original file that does not match the cells', () => {
       { decimalMark: ',' } as const,
       { time: { format: 'epoch-milliseconds', zoneOffsetMinutes: 0 } } as const,
     ])
-      expect(await lie(content, reading(change))).toMatchObject({ ok: false, problem: 'file-contradicts-cells' });
+      expect(await receiveWithFile(content, reading(change))).toMatchObject({ ok: false, problem: 'file-contradicts-cells' });
     expect(await readdir(home)).toEqual([]);
-    expect(await lie(content)).toMatchObject({ ok: true });
+    expect(await receiveWithFile(content)).toMatchObject({ ok: true });
   });
 
   test('is compared again after an interrupted attempt', async () => {
     await mkdir(join(home, 'received.imported'));
-    expect(await lie(content)).toMatchObject({ ok: true });
+    expect(await receiveWithFile(content)).toMatchObject({ ok: true });
     expect(await readdir(home)).toEqual(['received']);
   });
 });
 
-describe('refused without a trace', () => {
+describe('an invalid payload is refused and leaves no files', () => {
   const manifestOf = (change: Record<string, unknown>) => () => withManifest((manifest) => ({ ...manifest, ...change }));
   const file = { name: 'data.csv', size: content.length, sha256: `0x${'00'.repeat(32)}` };
   const time = 0;
@@ -204,31 +207,34 @@ describe('refused without a trace', () => {
   const level = 16 * 1500;
   const source = 20 * 1500;
   const cases: Record<string, [make: () => Uint8Array, problem: string]> = {
-    'nothing at all': [() => new Uint8Array(), 'length-differs'],
+    'an empty payload': [() => new Uint8Array(), 'length-differs'],
     'another kind of file': [() => Buffer.from('PK\u0003\u0004 and so on, long enough to read a head'), 'not-a-payload'],
     'version 0': [() => Buffer.concat([payload.subarray(0, 17), Buffer.from([0]), payload.subarray(18)]), 'not-a-payload'],
     'a newer version': [() => Buffer.concat([payload.subarray(0, 17), Buffer.from([2]), payload.subarray(18)]), 'newer-version'],
-    'a manifest without end': [() => Buffer.concat([payload.subarray(0, 18), Buffer.from([0xff, 0xff, 0xff, 0xff])]), 'manifest-malformed'],
+    'a manifest length of 4 GiB': [
+      () => Buffer.concat([payload.subarray(0, 18), Buffer.from([0xff, 0xff, 0xff, 0xff])]),
+      'manifest-malformed',
+    ],
     'a manifest that is not JSON': [() => withManifestText('{'), 'manifest-malformed'],
     'a manifest that is not UTF-8': [() => withManifestText(new Uint8Array([0xff, 0xfe])), 'manifest-malformed'],
     'a manifest that is a number': [() => withManifestText('7'), 'manifest-malformed'],
-    'a manifest nested beyond reason': [() => withManifestText('['.repeat(MANIFEST_BYTES_MAX)), 'manifest-malformed'],
-    'an unknown member': [manifestOf({ more: 1 }), 'manifest-malformed'],
+    'a deeply nested manifest': [() => withManifestText('['.repeat(MANIFEST_BYTES_MAX)), 'manifest-malformed'],
+    'an unknown field': [manifestOf({ more: 1 }), 'manifest-malformed'],
     'no rows': [manifestOf({ rows: 0 }), 'manifest-malformed'],
-    'a fraction of rows': [manifestOf({ rows: 1.5 }), 'manifest-malformed'],
-    'more rows than any dataset': [manifestOf({ rows: 66_060_289 }), 'manifest-malformed'],
-    'more rows than the length holds': [manifestOf({ rows: 60_000_000 }), 'length-differs'],
+    'a fractional row count': [manifestOf({ rows: 1.5 }), 'manifest-malformed'],
+    'more rows than the limit': [manifestOf({ rows: 66_060_289 }), 'manifest-malformed'],
+    'more rows than fit in the payload': [manifestOf({ rows: 60_000_000 }), 'length-differs'],
     'a negative size': [manifestOf({ file: { ...file, size: -1 } }), 'manifest-malformed'],
-    'a size beyond exact integers': [manifestOf({ file: { ...file, size: 2 ** 60 } }), 'manifest-malformed'],
-    'a file name that climbs out': [manifestOf({ file: { ...file, name: '../../evil' } }), 'manifest-malformed'],
+    'a size above the largest safe integer': [manifestOf({ file: { ...file, size: 2 ** 60 } }), 'manifest-malformed'],
+    'a file name with path traversal': [manifestOf({ file: { ...file, name: '../../evil' } }), 'manifest-malformed'],
     'an absolute file name': [manifestOf({ file: { ...file, name: '/etc/passwd' } }), 'manifest-malformed'],
-    'a schema that is a word': [manifestOf({ schema: 'all' }), 'manifest-malformed'],
-    'a column that is nothing': [manifestOf({ schema: { columns: [null] } }), 'manifest-malformed'],
-    'a scale that has no encoding': [
+    'a schema that is a string': [manifestOf({ schema: 'all' }), 'manifest-malformed'],
+    'a null column': [manifestOf({ schema: { columns: [null] } }), 'manifest-malformed'],
+    'a negative scale': [
       manifestOf({ schema: { columns: [{ source: 0, name: 'x', unit: '', type: 'number', scale: -1, width: 32 }] } }),
       'manifest-malformed',
     ],
-    'a width that has no encoding': [
+    'an unsupported bit width': [
       manifestOf({ schema: { columns: [{ source: 0, name: 'x', unit: '', type: 'number', scale: 0, width: 1e9 }] } }),
       'manifest-malformed',
     ],
@@ -240,16 +246,16 @@ describe('refused without a trace', () => {
     'a keyword not in normal form': [manifestOf({ keywords: ['Machine'] }), 'manifest-malformed'],
     'a keyword of control characters': [manifestOf({ keywords: ['\u0000'] }), 'manifest-malformed'],
     'a keyword twice': [manifestOf({ keywords: ['level', 'level'] }), 'manifest-malformed'],
-    'half of it': [() => payload.subarray(0, payload.length / 2), 'length-differs'],
-    'one byte less': [() => payload.subarray(0, -1), 'length-differs'],
-    'one byte more': [() => Buffer.concat([payload, Buffer.from([0])]), 'length-differs'],
-    'padding as a cell': [() => withBytes(level + 4 * 700, new Uint8Array(4)), 'cell-not-canonical'],
+    'half of the payload': [() => payload.subarray(0, payload.length / 2), 'length-differs'],
+    'a missing last byte': [() => payload.subarray(0, -1), 'length-differs'],
+    'an extra byte': [() => Buffer.concat([payload, Buffer.from([0])]), 'length-differs'],
+    'a cell with the padding value': [() => withBytes(level + 4 * 700, new Uint8Array(4)), 'cell-not-canonical'],
     'a missing time': [() => withBytes(time, new Uint8Array([1, 0, 0, 0, 0, 0, 0, 0])), 'cell-not-canonical'],
-    'a time that stands still': [
+    'a duplicate time': [
       () => withBytes(time + 8, payload.subarray(22 + payload.readUInt32BE(18), 30 + payload.readUInt32BE(18))),
       'cell-not-canonical',
     ],
-    'a time beyond the gap': [() => withBytes(time + 8, new Uint8Array(8).fill(0xff)), 'cell-not-canonical'],
+    'too large a gap between times': [() => withBytes(time + 8, new Uint8Array(8).fill(0xff)), 'cell-not-canonical'],
     'another number': [() => withBytes(level + 4 * 9, new Uint8Array([9, 9, 9, 9])), 'root-differs'],
     'another category': [() => withBytes(state, new Uint8Array(8).fill(9)), 'root-differs'],
     'another original file': [() => withBytes(source + 100, new Uint8Array([0x78])), 'file-differs'],
@@ -257,13 +263,13 @@ describe('refused without a trace', () => {
     'another seed': [manifestOf({ seed: `0x${'08'.repeat(32)}` }), 'root-differs'],
     'other keywords': [manifestOf({ keywords: ['level'] }), 'root-differs'],
   };
-  test.each(Object.entries(cases))('%s', async (name, [make, problem]) => {
+  test.each(Object.entries(cases))('%s', async (_, [make, problem]) => {
     const bytes = make();
-    // Tests of the manifest use the length that the manifest describes.
-    const keep = problem === 'length-differs' || name === 'half of it';
+    // Unless the case tests the length check, the receiver expects the changed length. This lets the payload reach the later checks.
+    const keep = problem === 'length-differs';
     const verdict = await receive(bytes, keep ? {} : { length: bytes.length });
     expect(verdict).toMatchObject({ ok: false, problem });
-    expect(wordsOf(verdict)).toMatch(/^The payload is refused: .+[^.]\.$/);
+    expect(messageOf(verdict)).toMatch(/^The payload is refused: .+[^.]\.$/);
     expect(await readdir(home)).toEqual([]);
   });
 

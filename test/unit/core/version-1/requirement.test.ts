@@ -1,4 +1,4 @@
-/** Tests version 1 requirements: validation, encodings, and conversion between words and stored values. */
+/** Tests version 1 requirements: validation, encodings, and conversion between JSON descriptions and stored values. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isAppError } from '../../../../core/base/app-error.ts';
@@ -31,7 +31,7 @@ function refusesDocument(change: Record<string, unknown>): void {
   });
 }
 
-describe('a requirement in words', () => {
+describe('the JSON description of a requirement', () => {
   it('writes numbers in one canonical form that the window accepts', () => {
     const between = (low: string, high: string) => ({ columns: [{ ...document.columns[0], between: [low, high] }] });
     for (const text of ['+1', '.5', '5.', '1e1', '1E+1', ' 1', '', '-']) {
@@ -80,7 +80,7 @@ describe('a requirement in words', () => {
     );
   });
 
-  it('clamps a bound to the range of the width', () => {
+  it('clamps a bound to the range of the bit width', () => {
     const [slot] = requirementFields({
       ...document,
       columns: [{ type: 'number', name: 'p', unit: '', scale: 0, between: ['-1e30', '1e30'] }],
@@ -89,17 +89,17 @@ describe('a requirement in words', () => {
   });
 
   it.each([
-    ['no number', { columns: [{ ...document.columns[0], between: ['low', '3'] }] }],
-    ['bounds upside down', { columns: [{ ...document.columns[0], between: ['3', '2'] }] }],
-    ['no value in between', { columns: [{ ...document.columns[0], between: ['1.001', '1.009'] }] }],
-    ['bounds beyond the width', { columns: [{ ...document.columns[0], between: ['1e20', '2e20'] }] }],
+    ['a non-numeric bound', { columns: [{ ...document.columns[0], between: ['low', '3'] }] }],
+    ['reversed bounds', { columns: [{ ...document.columns[0], between: ['3', '2'] }] }],
+    ['no storable value between the bounds', { columns: [{ ...document.columns[0], between: ['1.001', '1.009'] }] }],
+    ['bounds too large for the bit width', { columns: [{ ...document.columns[0], between: ['1e20', '2e20'] }] }],
     ['a mean finer than the scale', { columns: [{ ...document.columns[0], mean: ['0', '1.005'] }] }],
     ['a mean outside the range', { columns: [{ ...document.columns[0], mean: ['5', '6'] }] }],
     ['one column twice', { columns: [document.columns[0], document.columns[0]] }],
     ['a category of 32 bits', { columns: [{ type: 'category', name: 'kind', equals: 'a' }] }],
     ['no rows', { minRows: 0 }],
-    ['no time', { time: { from: 'yesterday', to: '2020-01-01', minSpanMs: 0 } }],
-    ['a span that does not fit', { time: { from: '2020-01-01', to: '2020-01-02', minSpanMs: 86_400_001 } }],
+    ['an invalid time', { time: { from: 'yesterday', to: '2020-01-01', minSpanMs: 0 } }],
+    ['a minimum span longer than the period', { time: { from: '2020-01-01', to: '2020-01-02', minSpanMs: 86_400_001 } }],
     ['five keywords', { keywords: ['a', 'b', 'c', 'd', 'e'] }],
     ['an unknown field', { price: 5 }],
   ])('is refused with %s', (_, change) => refusesDocument(change));
@@ -120,18 +120,18 @@ describe('a requirement in words', () => {
 describe('the stored form', () => {
   const fields = requirementFields(document);
 
-  it('survives JSON', () => {
+  it('survives a round trip through JSON', () => {
     expect(parseRequirementFields(JSON.parse(JSON.stringify(encodeRequirementFields(fields))))).toEqual(fields);
   });
 
   it.each<[string, (encoded: Record<string, unknown>) => Record<string, unknown>]>([
     ['a missing field', ({ minRows: _, ...rest }) => rest],
-    ['a field too many', (encoded) => ({ ...encoded, more: 1 })],
-    ['a number for a text', (encoded) => ({ ...encoded, minRows: 3 })],
-    ['a sign', (encoded) => ({ ...encoded, minRows: '-3' })],
+    ['an extra field', (encoded) => ({ ...encoded, more: 1 })],
+    ['a number instead of a string', (encoded) => ({ ...encoded, minRows: 3 })],
+    ['a minus sign', (encoded) => ({ ...encoded, minRows: '-3' })],
     ['leading zeros', (encoded) => ({ ...encoded, minRows: '03' })],
-    ['a list too short', (encoded) => ({ ...encoded, keywords: [] })],
-    ['a broken rule', (encoded) => ({ ...encoded, minRows: '0' })],
+    ['a keyword list that is too short', (encoded) => ({ ...encoded, keywords: [] })],
+    ['a minimum of zero rows', (encoded) => ({ ...encoded, minRows: '0' })],
   ])('is refused with %s', (_, change) => {
     expect(() => parseRequirementFields(change(encodeRequirementFields(fields)))).toThrow(/requirement cannot be used/);
   });

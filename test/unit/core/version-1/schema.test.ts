@@ -16,7 +16,7 @@ const value = { source: 1, name: 'value', unit: '°C', type: 'number', scale: 3,
 const time = { source: 0, name: 'time', unit: 'ms', type: 'time', scale: 0, width: 64 } as const;
 
 describe('schema', () => {
-  test('text columns are not committed to and do not count', () => {
+  test('text columns are left out of the commitment', () => {
     const schema = parseSchema({ columns: [time, value, { source: 4, name: 'note', type: 'text' }] });
     expect(promisedColumns(schema)).toEqual([time, value]);
   });
@@ -26,25 +26,29 @@ describe('schema', () => {
     ['only text', [{ source: 0, name: 'note', type: 'text' }], /no column is promised/],
     ['one column twice', [value, { ...value, source: 2 }], /two columns are called "value"/],
     ['two time columns', [time, { ...time, source: 3 }], /two columns are called "time"/],
-    ['a number called time', [{ ...value, name: 'time' }], /kept for the time column/],
-    ['a time column of another name', [{ ...time, name: 'when' }], /columns\.0\.name/],
+    ['a number column called "time"', [{ ...value, name: 'time' }], /kept for the time column/],
+    ['a time column not called "time"', [{ ...time, name: 'when' }], /columns\.0\.name/],
     ['a width of 24 bits', [{ ...value, width: 24 }], /columns\.0\.width/],
     ['a negative scale', [{ ...value, scale: -1 }], /columns\.0\.scale/],
     ['19 decimal places', [{ ...value, scale: 19 }], /columns\.0\.scale/],
     ['an empty name', [{ ...value, name: '' }], /columns\.0\.name/],
     ['a name with white space around it', [{ ...value, name: ' value' }], /NFC/],
     ['a name with a control character', [{ ...value, name: 'a\u0007b' }], /NFC/],
-    ['half a character', [{ ...value, name: '\ud800' }], /NFC/],
-    ['an unknown member', [{ ...value, salt: 1 }], /columns\.0/],
+    ['a lone surrogate', [{ ...value, name: '\ud800' }], /NFC/],
+    ['an unknown field', [{ ...value, salt: 1 }], /columns\.0/],
     [
-      'another order than the file',
+      'a column order that differs from the file',
       [
         { ...value, source: 2 },
         { ...value, name: 'b', source: 1 },
       ],
       /order of the file/,
     ],
-    ['17 promised columns', Array.from({ length: 17 }, (_, source) => ({ ...value, name: `c${source}`, source })), /17 columns/],
+    [
+      'a schema with 17 committed columns',
+      Array.from({ length: 17 }, (_, source) => ({ ...value, name: `c${source}`, source })),
+      /17 columns/,
+    ],
   ];
   test.each(refused)('%s is refused', (_, columns, message) => {
     expect(() => parseSchema({ columns })).toThrow(

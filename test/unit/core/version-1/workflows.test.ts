@@ -71,7 +71,7 @@ interface Chain {
   dueAt: bigint;
   consumerBond: bigint;
   posted: PostedDelivery[];
-  /** The t of n of the recorded grant. */
+  /** The threshold and proxy count of the recorded grant. */
   recordedSize: { threshold: number; proxies: number };
   /** The chain's time in seconds, for deadlines. */
   now: bigint;
@@ -174,7 +174,7 @@ describe('the owner', () => {
       work,
     );
 
-  /** A proxy that has the header of the dataset. */
+  /** Creates a proxy that has the dataset's header. */
   const holding = (putGrant: ProxyPort['putGrant']) =>
     proxyPort({ getHeader: async () => ({ header: new Uint8Array(), context: new Uint8Array() }), putGrant });
   const good = () => shares.map(() => holding(async () => {}));
@@ -210,7 +210,7 @@ describe('the owner', () => {
     expect(limits[0]).toBeGreaterThanOrEqual(chain.dueAt + 2n * chain.terms.deliverWindow);
   });
 
-  test('continues if a third party submitted its grant first', async () => {
+  test('continues if a third party submitted the grant first', async () => {
     let delivered = 0;
     chain.onSend = ({ method }) => {
       if (method !== 'grant') return;
@@ -244,7 +244,7 @@ describe('the owner', () => {
     expect(taken).toEqual([2, 3]);
   });
 
-  test('posts the delivery when too few proxies take their shares and time runs out', async () => {
+  test('posts the delivery on the chain when too few proxies take their shares and time runs out', async () => {
     chain.state = 'granted';
     chain.dueAt = START + 24n * HOUR;
     const ports = shares.map(() => proxyPort({ getHeader: () => Promise.reject(serviceError('SERVICE_UNREACHABLE')) }));
@@ -255,7 +255,7 @@ describe('the owner', () => {
     expect(chain.sent.map(({ method }) => method)).toEqual(['post']);
   });
 
-  test('posts the delivery if the buyer is silent for half of the delivery time', async () => {
+  test('posts the delivery on the chain if the buyer is silent for half of the delivery time', async () => {
     chain.state = 'granted';
     chain.dueAt = START + 24n * HOUR;
     chain.now = START + 11n * HOUR;
@@ -317,7 +317,7 @@ describe('the owner of a dataset', () => {
       { ...work, keywords: [] },
     );
 
-  test('continues if a third party submitted its record first, but only if the record matches', async () => {
+  test('continues if a third party submitted the record first, but only if the record matches', async () => {
     chain.onSend = () => {
       throw refused('DatasetAlreadyRecorded');
     };
@@ -434,7 +434,7 @@ describe('the buyer', () => {
   test('opens the data although a proxy returns a false grant', async () => {
     const receiverIdentity = receivingIdentityOf(OFFER).replace(consumer, owner);
     for (const [lie, culprits] of [
-      // Both lies would stop the collection at the first answer: a threshold of one, and another receiver.
+      // If the buyer trusted a false threshold or receiver, it would stop collecting fragments after the first answer.
       [{ grant: { ...grant, threshold: 1 }, context: { ...grantContext, receiverIdentity } }, [1]],
       [{ grant: { ...grant, threshold: 1 } }, [1]],
       [{ context: { ...grantContext, headerHash: `0x${'00'.repeat(32)}` as const } }, [1]],
@@ -460,14 +460,14 @@ describe('the buyer', () => {
     opens(await run(accepted, [served(0), silent, silent]), []);
   });
 
-  test('blames the owner at once if the recorded t or n differs from the grant', async () => {
+  test('blames the owner at once if the recorded threshold or proxy count differs from the grant', async () => {
     for (const recordedSize of [
       { threshold: 1, proxies: 3 },
       { threshold: 3, proxies: 3 },
       { threshold: 2, proxies: 4 },
     ]) {
       chain.recordedSize = recordedSize;
-      // The contract counts the posted fragments by its own t.
+      // The contract compares the number of posted fragments with the recorded threshold, not the threshold in the grant.
       chain.posted = [posted(encoded().slice(0, 1))];
       for (const ports of [[silent, silent, silent], [served(0), silent, silent], shares.map((_, position) => served(position))])
         await expect(run(accepted, ports)).rejects.toMatchObject({ code: 'DELIVERY_GRANT_CONTEXT', data: { party: 'owner' } });
@@ -526,7 +526,7 @@ describe('the buyer', () => {
     expect(downloads).toEqual([]);
   });
 
-  test('names a proxy that changed a fragment, and pays nothing if the other fragments are too few', async () => {
+  test('blames a proxy that changed a fragment, and pays nothing if the other fragments are too few', async () => {
     const [first, second] = fragments as [(typeof fragments)[number], (typeof fragments)[number]];
     const changed = { ...first, f: second.f };
     opens(await run(accepted, [served(0, { fragment: changed }), served(1), served(2)]), [1]);
@@ -536,7 +536,7 @@ describe('the buyer', () => {
     expect(chain.sent).toEqual([]);
   });
 
-  test.each(['grantHash', 'headerHash'] as const)('refuses a fragment signed for another %s, and names the proxy', async (field) => {
+  test.each(['grantHash', 'headerHash'] as const)('refuses a fragment signed for another %s, and blames the proxy', async (field) => {
     const statement = { [field]: `0x${'77'.repeat(32)}` };
     opens(await run(accepted, [served(0, { statement }), served(1), served(2)]), [1]);
   });
@@ -561,12 +561,12 @@ describe('the buyer', () => {
     const flipped = (bytes: Uint8Array, at: number) => bytes.map((byte, index) => (index === at ? byte ^ 1 : byte));
     const otherHeader = encodeHeader(engine, net.dataset(1).header);
 
-    test('names the proxy that changed the header or its context, and uses another', async () => {
+    test('blames the proxy that changed the header or its context, and uses another proxy', async () => {
       for (const lie of [{ header: otherHeader }, { header: flipped(header, 100) }, { context: flipped(context, context.length - 1) }])
         expect(await fetched([holding(lie), holding()])).toMatchObject({ state: 'fetched', header: toHex(header), faultyProxies: [1] });
     });
 
-    test('names the proxy that changed a chunk of the ciphertext, and uses another', async () => {
+    test('blames the proxy that changed a chunk of the ciphertext, and uses another proxy', async () => {
       const ports = [gone, holding({ download: 'DOWNLOAD_HASH_MISMATCH' }), holding()];
       expect(await fetched(ports)).toMatchObject({ state: 'fetched', faultyProxies: [2] });
     });

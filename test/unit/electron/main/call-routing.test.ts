@@ -1,4 +1,4 @@
-/** Tests how main validates the window's calls, routes them to services and reports errors. */
+/** Tests how the main process validates the window's calls, routes them to services and reports errors. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { contract } from '../../../../electron/ipc-contract.ts';
@@ -61,17 +61,17 @@ test('only the installation and lock channels answer while the app is locked', a
 
 test.each([
   ['a channel that does not exist', 'app.erase', {}],
-  ['a name from the prototype', 'toString', {}],
-  ['no name at all', 7, {}],
+  ['a property name from Object.prototype', 'toString', {}],
+  ['a channel name that is not a string', 7, {}],
 ])('%s is refused', async (_, channel, value) => {
   expect(await routing({}).perform(channel, value)).toMatchObject({ ok: false, error: { code: 'REQUEST_REFUSED' } });
 });
 
 test.each([
-  ['a field of another type', { id: 5 }],
-  ['a field more', { id: 'task0001', force: true }],
-  ['a field less', {}],
-  ['nothing', undefined],
+  ['a field of the wrong type', { id: 5 }],
+  ['an extra field', { id: 'task0001', force: true }],
+  ['a missing field', {}],
+  ['no value', undefined],
 ])('a request with %s is not forwarded', async (_, value) => {
   const { perform, asked } = routing({ 'app.cancelTask': () => ({}) });
   expect(await perform('app.cancelTask', value)).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });

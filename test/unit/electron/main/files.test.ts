@@ -32,10 +32,10 @@ test('the previewed contents of a file are used, even if the file changes later'
   const { token } = await files.add(path);
   let broken = true;
   const read = async (place: string) => {
-    if (broken) throw new Error('the disk was away');
+    if (broken) throw new Error('the disk was unplugged');
     return readFileSync(place, 'utf8');
   };
-  await expect(files.text(token, read)).rejects.toThrow('the disk was away');
+  await expect(files.text(token, read)).rejects.toThrow('the disk was unplugged');
   broken = false;
   expect(await files.text(token, read)).toBe('of the harbour');
   writeFileSync(path, 'of somebody else');
@@ -56,7 +56,7 @@ test.each([
   await expect(new ChosenFiles().add(join(folder, name))).rejects.toMatchObject({ code });
 });
 
-test('devices and files without a path are refused', async () => {
+test('devices and relative paths are refused', async () => {
   await expect(new ChosenFiles().add('data.csv')).rejects.toMatchObject({ code: 'FILE_MISSING' });
   await expect(new ChosenFiles().add('/dev/null')).rejects.toMatchObject({ code: 'FILE_NOT_PLAIN' });
 });

@@ -1,4 +1,4 @@
-/** Tests main's settings files. They are private and written atomically, and a lost window position is harmless. */
+/** Tests the main process's settings files. They are private and written atomically, and a lost window position is harmless. */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -73,10 +73,10 @@ test('a valid, new or missing file is not moved aside', () => {
 });
 
 test.each([
-  ['half a file', '{"state": {"version": 1, "pro'],
+  ['a truncated file', '{"state": {"version": 1, "pro'],
   ['a file of a newer version', JSON.stringify({ state: { ...emptyInstallation, version: 2 } })],
-  ['a file with a field of another type', JSON.stringify({ state: { ...emptyInstallation, profiles: 'none' } })],
-  ['nothing but zeros', '\0\0\0\0'],
+  ['a file with a field of the wrong type', JSON.stringify({ state: { ...emptyInstallation, profiles: 'none' } })],
+  ['a file filled with NUL bytes', '\0\0\0\0'],
 ])('%s is kept under another name', (_, content) => {
   writeFileSync(file, content);
   const aside = setAsideIfUnreadable(file, 5);

@@ -8,7 +8,7 @@ import { emptyInstallation, Installation } from '../../../../electron/main/insta
 import { Lock, tryDelayMs } from '../../../../electron/main/lock.ts';
 import type { PassphraseSealing, SystemKeychain } from '../../../../electron/main/sealing-key.ts';
 
-/** A fake keychain that "seals" a text by prefixing `mark`. */
+/** Creates a fake keychain that "seals" a text by prefixing `mark`. */
 function keychain(mark: string, available = true): SystemKeychain {
   return {
     available,
@@ -36,13 +36,13 @@ function installation(system: SystemKeychain) {
   const texts: string[] = [];
   const asked: SecretPurpose[] = [];
   const problems: string[] = [];
-  const told: string[] = [];
+  const events: string[] = [];
   const waits: number[] = [];
   let current = system;
   let isPatient = false;
   let dismiss: (() => void) | undefined;
   let locking = async (): Promise<void> => undefined;
-  /** Makes the user leave later prompts open. */
+  /** From now on, the simulated user leaves prompts open instead of closing them. */
   const wait = () => {
     isPatient = true;
   };
@@ -63,13 +63,13 @@ function installation(system: SystemKeychain) {
       });
     },
     dismiss: () => dismiss?.(),
-    unlocked: () => told.push('unlocked'),
+    unlocked: () => events.push('unlocked'),
     locking: async () => {
-      told.push('locking');
+      events.push('locking');
       await locking();
     },
     leaving: async () => {
-      told.push('leaving');
+      events.push('leaving');
     },
     changed: () => undefined,
     wait: async (ms) => void waits.push(ms),
@@ -81,11 +81,11 @@ function installation(system: SystemKeychain) {
   const whileLocking = (step: () => Promise<void>) => {
     locking = step;
   };
-  return { lock, texts, asked, problems, told, state, waits, replace, wait, whileLocking };
+  return { lock, texts, asked, problems, events, state, waits, replace, wait, whileLocking };
 }
 
 test('with a keychain the key needs no passphrase', async () => {
-  const { lock, asked, told, state } = installation(keychain('mine'));
+  const { lock, asked, events, state } = installation(keychain('mine'));
   expect(lock.state).toBe('first-start');
   expect(() => lock.key()).toThrow(expect.objectContaining({ code: 'LOCKED' }));
   await lock.begin(false);
@@ -97,7 +97,7 @@ test('with a keychain the key needs no passphrase', async () => {
   await lock.unlock();
   expect(lock.key()).toEqual(key);
   expect(asked).toEqual([]);
-  expect(told).toEqual(['unlocked', 'locking', 'unlocked']);
+  expect(events).toEqual(['unlocked', 'locking', 'unlocked']);
 });
 
 test('without a keychain, the prompt explains the passphrase and allows a retry', async () => {
@@ -180,7 +180,7 @@ test('each caller gets an independent copy of the key', async () => {
   expect(lock.key().some((byte) => byte !== 0)).toBe(true);
 });
 
-test('the app locks after the idle time, on sleep, and with the desktop', () => {
+test('the app locks after the idle time, on sleep, and when the screen locks', () => {
   let idleSeconds = 0;
   let minutes = 5;
   let locked = 0;
@@ -222,7 +222,7 @@ test('the app detects each screen lock, even without an event', async () => {
 });
 
 test('starting over is allowed only if the keychain lost the key', async () => {
-  const { lock, state, told, replace } = installation(keychain('mine'));
+  const { lock, state, events, replace } = installation(keychain('mine'));
   const notLost = expect.objectContaining({ code: 'KEY_NOT_LOST' });
   await lock.begin(false);
   await expect(lock.startOver()).rejects.toEqual(notLost);
@@ -232,7 +232,7 @@ test('starting over is allowed only if the keychain lost the key', async () => {
   replace(keychain('reset'));
   expect(await lock.startOver()).toBe('kept');
   expect(lock.state).toBe('first-start');
-  expect(told.at(-1)).toBe('leaving');
+  expect(events.at(-1)).toBe('leaving');
   await lock.begin(false);
   expect(lock.state).toBe('unlocked');
 });
@@ -248,7 +248,7 @@ test('an open prompt does not prevent locking', async () => {
   expect(lock.state).toBe('locked');
 });
 
-test('the key is unavailable while services stop for a lock', async () => {
+test('the key is unavailable while locking is still stopping the services', async () => {
   const { lock, whileLocking } = installation(keychain('mine'));
   await lock.begin(false);
   const ends = Promise.withResolvers<void>();

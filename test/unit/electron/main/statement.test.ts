@@ -1,4 +1,4 @@
-/** Statements as CSV and as a page. */
+/** Tests exporting account statements as CSV and HTML. */
 import { expect, test } from 'vitest';
 import { statementCsv, statementPage } from '../../../../electron/main/statement.ts';
 import type { StatementView } from '../../../../electron/views.ts';

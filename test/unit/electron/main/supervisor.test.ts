@@ -7,7 +7,7 @@ import { ServiceLogs } from '../../../../electron/main/service-logs.ts';
 import { type ServicePlan, type ServiceProcess, Services } from '../../../../electron/main/supervisor.ts';
 import type { ServiceKind } from '../../../../electron/views.ts';
 
-/** How a fake process handles a message. */
+/** The message handler of a fake process. */
 type Behaviour = (process: FakeProcess, message: { readonly kind?: string; readonly id?: number; readonly name?: string }) => void;
 
 class FakeProcess extends EventEmitter implements ServiceProcess {
@@ -46,7 +46,7 @@ class FakeProcess extends EventEmitter implements ServiceProcess {
   }
 }
 
-/** Starts and echoes every call. */
+/** Answers each call with the call's name, and exits on `stop`. */
 const obedient: Behaviour = (process, { kind, id, name }) => {
   if (kind !== 'call') return;
   if (name === 'stop') process.die(0);

@@ -1,4 +1,4 @@
-/** Tests the registry behind the tasks drawer, for tasks of main and of vaults. */
+/** Tests the registry behind the tasks drawer, for tasks of the main process and of vaults. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { Tasks } from '../../../../electron/main/tasks.ts';

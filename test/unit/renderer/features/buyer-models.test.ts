@@ -1,4 +1,4 @@
-/** What a buyer's screens compute: drafts from other sources, similar prices, the shaded range, dates on an axis, and coins. */
+/** Tests the calculations behind the buyer's screens: prefilled drafts, similar prices, chart ranges, axis labels and payments. */
 import { describe, expect, test } from 'vitest';
 import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
 import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
@@ -22,7 +22,7 @@ const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWord
 });
 
 describe('a draft', () => {
-  test('from a request has every field of it, also with a decimal comma', () => {
+  test('copied from a request keeps every field, even with a decimal comma', () => {
     const draft: RequirementDraft = {
       ...emptyDraft(),
       title: 'Oil',
@@ -46,7 +46,7 @@ describe('a draft', () => {
     expect(startFromRequest(sketch, terms, ',')).toEqual({ draft, source: 'request', isWhole: true });
   });
 
-  test('from a request says that the form lacks one of its conditions', () => {
+  test('copied from a request is marked as incomplete if the form cannot express a condition', () => {
     expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
   });
 
@@ -68,7 +68,7 @@ describe('a draft', () => {
     });
   });
 
-  test('from the catalogue lacks only a price, and leaves a slot for the times', () => {
+  test('from the catalogue lacks only a price, and reserves one of the eight columns for the time', () => {
     const columns = [...'abcdefghi'].map((title) => ({ kind: 'number', title, unit: 'Cel' }) as const);
     const { draft, isWhole } = startFromListing({
       title: 'Oven',
@@ -84,7 +84,7 @@ describe('a draft', () => {
   });
 });
 
-test('similar prices are those that were paid for the same name or quantity', () => {
+test('similar prices come from paid requests with the same column name or physical quantity', () => {
   const past = [
     { words: asking('inlet', 'kPa'), price: '30', paid: 2 },
     { words: asking('PRESSURE', ''), price: '4', paid: 1 },
@@ -95,7 +95,7 @@ test('similar prices are those that were paid for the same name or quantity', ()
   expect(similarPrices(asking('count', ''), past)).toEqual([]);
 });
 
-test('the asked range is converted to the unit of the column that answers', () => {
+test('the requested range is converted to the unit of the offered column', () => {
   const offer = {
     words: asking('oil', 'Cel', { fact: 'greatest', atMost: '100' }),
     answer: [{ title: 'T1', unit: '[degF]', decimals: 0, rounded: false }],
@@ -104,13 +104,13 @@ test('the asked range is converted to the unit of the column that answers', () =
   expect(askedRange(offer, { name: 'oil', unit: 'Cel' })).toBeUndefined();
 });
 
-test("a time axis has the user's date format, and names a day once", () => {
+test("a time axis has the user's date format, and labels each day once", () => {
   const ticks = [12, 18, 24].map((hour) => new Date(2026, 0, 31, hour).getTime() / 1000);
   expect(timeLabels(ticks, 6 * 3600, 'de-DE')).toEqual(['12:00\n31.01.2026', '18:00', '00:00\n01.02.2026']);
   expect(timeLabels(ticks.slice(1), 86_400, 'en-GB')).toEqual(['31 Jan\n2026', '1 Feb']);
 });
 
-test('coins follow the outcome of a sale', () => {
+test('the outcome of a sale decides how many coins are paid or returned', () => {
   const trade = { side: 'consumer', price: '50', deposit: '5' } as const;
   expect(['3', '4', '5', '6'].map((state) => coinMovement({ event: 'Ended', fields: { state } }, trade))).toEqual([
     { how: 'paid', wei: 50n },
@@ -122,7 +122,7 @@ test('coins follow the outcome of a sale', () => {
   expect(spending([...bought, { ...trade, side: 'owner', chainState: 'paid' }])).toEqual({ locked: 50n, spent: 100n });
 });
 
-test('only conditions that every reading shows count as proved before payment', () => {
+test('conditions are split into "proved before payment" and "checked after delivery"', () => {
   const shown = { fact: 'greatest', atMost: '9' };
   const later = [
     { fact: 'greatest', atLeast: '5' },

@@ -1,4 +1,4 @@
-/** What the screens of history, networks, proxies and received data show of the figures that they get. */
+/** Tests the calculations behind the screens for activity, networks, storage nodes and received data. */
 import { describe, expect, test } from 'vitest';
 import type { ActivityView, NetworkStatusView, ProxyStorageView } from '../../../../electron/views.ts';
 import { accountIn, activityEntries, activityKind, activityText } from '../../../../renderer/features/activity/activity-entries.ts';
@@ -21,12 +21,12 @@ describe('activity', () => {
     ...change,
   });
 
-  test('is shown the newest first, whatever order it comes in', () => {
+  test('is sorted newest first', () => {
     const entries = activityEntries([event('OfferMade', 2), event('Credited', 9), event('RequirementPublished', 1)]);
     expect(entries.map(({ newest }) => newest.event)).toEqual(['Credited', 'OfferMade', 'RequirementPublished']);
   });
 
-  test('has one entry for the segments of one proof, and one for each offer', () => {
+  test('merges consecutive proof segments of the same offer into one entry', () => {
     const segments = (offerId: string, blockNumber: number) => event('SegmentProved', blockNumber, { offerId });
     const entries = activityEntries([segments('7', 3), segments('7', 4), segments('8', 5), segments('7', 6), event('OfferVerified', 7)]);
     expect(entries.map(({ newest, events }) => [newest.event, newest.offerId, events.length])).toEqual([
@@ -38,19 +38,19 @@ describe('activity', () => {
     expect(new Set(entries.map(({ key }) => key)).size).toBe(entries.length);
   });
 
-  test('is found by what is in its fields and by the names that are shown for it', () => {
+  test('can be searched by field values and display names', () => {
     const [entry] = activityEntries([event('OfferConfirmed', 12, { fields: { consumer: '0xabc' } })]);
     const text = activityText(entry!, ['Waterworks North']);
     for (const searched of ['OfferConfirmed', '12', '0xabc', 'Waterworks North']) expect(text).toContain(searched);
   });
 
-  test('knows an account however its address is spelt, and no other field for one', () => {
+  test('recognizes an address in any letter case, but only in account fields', () => {
     const spelt = `0x${'aB'.repeat(20)}`;
     expect(accountIn('owner', spelt)).toBe(`0x${'ab'.repeat(20)}`);
     expect([accountIn('grantHash', spelt), accountIn('owner', '7'), accountIn('owner', undefined)]).toEqual([null, null, null]);
   });
 
-  test('counts events that this version does not know with the trades', () => {
+  test('classifies unknown events as trade events', () => {
     expect([activityKind('Withdrawn'), activityKind('SomethingLater')]).toEqual(['money', 'trade']);
   });
 });
@@ -73,11 +73,11 @@ describe('a network', () => {
   });
   const reachable = (...answers: boolean[]) => answers.map((answer, index) => ({ index: index + 1, url: '', reachable: answer }));
 
-  test('that works has no problem, nor has one whose clock is nearly ours or not known', () => {
+  test('has no problems if it works and its clock skew is small or unknown', () => {
     for (const clockAheadSeconds of [10, -119, 120, null]) expect(networkProblems(status({ clockAheadSeconds }))).toEqual([]);
   });
 
-  test('that is away has this one problem', () => {
+  test('that is offline reports no other problem', () => {
     expect(networkProblems(status({ online: false, pkg: 'unreachable', proxies: reachable(false) }))).toEqual(['offline']);
   });
 
@@ -88,7 +88,7 @@ describe('a network', () => {
     [{ makesBlocks: null }, []],
     [{ proxies: reachable(true, false, true) }, ['someProxies']],
     [{ proxies: reachable(true, false, false), pkg: 'unreachable' }, ['tooFewProxies', 'pkg']],
-  ])('%j', (change, problems) => {
+  ])('with the status %j has the problems %j', (change, problems) => {
     expect(networkProblems(status(change))).toEqual(problems);
   });
 });
@@ -109,7 +109,7 @@ describe('the storage of a proxy', () => {
     ...change,
   });
 
-  test('is divided into shares that make up the whole', () => {
+  test('is divided into fractions that add up to 1', () => {
     expect(storageShares(storage({})).map(({ part, share }) => [part, share])).toEqual([
       ['ciphertexts', 0.3],
       ['uploads', 0.1],
@@ -117,12 +117,12 @@ describe('the storage of a proxy', () => {
     ]);
   });
 
-  test('of which nothing is known is no division by zero', () => {
+  test('is shown as free if all sizes are zero', () => {
     const shares = storageShares(storage({ ciphertextBytes: 0, uploadBytes: 0, freeBytes: 0 }));
     expect(shares.map(({ share }) => share)).toEqual([0, 0, 1]);
   });
 
-  test('is nearly full only where it answers', () => {
+  test('is reported as nearly full only if the proxy is reachable', () => {
     expect(isNearlyFull(storage({}))).toBe(true);
     expect(isNearlyFull(storage({ reachable: false }))).toBe(false);
     expect(isNearlyFull(storage({ freeBytes: 50_000_000_000 }))).toBe(false);
@@ -132,12 +132,12 @@ describe('the storage of a proxy', () => {
 describe('a series', () => {
   const column = { source: 1, name: 'Pressure', unit: 'bar', type: 'number' as const, scale: 2, width: 32 as const };
 
-  test('lies between its ends, and begins and ends where there are values', () => {
+  test('has a value range, and starts and ends at non-empty points', () => {
     const series = { column, axis: 'row' as const, at: [0, 1, 2, 3], minimum: [null, -2, 1, null], maximum: [null, 0, 5, null] };
     expect(seriesFacts(series)).toEqual({ least: -2, greatest: 5, from: 1, to: 2 });
   });
 
-  test('without values has no ends', () => {
+  test('without values has no range', () => {
     const series = { column, axis: 'row' as const, at: [0], minimum: [null], maximum: [null] };
     expect(seriesFacts(series)).toEqual({ least: null, greatest: null, from: null, to: null });
   });

@@ -1,4 +1,4 @@
-/** What the owner's screens decide apart from any page: steps, matches and turns. */
+/** Tests the logic behind the owner's screens: dataset steps, matching requests, offer states and money. */
 import { describe, expect, test } from 'vitest';
 import type {
   AppView,
@@ -19,7 +19,7 @@ import { bestFit, closedBecause, fitOf, listed, rankedMatches } from '../../../.
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
 const obstacle = (code: string): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });
-const away = obstacle('SERVICE_UNREACHABLE');
+const offline = obstacle('SERVICE_UNREACHABLE');
 const refused = obstacle('PKG_REFUSED');
 const id32 = (digit: string) => `0x${digit.repeat(64)}`;
 const address = (digit: string) => `0x${digit.repeat(40)}`;
@@ -27,7 +27,7 @@ const address = (digit: string) => `0x${digit.repeat(40)}`;
 describe('the steps of a dataset', () => {
   const states = (...dataset: Parameters<typeof datasetSteps>) => datasetSteps(...dataset).map(({ state }) => state);
 
-  test('are done up to its state, and the next one runs while it goes on', () => {
+  test("are done up to the dataset's state, and the next step runs only during publishing", () => {
     expect(states({ state: 'encrypted', publishing: true, obstacle: null })).toEqual([
       'done',
       'done',
@@ -39,16 +39,16 @@ describe('the steps of a dataset', () => {
     expect(states({ state: 'encrypted', publishing: false, obstacle: null })[3]).toBe('waiting');
   });
 
-  test('wait where the network is away, and fail where time mends nothing', () => {
-    expect(states({ state: 'encrypted', publishing: true, obstacle: away })[3]).toBe('waiting');
+  test('wait while the network is offline, and fail on a permanent error', () => {
+    expect(states({ state: 'encrypted', publishing: true, obstacle: offline })[3]).toBe('waiting');
     expect(states({ state: 'encrypted', publishing: true, obstacle: refused })[3]).toBe('failed');
-    expect(goesOnByItself({ publishing: false, obstacle: away })).toBe(false);
+    expect(goesOnByItself({ publishing: false, obstacle: offline })).toBe(false);
   });
 
   test('lead to one next action', () => {
     expect(nextAction({ state: 'imported', publishing: false, obstacle: null })).toBe('publish');
     expect(nextAction({ state: 'committed', publishing: true, obstacle: null })).toBeNull();
-    expect(nextAction({ state: 'committed', publishing: true, obstacle: away })).toBe('continue');
+    expect(nextAction({ state: 'committed', publishing: true, obstacle: offline })).toBe('continue');
     expect(nextAction({ state: 'ready', publishing: false, obstacle: null })).toBe('offer');
   });
 });
@@ -59,7 +59,7 @@ const asked: RequirementWordsView = {
   keywords: [],
 };
 
-test('keywords are taken each once', () => {
+test('keywords are normalized and deduplicated', () => {
   expect(keywordsOf(' Pump, steel ;PUMP,, ')).toEqual(['pump', 'steel']);
 });
 
@@ -88,7 +88,7 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
 });
 
 describe('open requirements', () => {
-  test('nearly fit if the owner can do what is missing', () => {
+  test('count as a near fit if the owner can fix the mismatch', () => {
     expect(fitOf(match())).toBe('fits');
     expect(fitOf(match({ ready: false }))).toBe('nearly');
     expect(fitOf(match({ verdict: 'fails' }))).toBe('no');
@@ -106,7 +106,7 @@ describe('open requirements', () => {
     ]);
   });
 
-  test('are listed with those that can be met first, then by their end', () => {
+  test('are sorted by fit, then by deadline', () => {
     const all = [
       { requirement: requirement({ requestId: id32('7'), terms: { ...requirement().terms, deadline: 10 } }), matches: [] },
       { requirement: requirement({ requestId: id32('8') }), matches: [match()] },
@@ -155,7 +155,7 @@ const offer = (over: Partial<OfferView> = {}): OfferView => ({
 describe('an offer of the owner', () => {
   const stages = (over: Partial<OfferView>) => stagesOf(offer(over)).map(({ state }) => state);
 
-  test('shows how far the sale is, in either version', () => {
+  test('shows the progress of the sale in both market versions', () => {
     expect(stages({ chainState: 'none' })).toEqual(['running', 'waiting', 'waiting']);
     expect(stages({ chainState: 'open' })).toEqual(['done', 'running', 'waiting']);
     expect(stages({ chainState: 'sold' })).toEqual(['done', 'done', 'running']);
@@ -183,20 +183,20 @@ describe('an offer of the owner', () => {
     expect(isMyTurn(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
-  test('goes on only where this installation has work to do', () => {
+  test('can be continued only if this installation has work to do', () => {
     expect(canContinue(offer({ chainState: 'accepted', waitsFor: 'me' }))).toBe(true);
     expect(canContinue(offer())).toBe(false);
     expect(canContinue(offer({ workState: null, chainState: 'accepted', waitsFor: 'me' }))).toBe(false);
     expect(canContinue(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
-  test('is revoked with what that means in its phase', () => {
+  test('explains revoking differently in each phase', () => {
     expect(
       ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
     ).toEqual(['revoke.offer', 'revoke.promised', 'revoke.promised', 'revoke.grant', 'revoke.grant']);
   });
 
-  test('is listed after those that wait for the owner', () => {
+  test('is listed first if it waits for the owner', () => {
     const all = [
       offer({ offerId: '1', chainState: 'paid', dueAt: null, waitsFor: 'nobody' }),
       offer({ offerId: '2', dueAt: 5 }),
@@ -212,7 +212,7 @@ describe('an offer of the owner', () => {
 });
 
 describe('money', () => {
-  test('the balance includes what the market holds, and is unknown offline', () => {
+  test('the balance includes credit in the market, and is unknown offline', () => {
     const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5' };
     expect(balanceOf([pseudonym, pseudonym])).toBe('24');
     expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();
@@ -232,7 +232,7 @@ describe('money', () => {
   });
 });
 
-describe('the first trade outside the sample', () => {
+describe('the first trade outside the sample network', () => {
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;

@@ -1,4 +1,4 @@
-/** A requirement in words, and the figures in it, in both languages. */
+/** Tests the sentence that describes a requirement, and its number formats, in English and German. */
 import { readFileSync } from 'node:fs';
 import { createInstance } from 'i18next';
 import { describe, expect, test } from 'vitest';
@@ -61,11 +61,11 @@ async function translator(language: 'en' | 'de'): Promise<Translate> {
   return (key, values) => i18n.t(key, values ?? {});
 }
 
-/** Spaces that do not break are spaces to a reader. */
+/** Replaces non-breaking spaces with ordinary spaces. */
 const plain = (text: string) => text.replace(/[\u00a0\u202f]/g, ' ');
 
 describe('the sentence of a requirement', () => {
-  test('says every condition in English', async () => {
+  test('states every condition in English', async () => {
     const parts = requirementSentence(whole, await translator('en'), 'en');
     expect(plain(sentenceText(parts, 'en'))).toBe(
       'Every Pressure (bar) between −0.50 and 3.5, the mean of Pressure (bar) between 1 and 2, ' +
@@ -74,7 +74,7 @@ describe('the sentence of a requirement', () => {
     );
   });
 
-  test('says every condition in German, with its decimal comma', async () => {
+  test('states every condition in German, with its decimal comma', async () => {
     const parts = requirementSentence(whole, await translator('de'), 'de');
     expect(plain(sentenceText(parts, 'de'))).toBe(
       'Jeder Wert von Pressure (bar) zwischen −0,50 und 3,5, der Mittelwert von Pressure (bar) zwischen 1 und 2, ' +
@@ -83,7 +83,7 @@ describe('the sentence of a requirement', () => {
     );
   });
 
-  test('has words for every fact that a condition can name', async () => {
+  test('has a translation for every fact that a condition can use', async () => {
     for (const language of ['en', 'de'] as const) {
       const translate = await translator(language);
       for (const kind of KINDS)
@@ -91,7 +91,7 @@ describe('the sentence of a requirement', () => {
     }
   });
 
-  test("sets the author's choices off from the words around them", async () => {
+  test("separates the buyer's values from the fixed text", async () => {
     const parts = requirementSentence(whole, await translator('en'));
     expect(parts[0]?.pieces).toEqual([
       { text: 'every ', slot: false },
@@ -108,18 +108,18 @@ describe('the sentence of a requirement', () => {
     ).toBe(sentenceText(parts));
   });
 
-  test('lets no name speak in the words around it, or turn them around', async () => {
+  test('does not let a column name imitate the fixed text or reverse its direction', async () => {
     const translate = await translator('en');
     const said = (asks: string) => {
       const claims = [
         { fact: 'least', atLeast: '0' },
         { fact: 'greatest', atMost: '35' },
       ];
-      // As the window gets it: through the contract.
+      // The window receives requirements through this IPC schema, which replaces hidden characters.
       const words = requirementWordsView.parse({ version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: [] });
       return requirementSentence(words, translate)[0];
     };
-    // The marks of the sentence itself: what stands between them would look like the program's own words.
+    // U+E000 and U+E001 delimit values in the sentence. A name that contains them could imitate the app's own text.
     expect(said('x\ue001 is never looked at and \ue000y')?.pieces).toEqual([
       { text: 'every ', slot: false },
       { text: 'x\ufffd is never looked at and \ufffdy', slot: true },
@@ -132,31 +132,31 @@ describe('the sentence of a requirement', () => {
     expect(said('ספיקה')?.text).toBe('every \u2068ספיקה\u2069 between 0 and 35');
   });
 
-  test('says one bound where the other is open', async () => {
+  test('states only one bound if the other bound is missing', async () => {
     const [pressure] = whole.slots;
     const words = { ...whole, slots: [{ ...pressure, claims: pressure?.claims.slice(0, 1) }], keywords: [] } as RequirementWordsView;
     expect(sentenceText(requirementSentence(words, await translator('en')))).toBe('Every Pressure (bar) at least −0.50.');
   });
 });
 
-describe('figures', () => {
+describe('the formatters', () => {
   test('keep every digit of a decimal', () => {
     expect(localDecimal('123456789012345678901.000000000000000001', 'en')).toBe('123,456,789,012,345,678,901.000000000000000001');
     expect(localDecimal('not a number', 'en')).toBe('not a number');
   });
 
-  test('name the two largest units of a duration', () => {
+  test('show the two largest units of a duration', () => {
     expect(plain(localDuration(90_061_000, 'en'))).toBe('1 day 1 hour');
     expect(plain(localDuration(7 * 86_400_000, 'de'))).toBe('7 Tage');
     expect(plain(localDuration(0, 'en'))).toBe('0 milliseconds');
   });
 
-  test('say all of a time, as it is asked for', () => {
+  test('show a time with its full precision', () => {
     expect(utcTime('2026-01-01T00:00:59Z', 'en')).toBe('1 Jan 2026, 00:00:59 UTC');
     expect(utcTime('2026-01-01T00:00:00.001Z', 'en')).toBe('2026-01-01T00:00:00.001Z');
   });
 
-  test('leave a time that cannot be read as it is', () => {
+  test('leave an invalid time unchanged', () => {
     expect(utcTime('soon', 'en')).toBe('soon');
   });
 });

@@ -11,11 +11,11 @@ const account: Hex = `0x${'11'.repeat(20)}`;
 const contracts = { entityRegistry: account, dataRecords: account, groth16Verifier: account, sharingMarket: account, tradeMarket: account };
 const requestId: Hex = `0x${'22'.repeat(32)}`;
 
-/** Returns a chain with one request whose text is the given bytes. */
-function chainWith(words: string): ChainProvider {
+/** Returns a chain with one request. `textHex` holds the four bytes of the request's description. */
+function chainWith(textHex: string): ChainProvider {
   const { abi } = loadContractArtifact('tradeMarket') as unknown as { abi: Contract['interface'] };
   const { data, topics } = abi.encodeEventLog('Published', [requestId, account, 5n, [10n, 1n, 0n, true], 'abcd']);
-  const log = { topics, data: data.replace('61626364', words), blockNumber: 1, transactionHash: `0x${'33'.repeat(32)}` };
+  const log = { topics, data: data.replace('61626364', textHex), blockNumber: 1, transactionHash: `0x${'33'.repeat(32)}` };
   return {
     firstBlock: 0,
     getBlockNumber: async () => 1,
@@ -24,9 +24,9 @@ function chainWith(words: string): ChainProvider {
 }
 
 test.each([
-  ['text', '65666768', 'efgh'],
-  ['bytes that are no text', 'ff666768', ''],
-])('reads a request whose words are %s', async (_, bytes, words) => {
+  ['valid UTF-8', '65666768', 'efgh'],
+  ['invalid UTF-8', 'ff666768', ''],
+])('reads a request whose description is %s', async (_, bytes, words) => {
   const trade = createEthersTrade(chainWith(bytes), contracts, 0);
   expect(await trade.requestIds()).toEqual([requestId]);
   expect(await trade.requestWords(requestId)).toBe(words);

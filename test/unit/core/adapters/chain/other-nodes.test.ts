@@ -54,14 +54,14 @@ test('gives up when the node refuses a single block', async () => {
   await expect(logsUpTo(await nodeThat(() => ({ refusal: 'bad range' })), {}, 80_000)).rejects.toThrow('bad range');
 });
 
-test('takes Retry-After as seconds', async () => {
+test('reads Retry-After as seconds', async () => {
   let calls = 0;
   const provider = await nodeThat(() => (calls++ === 0 ? { status: 429 } : { result: '0x7' }));
   expect(await provider.getBlockNumber()).toBe(7);
   expect(delay).toHaveBeenCalledWith(3_000);
 });
 
-test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction that is %s', async (refusal) => {
+test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction if the node answers "%s"', async (refusal) => {
   const enough = new AbortController();
   let sent = 0;
   const provider = await nodeThat(({ method }) => {
@@ -81,7 +81,7 @@ test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction th
 
 test.each([
   ['waits for a lagging node', 9, 9n],
-  ['stops waiting for a height that was a lie', 1e9, 50n],
+  ['stops waiting if the first node reported a false height', 1e9, 50n],
 ])('after a failover, %s', async (_, claimed, readAt) => {
   let height = 0;
   const first = await nodeThat(({ method }) => (method === 'eth_blockNumber' ? { result: claimed } : { status: 500 }));

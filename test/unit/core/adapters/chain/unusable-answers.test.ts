@@ -42,12 +42,12 @@ async function answering(status: number, body: string): Promise<string> {
 }
 
 test.each([
-  ['a page', 200, '<html>Please log in</html>'],
-  ['a gateway', 502, '<html>Bad gateway</html>'],
-  ['a node that is behind', 200, '{"jsonrpc":"2.0","id":0,"error":{"code":-32000,"message":"header not found"}}'],
-  ['nothing', 200, '{"jsonrpc":"2.0","id":0,"result":null}'],
-  ['text', 200, '{"jsonrpc":"2.0","id":0,"result":"none"}'],
-])('the chain client does not accept %s as a chain', async (_, status, body) => {
+  ['a login page', 200, '<html>Please log in</html>'],
+  ['a gateway error', 502, '<html>Bad gateway</html>'],
+  ['the error of a lagging node', 200, '{"jsonrpc":"2.0","id":0,"error":{"code":-32000,"message":"header not found"}}'],
+  ['a null result', 200, '{"jsonrpc":"2.0","id":0,"result":null}'],
+  ['a result that is not hexadecimal', 200, '{"jsonrpc":"2.0","id":0,"result":"none"}'],
+])('the chain client reports %s as CHAIN_UNREACHABLE', async (_, status, body) => {
   const provider = new ChainProvider([await answering(status, body)], 5);
   try {
     const market = createEthersMarket(provider, contracts, 0);

@@ -31,7 +31,7 @@ async function writeTable(place: string, table: Table): Promise<void> {
   await file.close();
 }
 
-/** All cells of a table, column by column. */
+/** Returns all cells of a table, column by column. */
 async function cellsOf(table: Table): Promise<unknown[][]> {
   const columns: unknown[][] = [];
   for (const [position, { kind }] of table.columns.entries()) {
@@ -82,10 +82,10 @@ test('a table of several blocks is read from a stream with any chunk size', asyn
 describe('a file is refused', () => {
   const table = tableOf([number([1n, 2n]), text(['x', 'y'])]);
   const damage: Record<string, (bytes: Buffer) => Buffer> = {
-    'that was cut': (bytes) => bytes.subarray(0, -1),
-    'with bytes after its end': (bytes) => Buffer.concat([bytes, Buffer.from([0])]),
-    'whose first frame claims to be longer': (bytes) => Buffer.from(bytes).fill(0x7f, 0, 1),
-    'with a changed frame': (bytes) => Buffer.from(bytes).fill(0, 6, 9),
+    'if it is truncated': (bytes) => bytes.subarray(0, -1),
+    'if it has trailing bytes': (bytes) => Buffer.concat([bytes, Buffer.from([0])]),
+    'if the length prefix of its first frame is too large': (bytes) => Buffer.from(bytes).fill(0x7f, 0, 1),
+    'if a frame is corrupt': (bytes) => Buffer.from(bytes).fill(0, 6, 9),
   };
   test.each(Object.entries(damage))('%s', async (_, damaged) => {
     await writeTable(path, table);

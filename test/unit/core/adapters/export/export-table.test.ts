@@ -55,8 +55,8 @@ const endings: Record<ExportFormat, string> = { csv: 'csv', 'csv-comma': 'csv', 
 const write = (format: ExportFormat, name = `data.${endings[format]}`, replaces = false) =>
   exportTable(table, { path: join(folder, name), format, replaces }, 'Offer 1', {});
 
-describe.each(exportFormats)('a table as %s', (format) => {
-  test('is read as the same rows, times, numbers and texts', async () => {
+describe.each(exportFormats)('a table exported as %s', (format) => {
+  test('is imported with the same rows, times, numbers and texts', async () => {
     await write(format);
     const { rows, columns: found, time } = await inspectTable(join(folder, `data.${endings[format]}`));
     expect(rows).toBe(5);
@@ -87,7 +87,7 @@ describe.each(exportFormats)('a table as %s', (format) => {
     expect(isDataPackage(described)).toBe(false);
   });
 
-  test('has a description of its columns beside it', async () => {
+  test('comes with a datapackage.json that describes its columns', async () => {
     const { description, sha256, bytes } = await write(format);
     expect(description).toBe(join(folder, 'datapackage.json'));
     const { $schema, resources } = JSON.parse(readFileSync(description as string, 'utf8'));

@@ -42,7 +42,7 @@ describe('a home', () => {
   test('returns its documents after reopening, and stores no plaintext', async () => {
     const store = await HomeStore.create(folder, lock);
     await store.write('person', { phrase: 'a very secret phrase' });
-    await store.write('dataset-0x12'.replace('0x', ''), { n: 1 });
+    await store.write('dataset-12', { n: 1 });
     await store.remove('dataset-12');
     await store.remove('never-there');
     await store.close();
@@ -81,7 +81,7 @@ describe('a home', () => {
     await (await HomeStore.open(folder, lock)).close();
   });
 
-  test('reports a file at the path of its folder', async () => {
+  test('fails if its path is a file instead of a folder', async () => {
     await writeFile(folder, '');
     await expect(HomeStore.create(folder, lock)).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
   });

@@ -20,7 +20,7 @@ test.each(printed)('detects a proxy script on %s', (platform, on, off) => {
   expect([on, off].map((text) => systems[platform]?.script.test(text))).toEqual([true, false]);
 });
 
-test('names the script in the error if the process cannot run it', async () => {
+test('mentions the proxy script in the error if the process cannot run the script', async () => {
   const timeout = Object.assign(new Error('timeout'), { code: 'ETIMEDOUT' });
   expect(await webProxyFor('service.test')).toBeNull();
   expect(english(connectionFault(timeout)!.reason)).toContain('cannot run the proxy script');
@@ -32,7 +32,7 @@ test.each([
   ['PROXY gate:3128;DIRECT', 'http://gate:3128'],
   ['HTTPS gate:443', 'https://gate:443'],
   ['DIRECT;PROXY gate:3128', null],
-])('follows the result %s', async (result, expected) => {
+])('follows the script result %s', async (result, expected) => {
   const script = vi.fn(async () => result);
   runProxyScriptsWith(script);
   expect(await webProxyFor('service.test', 17600)).toBe(expected);

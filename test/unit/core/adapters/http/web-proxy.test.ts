@@ -55,7 +55,7 @@ async function expectOf(host: string, expected: RegExp, isTrusted = true): Promi
 
 test('reaches services and chains through the proxy', () => expectOf('service.test', /^answered$/));
 
-test('names the hop that failed, and never the password', async () => {
+test('reports which hop failed, without revealing the password', async () => {
   await expectOf('forbidden.test', /web proxy 127\S+ forbids connections to forbidden.test:443.*NO_PROXY/);
   await expectOf('down.test', /web proxy 127\S+ cannot reach down.test:443/);
   await expectOf('other.test', /does not match certificate/);

@@ -22,7 +22,7 @@ async function read(content: string | Uint8Array, options: AnswerOptions = {}) {
   return inspectTable(file, {}, answersIn(options));
 }
 
-/** The table that is recorded, as CSV. */
+/** Imports `content` and returns the resulting table as CSV. */
 async function recorded(content: string | Uint8Array, options?: AnswerOptions): Promise<string> {
   return (await text(Readable.from(csvOf(await tableOf(await read(content, options)))))).trim();
 }
@@ -37,11 +37,11 @@ test.each([
   ['the day before the year', 'Day,Month,Year,Hour,T\n30,1,2024,13,1.5\n30,1,2024,14,2.5'],
   ['hour and minute beside a date', 'Date,Hour,Minute,T\n2024-01-30,13,0,1.5\n2024-01-30,14,0,2.5'],
   ['a time of day in six digits', 'Date,Time,T\n20240130,130000,1.5\n20240130,140000,2.5'],
-  ['midnight behind the date', 'Date,Time,T\n2024-01-30 00:00,13:00,1.5\n2024-01-30 00:00,14:00,2.5'],
+  ['a date with 00:00, and the real time in the next column', 'Date,Time,T\n2024-01-30 00:00,13:00,1.5\n2024-01-30 00:00,14:00,2.5'],
   ['a date in the first row only', 'Date,Time,T\n2024-01-30,13:00,1.5\n,14:00,2.5'],
-  ['minutes since a start in a title', 'Start time: 2024-01-30 13:00\nTime (min),T\n0,1.5\n60,2.5'],
-  ['periods', `period,T\n${one}/${two},1.5\n${two}/2024-01-30T15:00:00Z,2.5`],
-  ['figures below the header', `time,T\nMin,1.5\nMax,2.5\n${rows}`],
+  ['minutes since the start time in a title line', 'Start time: 2024-01-30 13:00\nTime (min),T\n0,1.5\n60,2.5'],
+  ['ISO 8601 intervals', `period,T\n${one}/${two},1.5\n${two}/2024-01-30T15:00:00Z,2.5`],
+  ['summary rows below the header', `time,T\nMin,1.5\nMax,2.5\n${rows}`],
   ['types below the header', `datetime,T\n20d,14n\n${rows}`],
   ['a title before the repeated header', `time,T\n${one},1.5\n\nPage 2\ntime,T\n${two},2.5`],
   ['the line protocol of InfluxDB', '# DML\nhome,room=a\\ b T=1.5 1706619600000000000\nhome,room=a\\ b T=2.5 1706623200000000000'],
@@ -49,7 +49,7 @@ test.each([
   expect((await recorded(content)).replace(/^[^,]*/, 'time')).toBe(`time,T\n${rows}`);
 });
 
-test('counts the rows of LabVIEW segments from their starts', async () => {
+test('computes the times of each LabVIEW segment from its own start time', async () => {
   const segment = (clock: string) =>
     `Channels\t1\nDate\t2024/01/30\nTime\t${clock}\nY_Unit_Label\tN\nX0\t0,0E+0\nDelta_X\t2,0\n***End_of_Header***\nX_Value\tF\tComment\n\t1,5\n\t2,5\n\t\n`;
   expect(await recorded(`LabVIEW Measurement\t\nSeparator\tTab\n${segment('13:00:00')}${segment('14:00:00')}`)).toBe(
@@ -80,14 +80,14 @@ test('detects sentinel values in any spelling, and 99 only if the file also uses
   expect(await recorded('a,b\n1,2\n999,99\n2,3')).toBe('a,b\n1,2\n,\n2,3');
 });
 
-test('refuses another encoding late in a file', async () => {
+test('refuses a file whose first invalid UTF-8 byte comes late', async () => {
   const content = Buffer.from(`a,b\n${`1,${'x'.repeat(500)}\n`.repeat(2200)}2,Süd\n`, 'latin1');
   await expect(read(content)).rejects.toMatchObject({ code: 'DATASET_NOT_TEXT' });
   expect(await recorded(content, { encoding: 'latin1' })).toMatch(/2,Süd$/);
 });
 
-describe('a long table', () => {
-  test('keeps the tags of InfluxDB apart', async () => {
+describe('a table with one row per sensor and time', () => {
+  test('gets a separate column for each InfluxDB tag', async () => {
     const header =
       '#datatype,string,long,dateTime:RFC3339,double,string,string,string\n,result,table,_time,_value,_field,_measurement,room';
     const block = (room: string, value: number) =>
@@ -127,7 +127,7 @@ describe('a workbook', () => {
     expect(await recorded(workbookOf({ A: sheet(['a', 'b'], [17.176, '1,5'], [987, '2,5']) }))).toBe('a,b\n17.176,1.5\n987.000,2.5');
   });
 
-  test('has names in cells that are merged over two rows', async () => {
+  test('reads column names from cells that are merged over two rows', async () => {
     const book = workbookOf({ A: sheet(['Date', 'Energy [kWh]', ''], ['', 'in', 'out'], ['30.01.2024', 1, 2], ['31.01.2024', 3, 4]) });
     expect((await read(book)).columns).toMatchObject([{ name: 'Date' }, { name: 'in', unit: 'kWh' }, { name: 'out', unit: 'kWh' }]);
   });
@@ -162,7 +162,7 @@ test.each<[AnswerOptions, string | Uint8Array, string]>([
     'time,T\n2024-01-30 13:00,1\n2024-07-30 13:00,2',
     'time,T\n2024-01-30T13:00:00+01:00,1\n2024-07-30T13:00:00+02:00,2',
   ],
-])('follows %j', async (options, content, table) => {
+])('applies the options %j', async (options, content, table) => {
   expect(await recorded(content, options)).toBe(table);
 });
 

@@ -1,4 +1,4 @@
-/** Invalid and oversized files are refused with the cause and the next step. */
+/** Tests that invalid and oversized files are refused. Each error must give the cause and the next step. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,16 +39,16 @@ test.each<[string, string | Uint8Array, what: string, remedy: string]>([
   ],
   ['an old workbook', Buffer.concat([office, Buffer.alloc(2000)]), 'the old format', 'save it as an Excel workbook'],
   ['a zip bomb', workbookOf({ Data: row.repeat(1_000_000) }), 'far more than its cells need', 'Save the table as CSV'],
-  ['a Parquet file that was cut', parquet.subarray(0, -100), 'The Parquet file is damaged', 'save it again'],
+  ['a truncated Parquet file', parquet.subarray(0, -100), 'The Parquet file is damaged', 'save it again'],
   ['a Parquet file with damaged pages', Buffer.from(parquet).fill(0x5a, 10, 300), 'The Parquet file is damaged', 'save it again'],
   [
-    'a line without an end',
+    'an oversized line',
     `time,x\n2024-01-01,1\n${'1'.repeat(6_000_000)}`,
     'Line 3 of the file is longer than',
     'Check that the file is a table',
   ],
   [
-    'a JSON record without an end',
+    'an oversized JSON record',
     `[{"x":1},{"x":"${'1'.repeat(70_000_000)}`,
     'Line 1 of the file is longer than',
     'Check that the file is a table',

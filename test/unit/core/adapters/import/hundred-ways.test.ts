@@ -31,7 +31,7 @@ interface Way {
   readonly number?: (value: number) => string;
   readonly state?: (state: string) => string;
   readonly cell?: (cell: string) => string;
-  /** The lines of the file, the header first. */
+  /** Transforms the lines of the file. The first line is the header. */
   readonly lines?: (lines: readonly string[]) => readonly string[];
   readonly end?: string;
 }
@@ -99,24 +99,24 @@ const parquet = (type: 'TIMESTAMP' | 'STRING') =>
   );
 
 const ways: Readonly<Record<string, string | Uint8Array>> = {
-  'as programs write it': text(),
+  'plain CSV': text(),
   // encodings and line ends
-  'UTF-8 with a mark': `\ufeff${text()}`,
-  'UTF-16 of Windows': utf16(`\ufeff${text()}`),
-  'UTF-16 in the other byte order': utf16(`\ufeff${text()}`).swap16(),
-  'UTF-16 without a mark': utf16(text()),
+  'UTF-8 with a byte-order mark': `\ufeff${text()}`,
+  'little-endian UTF-16': utf16(`\ufeff${text()}`),
+  'big-endian UTF-16': utf16(`\ufeff${text()}`).swap16(),
+  'UTF-16 without a byte-order mark': utf16(text()),
   'Windows-1252': Buffer.from(text({ names: ['Zeit', 'Temperatur (°C)', 'Durchfluß', 'Zustand'] }), 'latin1'),
-  'lines of Windows': text({ end: '\r\n' }),
-  'lines of old Macs': text({ end: '\r' }),
-  'no end of the last line': text().trimEnd(),
+  'CRLF line endings': text({ end: '\r\n' }),
+  'CR line endings': text({ end: '\r' }),
+  'no final newline': text().trimEnd(),
   // delimiters and quotes
   semicolons: text({ delimiter: ';' }),
   tabs: text({ delimiter: '\t' }),
   pipes: text({ delimiter: '|' }),
-  'spaces behind commas': text({ delimiter: ', ' }),
+  'spaces after commas': text({ delimiter: ', ' }),
   'aligned columns': text({ delimiter: ' ', time: clock('%Y-%M-%DT%h:%m'), cell: (cell) => cell.padEnd(18) }),
   'columns with spaces and tabs': text({ delimiter: ' \t' }),
-  'a line for Excel': text({ ...semicolon, lines: (lines) => ['sep=;', ...lines] }),
+  "Excel's sep= line": text({ ...semicolon, lines: (lines) => ['sep=;', ...lines] }),
   'quotes everywhere': text({ cell: quoted }),
   'quoted texts': text({ state: quoted, time: (time) => quoted(iso(time)) }),
   'a delimiter at the end of each line': text({ lines: (lines) => lines.map((line) => `${line},`) }),
@@ -130,24 +130,24 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'a decimal comma': text(semicolon),
   'a decimal comma and tabs': text({ number: comma, delimiter: '\t' }),
   'a decimal comma in quotes': text({ number: (value) => quoted(comma(value)) }),
-  'a comma above thousands': text({ number: (value) => quoted(grouped('en')(value)) }),
-  'a point above thousands': text({ delimiter: ';', number: grouped('de') }),
-  'a space above thousands': text({ delimiter: ';', number: grouped('fr', ' ') }),
-  'a narrow space above thousands': text({ delimiter: ';', number: grouped('fr', '\u202f') }),
-  'an apostrophe above thousands': text({ delimiter: ';', number: (value) => grouped('en')(value).replace(',', "'") }),
-  'two decimals more': text({ number: (value) => value.toFixed(5) }),
-  'powers of ten': text({ number: (value) => value.toExponential() }),
+  'a comma as thousands separator': text({ number: (value) => quoted(grouped('en')(value)) }),
+  'a point as thousands separator': text({ delimiter: ';', number: grouped('de') }),
+  'a space as thousands separator': text({ delimiter: ';', number: grouped('fr', ' ') }),
+  'a narrow space as thousands separator': text({ delimiter: ';', number: grouped('fr', '\u202f') }),
+  'an apostrophe as thousands separator': text({ delimiter: ';', number: (value) => grouped('en')(value).replace(',', "'") }),
+  'trailing zeros': text({ number: (value) => value.toFixed(5) }),
+  'scientific notation': text({ number: (value) => value.toExponential() }),
   'a plus sign': text({ number: (value) => (value > 0 ? `+${value}` : String(value)) }),
-  'a long minus sign': text({ number: (value) => String(value).replace('-', '−') }),
+  'a Unicode minus sign': text({ number: (value) => String(value).replace('-', '−') }),
   'negative numbers in brackets': text({ number: (value) => (value < 0 ? `(${-value})` : String(value)) }),
-  'a unit behind each number': text({ number: (value) => `${value} kW` }),
+  'a unit after each number': text({ number: (value) => `${value} kW` }),
   'no zero before the point': text({ number: (value) => String(value).replace(/^(-?)0\./, '$1.') }),
   // times
   'ISO 8601': text({ time: clock('%Y-%M-%DT%h:%m:%sZ') }),
-  'an offset': text({ time: clock('%Y-%M-%DT%h:%m:%s+00:00') }),
-  'another offset': text({ time: (time) => `${clock('%Y-%M-%DT%h:%m:%s')(new Date(time.getTime() + 7_200_000))}+02:00` }),
+  'the UTC offset +00:00': text({ time: clock('%Y-%M-%DT%h:%m:%s+00:00') }),
+  'the UTC offset +02:00': text({ time: (time) => `${clock('%Y-%M-%DT%h:%m:%s')(new Date(time.getTime() + 7_200_000))}+02:00` }),
   milliseconds: text({ time: clock('%Y-%M-%D %h:%m:%s.000') }),
-  'milliseconds behind a comma': text({ delimiter: ';', time: clock('%Y-%M-%D %h:%m:%s,000') }),
+  'milliseconds after a comma': text({ delimiter: ';', time: clock('%Y-%M-%D %h:%m:%s,000') }),
   'no seconds': text({ time: clock('%Y-%M-%D %h:%m') }),
   'slashes, the year first': text({ time: clock('%Y/%M/%D %h:%m') }),
   'the day first': text({ time: clock('%D/%M/%Y %h:%m') }),
@@ -155,31 +155,31 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'points between day, month and year': text({ ...semicolon, time: clock('%D.%M.%Y %h:%m') }),
   'short dates with points': text({ ...semicolon, time: clock('%2.%1.%y %h:%m') }),
   'dashes, the day first': text({ time: clock('%D-%M-%Y %h:%m:%s') }),
-  'a clock of 12 hours': text({ time: clock('%1/%2/%Y %H:%m:%s %a') }),
-  'a clock of 12 hours in small letters': text({ time: (time) => clock('%1/%2/%y %H:%m %a')(time).toLowerCase() }),
-  'a clock of 12 hours, as in Spain': text({
+  'a 12-hour clock': text({ time: clock('%1/%2/%Y %H:%m:%s %a') }),
+  'a 12-hour clock in lower case': text({ time: (time) => clock('%1/%2/%y %H:%m %a')(time).toLowerCase() }),
+  'a 12-hour clock, as in Spain': text({
     time: (time) => clock('%D/%M/%Y %H:%m %a')(time).replace('AM', 'a. m.').replace('PM', 'p. m.'),
   }),
   'names of months': text({ time: clock('%D-%n-%Y %h:%m') }),
   'names of months before the day': text({ time: (time) => quoted(clock('%n %2, %Y %H:%m:%s %a')(time)) }),
   'German names of months': text({ ...semicolon, time: clock('%2. %n %Y %h:%m', 'Januar Februar') }),
   'French names of months': text({ ...semicolon, time: clock('%2 %n %Y %h:%m', 'janv. févr.') }),
-  'the date of a mail': text({ time: (time) => quoted(time.toUTCString()) }),
-  'the date of C': text({ time: clock('%n %D %h:%m:%s %Y') }),
+  'the date format of email headers': text({ time: (time) => quoted(time.toUTCString()) }),
+  'the date format of C': text({ time: clock('%n %D %h:%m:%s %Y') }),
   'one number for date and time': text({ time: clock('%Y%M%D%h%m%s') }),
   'the short form of ISO 8601': text({ time: clock('%Y%M%DT%h%m%sZ') }),
   'seconds since 1970': text({ time: (time) => String(time.getTime() / 1000) }),
   'milliseconds since 1970': text({ time: (time) => String(time.getTime()) }),
   'microseconds since 1970': text({ time: (time) => `${time.getTime()}000` }),
   'nanoseconds since 1970': text({ time: (time) => `${time.getTime()}000000` }),
-  'the days of a spreadsheet': text({ time: serial }),
+  'spreadsheet serial dates': text({ time: serial }),
   'date and time in two columns': text({ names: ['date', 'time', 'temperature', 'flow', 'state'], time: clock('%Y-%M-%D,%h:%m:%s') }),
   'time and date in two columns': text({ names: ['time', 'date', 'temperature', 'flow', 'state'], time: clock('%h:%m,%D.%M.%Y') }),
   'a column for each part of the time': text({
     names: ['year', 'month', 'day', 'hour', 'minute', 'temperature', 'flow', 'state'],
     time: clock('%Y,%1,%2,%h,%m'),
   }),
-  'the zone in the name': text({ names: ['Date Time, GMT+00:00', 'temperature', 'flow', 'state'].map(quoted) }),
+  'the time zone in the column name': text({ names: ['Date Time, GMT+00:00', 'temperature', 'flow', 'state'].map(quoted) }),
   'an interval': text({
     time: (time) => `${clock('%D.%M.%Y %h:%m')(time)} - ${clock('%D.%M.%Y %h:%m')(new Date(time.getTime() + 900_000))}`,
   }),
@@ -190,22 +190,24 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   }),
   'points between hours and minutes': text({ ...semicolon, time: clock('%D.%M.%Y %h.%m') }),
   'points, the year first': text({ time: clock('%Y.%M.%D %h:%m') }),
-  'the date of SAS': text({ time: (time) => clock('%D%n%Y:%h:%m:%s')(time).toUpperCase() }),
-  'the date of Oracle': text({ time: (time) => clock('%D-%n-%y %H.%m.%s.000000 %a')(time).toUpperCase() }),
-  'the date of web servers': text({ time: clock('%D/%n/%Y:%h:%m:%s +0000') }),
+  'the date format of SAS': text({ time: (time) => clock('%D%n%Y:%h:%m:%s')(time).toUpperCase() }),
+  'the date format of Oracle': text({ time: (time) => clock('%D-%n-%y %H.%m.%s.000000 %a')(time).toUpperCase() }),
+  'the date format of web servers': text({ time: clock('%D/%n/%Y:%h:%m:%s +0000') }),
   'Japanese dates': text({ time: clock('%Y年%1月%2日 %h:%m') }),
   'Korean dates': text({ time: clock('%Y. %1. %2. %h:%m') }),
   'the day of the year': text({
     time: (time) => `2024-${pad(Math.floor(time.getTime() / 86_400_000) - 19_722, 3)}T${clock('%h:%m')(time)}`,
   }),
   'seconds since 1970 with decimals': text({ time: (time) => `${time.getTime() / 1000}.000` }),
-  'an hour without minutes': text({ time: clock('%Y-%M-%D %hh%m') }),
-  'formulas that keep texts': text({ cell: (cell) => `"=""${cell}"""` }),
+  'an h between hours and minutes': text({ time: clock('%Y-%M-%D %hh%m') }),
+  'cells written as ="text"': text({ cell: (cell) => `"=""${cell}"""` }),
   'single quotes': text({ state: (state) => `'${state}'`, time: (time) => `'${iso(time)}'` }),
   carets: text({ delimiter: '^' }),
   'two spaces': text({ delimiter: '  ', time: clock('%Y-%M-%DT%h:%m') }),
-  'a row number without a name': text({ lines: ([first = '', ...rows]) => [`,${first}`, ...rows.map((line, row) => `${row},${line}`)] }),
-  'frames of a database': text({
+  'an unnamed column of row numbers': text({
+    lines: ([first = '', ...rows]) => [`,${first}`, ...rows.map((line, row) => `${row},${line}`)],
+  }),
+  'MySQL table borders': text({
     delimiter: ' | ',
     lines: ([first, ...rows]) => [
       '+---+---+---+---+',
@@ -224,24 +226,24 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'a title': text(above('Plant 7')),
   'a title, remarks and an empty line': text(above('Plant 7', 'Exported: 2024-03-01 10:00', '')),
   'a title as wide as the table': text(above('Plant 7,,,')),
-  'remarks with a sign': text(above('# Plant 7', '# Exported 2024-03-01')),
-  'a sign before the header': text({ names: ['#time', 'temperature', 'flow', 'state'] }),
+  'comment lines that start with #': text(above('# Plant 7', '# Exported 2024-03-01')),
+  'a header that starts with #': text({ names: ['#time', 'temperature', 'flow', 'state'] }),
   'no header': text({ lines: (lines) => lines.slice(1) }),
   'units below the names': text({ lines: ([first = '', ...rows]) => [first, ',°C,m³/h,', ...rows] }),
   'units in the names': text({ names: ['time', 'temperature [°C]', 'flow (m³/h)', 'state'] }),
   'groups above the names': text(above(',Sensors,,Machine')),
   'a total': text(below('Total,,7052.5,')),
-  'averages behind an empty row': text(below('', 'Average,6.23,1175.42,')),
-  'the end of a report': text(below('', '6 records exported')),
+  'averages after an empty row': text(below('', 'Average,6.23,1175.42,')),
+  'a report footer': text(below('', '6 records exported')),
   'empty rows at the beginning': text(above('', '')),
-  'empty rows between': text({ lines: (lines) => lines.flatMap((line) => [line, '']) }),
+  'empty rows between the data rows': text({ lines: (lines) => lines.flatMap((line) => [line, '']) }),
   'empty rows of delimiters': text({ lines: (lines) => [...lines, ',,,', ',,,'] }),
-  'an empty column between': text({ names: ['time', '', 'temperature', 'flow', 'state'], time: (time) => `${iso(time)},` }),
-  'an empty column before': text({ lines: (lines) => lines.map((line) => `,${line}`) }),
-  'the header again between the rows': text({ lines: (lines) => [...lines.slice(0, 4), lines[0] as string, ...lines.slice(4)] }),
+  'an empty column in the middle': text({ names: ['time', '', 'temperature', 'flow', 'state'], time: (time) => `${iso(time)},` }),
+  'an empty first column': text({ lines: (lines) => lines.map((line) => `,${line}`) }),
+  'a repeated header': text({ lines: (lines) => [...lines.slice(0, 4), lines[0] as string, ...lines.slice(4)] }),
   'spaces around the cells': text({ cell: (cell) => ` ${cell}  ` }),
   'the newest row first': text({ lines: ([first = '', ...rows]) => [first, ...rows.toReversed()] }),
-  'no order': text({ lines: ([first = '', a = '', b = '', ...rows]) => [first, ...rows, b, a] }),
+  'unsorted rows': text({ lines: ([first = '', a = '', b = '', ...rows]) => [first, ...rows, b, a] }),
   // other formats
   'a workbook with dates': workbookOf({ Data: sheet((time) => `<c s="2"><v>${serial(time)}</v></c>`) }),
   'a workbook with dates as texts': workbookOf({
@@ -253,7 +255,7 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'JSON Lines': objects((time) => time.getTime())
     .map((row) => `${JSON.stringify(row)}\n`)
     .join(''),
-  'JSON within an answer': JSON.stringify({ status: 'ok', data: { count: 6, items: objects((time) => time.toISOString()) } }),
+  'JSON nested in an API response': JSON.stringify({ status: 'ok', data: { count: 6, items: objects((time) => time.toISOString()) } }),
   'JSON as pandas writes it': JSON.stringify(
     Object.fromEntries(
       ['time', 'temperature', 'flow', 'state'].map((name, column) => [
@@ -270,7 +272,7 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
       ]),
     ),
   ),
-  'JSON with names, rows and row numbers apart': JSON.stringify({
+  'JSON with separate lists of names, rows and row numbers': JSON.stringify({
     columns: ['time', 'temperature', 'flow', 'state'],
     index: [0, 1, 2, 3, 4, 5],
     data: readings,
@@ -288,18 +290,19 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'a workbook with a title, an empty column and a total': workbookOf({
     Data: `<row r="1"><c r="B1" t="inlineStr"><is><t>Plant 7</t></is></c></row>${sheet((time, row) => `<c r="B${row + 4}" s="2"><v>${serial(time)}</v></c>`, 3).replace('<c t', '<c r="B3" t')}<row r="10"><c r="B10" t="inlineStr"><is><t>Total</t></is></c><c r="D10"><v>7052.5</v></c></row>`,
   }),
-  'a workbook with date and time apart': workbookOf({
+  'a workbook with separate date and time columns': workbookOf({
     Data: sheet((time) => `<c s="1"><v>${Math.floor(Number(serial(time)))}</v></c><c s="3"><v>${Number(serial(time)) % 1}</v></c>`).replace(
       '<is><t>time',
       '<is><t>date</t></is></c><c t="inlineStr"><is><t>time',
     ),
   }),
-  'two digits of the year first': text({ time: clock('%y-%M-%D %h:%m') }),
-  'midnight as 24:00': text({ time: (time) => iso(time).replace('23:59:00', '23:59:00') }),
+  'a two-digit year first': text({ time: clock('%y-%M-%D %h:%m') }),
   'units above the names': text({ lines: (lines) => [',°C,m³/h,', ...lines] }),
-  'units and kinds below the names': text({ lines: ([first = '', ...rows]) => [first, 'TS,°C,m³/h,', ',Avg,Smp,Smp', ...rows] }),
+  'units and aggregation types below the names': text({
+    lines: ([first = '', ...rows]) => [first, 'TS,°C,m³/h,', ',Avg,Smp,Smp', ...rows],
+  }),
   'the zone as a word': text({ time: clock('%Y-%M-%D %h:%m:%s UTC') }),
-  'remarks behind the names': text({ ...above('Column 1: time', 'Column 2: temperature', 'Column 3: flow', '') }),
+  'column descriptions above the header': text({ ...above('Column 1: time', 'Column 2: temperature', 'Column 3: flow', '') }),
   'JSON with a list for each column': JSON.stringify(
     Object.fromEntries(['time', 'temperature', 'flow', 'state'].map((name, column) => [name, readings.map((row) => row[column])])),
   ),

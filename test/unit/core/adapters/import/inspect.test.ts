@@ -1,4 +1,4 @@
-/** Progress and cancellation while a file is read. */
+/** Tests progress reports and cancellation while a file is read. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,13 +22,13 @@ const files: readonly (readonly [string, string | Uint8Array])[] = [
   ['Excel', workbookOf({ Data: cells })],
 ];
 
-test.each(files)('%s reports progress and stops when cancelled', async (_, content) => {
+test.each(files)('reading %s reports progress and stops when cancelled', async (_, content) => {
   const file = join(folder, 'file');
   await writeFile(file, content);
-  const told: number[] = [];
-  await inspectTable(file, { onProgress: (done, total) => told.push(done / total) });
-  expect(told.length).toBeGreaterThan(1);
-  expect(Math.max(...told)).toBeLessThanOrEqual(1);
+  const fractions: number[] = [];
+  await inspectTable(file, { onProgress: (done, total) => fractions.push(done / total) });
+  expect(fractions.length).toBeGreaterThan(1);
+  expect(Math.max(...fractions)).toBeLessThanOrEqual(1);
   const cancelling = new AbortController();
   const onProgress = () => cancelling.abort(new DOMException('cancelled', 'AbortError'));
   await expect(inspectTable(file, { signal: cancelling.signal, onProgress })).rejects.toMatchObject({ name: 'AbortError' });

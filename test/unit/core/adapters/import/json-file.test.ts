@@ -1,4 +1,4 @@
-/** Tables in JSON, as devices and services write them. */
+/** Tests reading the JSON layouts that devices and services write. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,11 +27,11 @@ const lists = records.map(({ time, temp }) => [time, temp]);
 describe('JSON', () => {
   test.each([
     ['a list of objects', JSON.stringify(records), 'time temp=4 where.room note'],
-    ['the same over many lines', JSON.stringify(records, null, 2), 'time temp=4 where.room note'],
-    ['a value in each line', records.map((record) => `${JSON.stringify(record)}\n`).join('\n'), 'time temp=4 where.room note'],
+    ['an indented list of objects', JSON.stringify(records, null, 2), 'time temp=4 where.room note'],
+    ['JSON Lines', records.map((record) => `${JSON.stringify(record)}\n`).join('\n'), 'time temp=4 where.room note'],
     ['a list within objects', JSON.stringify({ site: { count: 3, rows: records } }), 'time temp=4 where.room note'],
     ['a list of lists with a header', JSON.stringify([['time', 'temp'], ...lists]), 'time temp=4'],
-    ['a list of lists with names beside it', JSON.stringify({ columns: ['time', 'temp'], data: lists }), 'time temp=4'],
+    ['a list of lists with separate column names', JSON.stringify({ columns: ['time', 'temp'], data: lists }), 'time temp=4'],
     ['a list for each column', JSON.stringify({ hourly: { time: lists.map(([time]) => time), temp: [1.5, null, 2.5] } }), 'time temp=4'],
   ])('%s', async (_, text, columns) => {
     const reading = await read(text);
@@ -66,7 +66,7 @@ describe('JSON', () => {
       `${JSON.stringify(records, null, 2).slice(0, -20)}`,
       'The record that ends near line 16 of the file is not valid JSON.',
     ],
-    ['settings', '{"name":"pump","on":true}', 'The JSON file holds no list of rows.'],
+    ['a settings file without rows', '{"name":"pump","on":true}', 'The JSON file holds no list of rows.'],
   ])('refuses %s', async (_, text, what) => {
     await expect(read(text)).rejects.toMatchObject({ text: { what } });
   });

@@ -1,4 +1,4 @@
-/** Small files in the shapes that loggers, historians, weather services and spreadsheets write. */
+/** Tests the file layouts of loggers, process historians, weather services and spreadsheets. */
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ async function read(text: string, answers?: ReadingAnswers) {
   return { ...reading, said: [...reading.decisions, ...reading.questions.map(({ about }) => about)].map(english).join(' ') };
 }
 
-/** A header and six rows, in which `§` counts from 1 to 6. */
+/** Returns `header` and six copies of `row`. Each `§` is replaced by the row number, 1 to 6. */
 const table = (header: string, row: string) => `${header}\n${[...'123456'].map((digit) => `${row.replaceAll('§', digit)}\n`).join('')}`;
 const time = '2024-01-30 08:0§:00';
 const first = '2024-01-30T08:01:00';
@@ -37,7 +37,7 @@ describe('a first row of numbers', () => {
     ['0,1,2', '0.1§,5.2§,7.3§'],
     [',10,20', `${time},1.§,2.§`],
     ['depth,10,20', '§,1.§,2.§'],
-  ])('%s is suggested as the header, and the answer can make it data', async (header, row) => {
+  ])('%s is suggested as the header, but the user can mark it as data', async (header, row) => {
     const reading = await read(table(header, row));
     expect(reading).toMatchObject({ rows: 6, header: header.split(',') });
     expect(reading.said).toContain('Is it the header or a row of data?');
@@ -111,7 +111,7 @@ describe('times', () => {
     ['time;a\nUTC;degC', `${time};1`, `${first}Z`],
     ['time;utc_offset;a', `${time};-05:00;1`, `${first}-05:00`],
     ['time;a', `${time} +0100 CET;1`, `${first}+01:00`],
-  ])('reads %j above %s', async (header, row, expected) => {
+  ])('reads the header %j with the row %s', async (header, row, expected) => {
     expect((await read(table(header, row))).time?.first).toBe(expected);
   });
 

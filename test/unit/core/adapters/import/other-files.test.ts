@@ -1,4 +1,4 @@
-/** Excel workbooks and Parquet files. */
+/** Tests reading Excel workbooks and Parquet files. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ describe('a workbook', () => {
   const header =
     '<row r="1"><c r="B1" t="s"><v>0</v></c></row><row r="2"><c r="A2" t="s"><v>1</v></c><c r="B2" t="s"><v>2</v></c><c r="C2" t="s"><v>3</v></c><c r="D2" t="s"><v>4</v></c></row>';
 
-  test('has units in a row of groups, dates as serial numbers, and rows that end early', async () => {
+  test('may have units in a group heading, serial dates and short rows', async () => {
     const rows = `${header}<row r="3"><c r="A3" s="1"><v>45321</v></c><c r="B3"><v>0.30000000000000004</v></c><c r="C3"><v>2</v></c><c r="D3" t="s"><v>5</v></c></row><row r="5"><c r="A5" s="2"><v>45322.5</v></c><c r="B5"><v>1E3</v></c></row>`;
     const reading = await read(workbookOf({ Notes: '<row><c t="inlineStr"><is><t>Read me</t></is></c></row>', Data: rows }, texts));
     expect(reading.columns).toMatchObject([
@@ -65,7 +65,7 @@ describe('a Parquet file', () => {
     }),
   );
 
-  test('has exact times and numbers, in several groups of rows', async () => {
+  test('keeps times and numbers exact across row groups', async () => {
     const reading = await read(file);
     expect(reading.time).toMatchObject({ first: '2024-01-30T08:00:00.250000Z', last: '2024-01-30T10:00:00Z' });
     expect(reading.columns.slice(1)).toMatchObject([{ sum: '2.8', missing: 1 }, { max: '9007199254740993' }, { kind: 'category' }]);

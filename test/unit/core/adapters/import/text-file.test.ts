@@ -20,7 +20,7 @@ async function read(content: string | Uint8Array, answers?: ReadingAnswers): Pro
   return inspectTable(file, undefined, answers);
 }
 
-/** Names, kinds and sums, as `name:number=3`. */
+/** Formats each column as `name[unit]:kind=sum`. */
 function columns(reading: Reading): string {
   return reading.columns
     .map(({ name, unit, kind, sum }) => `${name}${unit ? `[${unit}]` : ''}:${kind}${sum === null ? '' : `=${sum}`}`)
@@ -65,12 +65,12 @@ describe('answers', () => {
 
 describe('encodings', () => {
   test.each([
-    ['UTF-8 with a mark', Buffer.from(`\ufeff${plain}`)],
-    ['UTF-16 with a mark', Buffer.from(`\ufeff${plain}`, 'utf16le')],
-    ['UTF-16 without a mark', Buffer.from(plain, 'utf16le')],
-    ['UTF-16 with the high byte first', Buffer.from(`\ufeff${plain}`, 'utf16le').swap16()],
-    ['old line ends', Buffer.from(plain.replaceAll('\n', '\r'))],
-    ['no last line end', Buffer.from(plain.trimEnd())],
+    ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${plain}`)],
+    ['UTF-16 with a byte-order mark', Buffer.from(`\ufeff${plain}`, 'utf16le')],
+    ['UTF-16 without a byte-order mark', Buffer.from(plain, 'utf16le')],
+    ['big-endian UTF-16', Buffer.from(`\ufeff${plain}`, 'utf16le').swap16()],
+    ['CR line endings', Buffer.from(plain.replaceAll('\n', '\r'))],
+    ['no final newline', Buffer.from(plain.trimEnd())],
   ])('%s', async (_, bytes) => {
     const reading = await read(bytes);
     expect([reading.rows, columns(reading)]).toEqual([3, asRead]);
@@ -88,12 +88,12 @@ describe('structure', () => {
     ['semicolons', plain.replaceAll(',', ';')],
     ['tabs', plain.replaceAll(',', '\t')],
     ['columns aligned with bars', plain.replaceAll(',', ' | ')],
-    ['a line that names the delimiter', `sep=;\n${plain.replaceAll(',', ';')}`],
+    ['a sep= line that declares the delimiter', `sep=;\n${plain.replaceAll(',', ';')}`],
     ['quotes', plain.replaceAll(/[^,\n]+/g, '"$&"')],
     ['title lines', `Pump 7, hall 2\nExported,2024-02-01\n\n${plain}`],
     ['empty lines and a delimiter at the end', plain.replaceAll('\n', ',\n,,,\n')],
     ['totals and a remark at the end', `${plain}Total,6.75,\nEnd of file\n`],
-    ['the header again between the rows', `${plain}${plain.split('\n')[0]}\n`],
+    ['a repeated header', `${plain}${plain.split('\n')[0]}\n`],
   ])('%s', async (_, text) => {
     const reading = await read(text);
     expect([reading.rows, columns(reading)]).toEqual([3, asRead]);
@@ -146,7 +146,7 @@ describe('structure', () => {
     });
   });
 
-  test('counts seconds from a start in the header', async () => {
+  test('adds elapsed seconds to the start time in the header', async () => {
     const reading = await read(
       'LabVIEW Measurement\t\nSeparator\tTab\nDate\t2024/01/30\nTime\t08:00:00.2500000000000000000\n***End_of_Header***\t\n\t\nChannels\t1\t\t\nSamples\t1\t\t\n' +
         '***End_of_Header***\t\t\nX_Value\tPressure (MPa)\tComment\n0.000000\t1.5\tOK\n1.500000\t2.5\tOK\n2.000000\t2.5\tlost\n',
@@ -193,10 +193,10 @@ describe('numbers', () => {
     ['thousands beside smaller numbers', ['987', '1.234', '2.345'], '4566'],
     ['exponents', ['1.5E-03', '2e2', '+.5'], '200.5015'],
     ['minus signs of all kinds', ['-1.5', '−1.5', '(1.5)', '1.5-'], '-6'],
-    ['more digits than a binary number holds', ['0.1234567890123456789', '0.0000000000000000001'], '0.123456789012345679'],
-    ['units behind them', ['1.5 °C', '2.5 °C'], '4'],
-    ['marks for missing values', ['1.5', 'NaN', '-', 'n/a', '', 'NULL', '2.5'], '4'],
-    ['a number that stands for a missing one', ['1.5', '-999', '2', '2.5'], '6'],
+    ['more digits than a double can hold', ['0.1234567890123456789', '0.0000000000000000001'], '0.123456789012345679'],
+    ['a unit after each number', ['1.5 °C', '2.5 °C'], '4'],
+    ['placeholders for missing values', ['1.5', 'NaN', '-', 'n/a', '', 'NULL', '2.5'], '4'],
+    ['the sentinel value -999', ['1.5', '-999', '2', '2.5'], '6'],
   ])('%s', async (_, cells, sum) => {
     expect(columns(await read(rows(cells)))).toMatch(new RegExp(`^time:time x(\\[°C\\])?:number=${sum.replace('.', '\\.')}$`));
   });
@@ -223,19 +223,19 @@ describe('times', () => {
   test.each([
     ['ISO 8601 with a zone', ['2024-01-30T08:00:00+01:00', '2024-01-31T08:00:00+01:00'], '2024-01-30T08:00:00+01:00'],
     ['zones that differ', ['2024-10-27 02:00 CEST+0200', '2024-10-27 02:00 CET+0100'], '2024-10-27T00:00:00Z'],
-    ['day first, settled by a later row', ['03/04/2024 08:00', '13/04/2024 08:00'], '2024-04-03T08:00:00'],
+    ['day first, as a later row shows', ['03/04/2024 08:00', '13/04/2024 08:00'], '2024-04-03T08:00:00'],
     ['month first', ['03/04/2024 08:00', '03/14/2024 08:00'], '2024-03-04T08:00:00'],
-    ['a clock of 12 hours', ['01/30/24 12:30:00 AM', '01/30/24 12:30:00 PM'], '2024-01-30T00:30:00'],
+    ['a 12-hour clock', ['01/30/24 12:30:00 AM', '01/30/24 12:30:00 PM'], '2024-01-30T00:30:00'],
     ['the name of the month', ['30 Jan 2024 08:00', '1 Feb 2024 08:00'], '2024-01-30T08:00:00'],
     ['a German month', ['30. März 2024 08:00', '1. Mai 2024 08:00'], '2024-03-30T08:00:00'],
     ['the name of the month between dashes', ['30-Jan-2024 08:00', '01-Feb-2024 08:00'], '2024-01-30T08:00:00'],
     ['the beginning of an interval', ['30.01.2024 08:00 - 30.01.2024 09:00', '30.01.2024 09:00 - 30.01.2024 10:00'], '2024-01-30T08:00:00'],
     ['months', ['2024-01', '2024-02'], '2024-01-01T00:00:00'],
-    ['packed digits', ['20240130T080000Z', '20240131T080000Z'], '2024-01-30T08:00:00Z'],
+    ['ISO 8601 without separators', ['20240130T080000Z', '20240131T080000Z'], '2024-01-30T08:00:00Z'],
     ['seconds since 1970', ['1706601600', '1706605200'], '2024-01-30T08:00:00Z'],
     ['milliseconds since 1970', ['1706601600250', '1706605200250'], '2024-01-30T08:00:00.250000Z'],
     ['nanoseconds since 1970', ['1706601600000000001', '1706605200250000000'], '2024-01-30T08:00:00.000000001Z'],
-    ['days of a spreadsheet', ['45321.3333333333', '45321.375'], '2024-01-30T08:00:00'],
+    ['spreadsheet serial dates', ['45321.3333333333', '45321.375'], '2024-01-30T08:00:00'],
   ])('%s', async (_, times, first) => {
     const reading = await read(rows(times));
     expect(reading.time?.first).toBe(first);
@@ -284,8 +284,8 @@ describe('refuses', () => {
     ],
     ['a last row with too many cells', 'x;y\n1;2\n3;4;5\n', 'Line 3 of the file has 3 cells, but the table has 2 columns.'],
     ['a row with too many cells', plain.replace('2.25', '2,25'), 'Line 3 of the file has 4 cells, but the table has 3 columns.'],
-    ['a line without an end', 'x'.repeat(5_000_000), 'Line 1 of the file is longer than 1048576 characters.'],
-    ['a quote before a long text', `time,x\n"${'x'.repeat(2_000_000)}`, 'Line 2 of the file is longer than 1048576 characters.'],
+    ['an oversized line', 'x'.repeat(5_000_000), 'Line 1 of the file is longer than 1048576 characters.'],
+    ['an oversized quoted cell', `time,x\n"${'x'.repeat(2_000_000)}`, 'Line 2 of the file is longer than 1048576 characters.'],
   ])('%s', async (_, content, what) => {
     await expect(read(content)).rejects.toMatchObject({ text: { what } });
   });

@@ -17,7 +17,7 @@ test.each(['key', 'value'] as const)('finds one changed bit of a %s on the disk'
     const store = await openLevelLedgerStore(folder);
     await store.write([entry]);
     await store.close();
-    // Opening moves the journal into a table.
+    // Reopening makes LevelDB move its write-ahead log into an .ldb file.
     await (await openLevelLedgerStore(folder)).close();
     const table = join(folder, readdirSync(folder).find((name) => name.endsWith('.ldb')) as string);
     const bytes = readFileSync(table);
@@ -75,7 +75,7 @@ test('reopens after concurrent writes, deletions and repeated keys', () =>
     await reopened.close();
   }));
 
-test('does not upgrade a store again after damage hid its progress and total', () =>
+test('reports damage instead of upgrading again if the store loses its metadata entries', () =>
   withFolder(async (folder) => {
     const plain = await openLevel(folder);
     await (await checkedStore(plain, damaged)).write([entry]);

@@ -31,7 +31,7 @@ async function sourceFile(): Promise<{ path: string; content: Uint8Array; plaint
 }
 
 describe('files encrypted to disk', () => {
-  test('the committed source is encrypted to a private file', async () => {
+  test('a source with the expected hash is encrypted to a private file', async () => {
     const { path, content, plaintextSha256 } = await sourceFile();
     const outputPath = join(folder, 'out');
     const progress: number[] = [];
@@ -44,7 +44,7 @@ describe('files encrypted to disk', () => {
     expect(Buffer.compare(await readFile(join(folder, 'back')), content)).toBe(0);
   });
 
-  test('a source that was changed, grew or shrank is refused and leaves nothing', async () => {
+  test('a source that was changed, grew or shrank is refused and leaves no file', async () => {
     const { path, content, plaintextSha256 } = await sourceFile();
     const attempt = () =>
       encryptToFile({ source: fileSource(path), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label, plaintextSha256 });
@@ -58,7 +58,7 @@ describe('files encrypted to disk', () => {
     expect(await readdir(folder)).toEqual(['source']);
   });
 
-  test('an error of the source is passed on and leaves nothing', async () => {
+  test('an error of the source is passed on and leaves no file', async () => {
     async function* failing(): AsyncGenerator<Uint8Array> {
       yield new Uint8Array(1 << 20);
       throw new Error('the source broke');
@@ -101,7 +101,7 @@ describe('files encrypted to disk', () => {
     expect((await readdir(folder)).sort()).toEqual(['out', 'source']);
   });
 
-  test('a key array can encrypt only once', async () => {
+  test('a key cannot be used to encrypt twice', async () => {
     const key = freshKey();
     const empty = { ...label, plaintextBytes: 0 };
     const attempt = () =>

@@ -1,4 +1,4 @@
-/** Serving blocks to a peer must not read much more than it sends. */
+/** A validator that serves blocks to a peer must not read many more blocks than it sends. */
 import { keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { OrderedConsensusLedger } from '../../../../../core/adapters/validator/consensus-ledger.ts';
@@ -43,6 +43,6 @@ test.each([
   });
   const blocks = await new Promise<readonly CertifiedBlock[]>((resolve) => port.read(1, resolve));
   expect(blocks.length).toBe(sent);
-  // The first block is read once more for its epoch.
+  // The extra read looks up the epoch of the first block.
   expect(reads).toBe(read + 1);
 });

@@ -79,10 +79,10 @@ async function start(key: KeyObject, options: { limits?: Partial<TransportLimits
 
 const addressOf = (node: Node) => ({ name: node.name, transportKey: node.name, host, port: node.transport.port });
 
-/** A peer that only dials. Nothing listens at its address. */
+/** Returns the address entry of a peer that only dials. Nothing listens on its port. */
 const callerOf = (key: KeyObject) => ({ name: publicKeyName(key), transportKey: publicKeyName(key), host, port: 9 });
 
-function meet(...nodes: readonly Node[]): void {
+function introduce(...nodes: readonly Node[]): void {
   for (const node of nodes) node.transport.setPeers(nodes.map(addressOf));
 }
 
@@ -117,7 +117,7 @@ async function closed(socket: Socket): Promise<void> {
 }
 
 /** Connects as a member, sends a valid greeting and returns the socket. */
-async function member(node: Node, key: KeyObject): Promise<TLSSocket> {
+async function connectAsMember(node: Node, key: KeyObject): Promise<TLSSocket> {
   const socket = call(node, key);
   await once(socket, 'secureConnect');
   socket.write(frameOf(encodeGreeting(genesisHash)));
@@ -149,7 +149,7 @@ describe('the certificate', () => {
 describe('peers', () => {
   it('send both ways over one connection and count the traffic', async () => {
     const [first, second] = (await Promise.all(keys(2).map((key) => start(key)))) as [Node, Node];
-    meet(first, second);
+    introduce(first, second);
     await connected(first, second);
     for (let height = 0; height < 100; height++) {
       first.transport.send(second.name, poll(height));
@@ -166,7 +166,7 @@ describe('peers', () => {
 
   it('carry the largest envelopes, split into frames', async () => {
     const [first, second] = (await Promise.all(keys(2).map((key) => start(key)))) as [Node, Node];
-    meet(first, second);
+    introduce(first, second);
     await connected(first, second);
     const messages: Message[] = [{ kind: 'transactions', transactions: Array.from({ length: 60 }, () => new Uint8Array(131_072).fill(7)) }];
     first.transport.send(second.name, { epoch: 5, messages });
@@ -181,7 +181,7 @@ describe('peers', () => {
 
   it('form a full mesh of twelve, with one connection per pair', async () => {
     const nodes = await Promise.all(keys(12).map((key) => start(key)));
-    meet(...nodes);
+    introduce(...nodes);
     await connected(...nodes);
     for (const [index, node] of nodes.entries())
       for (const other of nodes) if (other !== node) node.transport.send(other.name, poll(index));
@@ -199,7 +199,7 @@ describe('peers', () => {
     for (const restarted of [0, 1] as const) {
       const nodes = (await Promise.all(pair.map((key) => start(key)))) as [Node, Node];
       const [first, second] = nodes;
-      meet(first, second);
+      introduce(first, second);
       await connected(first, second);
       const gone = nodes[restarted];
       const left = nodes[1 - restarted] as Node;
@@ -220,7 +220,7 @@ describe('peers', () => {
 
   it('connect and disconnect as the membership changes', async () => {
     const [first, second, third] = (await Promise.all(keys(3).map((key) => start(key)))) as [Node, Node, Node];
-    meet(first, second);
+    introduce(first, second);
     await connected(first, second);
     for (const node of [first, third]) node.transport.setPeers([first, third].map(addressOf));
     await connected(first, third);
@@ -243,7 +243,7 @@ describe('peers', () => {
   });
 });
 
-describe('strangers', () => {
+describe('unauthenticated clients', () => {
   it('are refused at either end if their key is not the expected one', async () => {
     const [first, second, impostor] = keys(3) as [KeyObject, KeyObject, KeyObject];
     const caller = await start(first);
@@ -277,10 +277,10 @@ describe('strangers', () => {
     }
     expect(node.received).toEqual([]);
     expect(node.transport.peers.map(({ state, connections }) => [state, connections])).toEqual([['waiting', 0]]);
-    await member(node, caller);
+    await connectAsMember(node, caller);
   });
 
-  it('with idle connections are dropped oldest first, and block no member', async () => {
+  it('are dropped oldest first when idle, and do not block members', async () => {
     const { node, caller } = await nodeWithCaller({ strangersMax: 3 });
     const idle: Socket[] = [];
     for (let index = 0; index < 10; index++) {
@@ -290,7 +290,7 @@ describe('strangers', () => {
     }
     await until(() => expect(idle.map(({ destroyed }) => destroyed)).toEqual(idle.map((_, index) => index < 7)));
     await until(() => expect(node.transport.strangers.refused).toBe(7));
-    await member(node, caller);
+    await connectAsMember(node, caller);
   });
 
   it('displace only connections from their own IP network, and have a handshake rate limit', async () => {
@@ -305,12 +305,12 @@ describe('strangers', () => {
     const alone = await open('127.0.0.2');
     const many: Socket[] = [];
     for (let index = 0; index < 10; index++) many.push(await open(host));
-    // Two of the first eight are left; the last two were not answered.
+    // Only the newest two of the first eight connections stay open. The ninth and tenth exceed the handshake rate limit.
     await until(() => expect(many.map(({ destroyed }) => destroyed)).toEqual(many.map((_, index) => index !== 6 && index !== 7)));
     expect(alone.destroyed).toBe(false);
   });
 
-  it('that are peers dialling in the wrong direction are refused and dialled back', async () => {
+  it('are refused and dialled back if they are peers that dial in the wrong direction', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     // The node dials once and then waits an hour.
     const node = await start(own, { limits: { retryMs: 3_600_000, retryMaxMs: 3_600_000 } });
@@ -343,7 +343,7 @@ describe('strangers', () => {
     node.transport.setPeers([{ ...callerOf(caller), port }]);
     node.transport.announce();
     await until(() => expect(asked).toHaveLength(1));
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     socket.resume();
     socket.write(frameOf(new Uint8Array([255])));
     await closed(socket);
@@ -373,7 +373,7 @@ describe('observers', () => {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2 } })));
       const observer = nodes[which] as Node;
       const members = nodes.filter((node) => node !== observer) as [Node, Node];
-      meet(...members);
+      introduce(...members);
       observe(observer, ...members);
       await connected(...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
@@ -391,7 +391,7 @@ describe('observers', () => {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2, orphanMs: 100 } })));
       const joining = nodes[which] as Node;
       const members = nodes.filter((node) => node !== joining) as [Node, Node];
-      meet(...members);
+      introduce(...members);
       observe(joining, ...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
       // The members learn of the change first. Their messages must still reach the observer.
@@ -407,7 +407,7 @@ describe('observers', () => {
       for (const node of nodes)
         await until(() => expect(node.transport.peers.map(({ state }) => state)).toEqual(['connected', 'connected']));
       // The new member is removed again and does not know it yet.
-      meet(...members);
+      introduce(...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
     }
   });
@@ -417,18 +417,18 @@ describe('observers', () => {
     const node = await start(own, { limits: { observersMax: 2 } });
     node.transport.setPeers([callerOf(caller)]);
     const others = keys(5).filter((key) => publicKeyName(key) !== publicKeyName(own));
-    const sockets_: TLSSocket[] = [];
+    const observerSockets: TLSSocket[] = [];
     for (const key of others) {
       const socket = call(node, key);
-      sockets_.push(socket);
+      observerSockets.push(socket);
       await once(socket, 'secureConnect');
       socket.write(frameOf(encodeGreeting(genesisHash)));
       socket.resume();
       await until(() => expect(node.transport.observers.at(-1)).toMatchObject({ name: publicKeyName(key), state: 'connected' }));
     }
     expect(node.transport.observers.map(({ name }) => name)).toEqual(others.slice(-2).map(publicKeyName));
-    await Promise.all(sockets_.slice(0, -2).map(closed));
-    await member(node, caller);
+    await Promise.all(observerSockets.slice(0, -2).map(closed));
+    await connectAsMember(node, caller);
     expect(states(node)).toEqual(['connected', 'connected']);
   });
 
@@ -495,7 +495,7 @@ describe('the greeting', () => {
   it('reports different networks on both sides, and lets no message pass', async () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const nodes = [await start(first), await start(second, { genesis: `0x${'22'.repeat(32)}` })] as const;
-    meet(...nodes);
+    introduce(...nodes);
     await until(() => {
       expect(statusOf(nodes[0], nodes[1].name).fault?.code).toBe('PEER_OTHER_NETWORK');
       expect(statusOf(nodes[1], nodes[0].name).fault?.code).toBe('PEER_OTHER_NETWORK');
@@ -520,24 +520,24 @@ describe('the greeting', () => {
 describe('a peer', () => {
   it.each([
     ['a frame that is too long', Uint8Array.of(...lengthOf(envelopeBytesMax + 1))],
-    ['the longest length there is', Uint8Array.of(0xff, 0xff, 0xff, 0xff)],
-    ['what is no envelope', frameOf(Uint8Array.of(1, 2, 3))],
-    ['an envelope of nothing', frameOf(new Uint8Array(10))],
+    ['the largest possible length prefix', Uint8Array.of(0xff, 0xff, 0xff, 0xff)],
+    ['a frame that is not an envelope', frameOf(Uint8Array.of(1, 2, 3))],
+    ['an envelope without messages', frameOf(new Uint8Array(10))],
   ])('that sends %s is banned temporarily', async (_name, garbage) => {
     const { node, caller, name } = await nodeWithCaller({ cutOffMs: 300 });
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     socket.write(concatBytes(frameOf(encodeEnvelope(poll(1))[0]!), garbage, frameOf(encodeEnvelope(poll(2))[0]!)));
     socket.resume();
     await closed(socket);
     expect(statusOf(node, name)).toMatchObject({ received: 1, refused: 1, fault: { code: 'PEER_GARBAGE' } });
     expect(node.received).toEqual([{ from: name, envelope: poll(1) }]);
     await until(() => expect(statusOf(node, name).state).toBe('waiting'));
-    await member(node, caller);
+    await connectAsMember(node, caller);
   });
 
   it('is refused while it is banned', async () => {
     const { node, caller, name } = await nodeWithCaller();
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     socket.resume().write(frameOf(Uint8Array.of(1)));
     await closed(socket);
     const again = call(node, caller).resume();
@@ -548,7 +548,7 @@ describe('a peer', () => {
   it('that stops within a frame delivers nothing and may reconnect', async () => {
     const { node, caller, name } = await nodeWithCaller();
     for (const kept of [1, 4, 5, 20]) {
-      const socket = await member(node, caller);
+      const socket = await connectAsMember(node, caller);
       socket.end(frameOf(encodeEnvelope(poll(1))[0]!).subarray(0, kept));
       socket.resume();
       await closed(socket);
@@ -560,7 +560,7 @@ describe('a peer', () => {
 
   it('that exceeds the rate limit is banned', async () => {
     const { node, caller, name } = await nodeWithCaller();
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     const pings = concatBytes(...Array.from({ length: 1_000 }, () => ping));
     const enough = 4 * (inboundRate.burst / partCostBytes / 1_000);
     socket.resume();
@@ -573,7 +573,7 @@ describe('a peer', () => {
 
   it('that sends a few messages with too many signatures in total is banned', async () => {
     const { node, caller, name } = await nodeWithCaller();
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     const place = { phase: 'commit', height: 1, view: 0, blockHash: `0x${'11'.repeat(32)}` } as const;
     const votes = Array.from({ length: knownVotesMax }, () => ({ ...place, member: 0, signature: new Uint8Array(64) }));
     const proofs = { finalCertificate: null, lockCertificate: null, viewChange: null, proposals: [] };
@@ -588,7 +588,7 @@ describe('a peer', () => {
 
   it('is not banned for serving a ledger copy at full speed', async () => {
     const { node, caller, name } = await nodeWithCaller();
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     const past = { block: new Uint8Array(600), certificate: new Uint8Array(500), receipts: new Uint8Array(50) };
     const blocks = Array.from({ length: pastBlocksMax }, () => past);
     const frame = frameOf(encodeEnvelope({ epoch: 0, messages: [{ kind: 'past', fromHeight: 1, blocks }] })[0]!);
@@ -600,7 +600,7 @@ describe('a peer', () => {
 
   it('that keeps sending forged messages is banned', async () => {
     const { node, caller, name } = await nodeWithCaller({ lies: { burst: 5, perSecond: 0.000_1 } });
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     socket.resume();
     for (let lie = 0; lie < 5; lie++) node.transport.refuse(name);
     expect(statusOf(node, name)).toMatchObject({ state: 'connected', refused: 5 });
@@ -612,7 +612,7 @@ describe('a peer', () => {
 
   it('that falls silent is disconnected', async () => {
     const { node, caller, name } = await nodeWithCaller({ tickMs: 10, silentTicksMax: 3 });
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     socket.resume();
     await closed(socket);
     expect(statusOf(node, name).fault?.code).toBe('PEER_SILENT');
@@ -622,7 +622,7 @@ describe('a peer', () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const limits = { tickMs: 20, silentTicksMax: 50 };
     const nodes = [await start(first, { limits }), await start(second, { limits })] as const;
-    meet(...nodes);
+    introduce(...nodes);
     await connected(...nodes);
     await until(() => expect(statusOf(nodes[1], nodes[0].name).receivedBytes).toBeGreaterThan(200));
     expect(statusOf(nodes[1], nodes[0].name)).toMatchObject({ connections: 1, received: 0, state: 'connected' });
@@ -637,7 +637,7 @@ describe('a slow peer', () => {
   it('has a bounded queue that drops the oldest messages and delivers the rest in order', async () => {
     const queueMax = 8_388_608;
     const { node, caller, name } = await nodeWithCaller({ queueBytesMax: queueMax });
-    const socket = await member(node, caller);
+    const socket = await connectAsMember(node, caller);
     socket.pause();
     const big = (height: number): Envelope => ({
       epoch: height,
@@ -737,7 +737,7 @@ describe('frames', () => {
     expect(Math.min(frames, refused)).toBeGreaterThan(10_000);
   });
 
-  it('are queued within a limit, like in the reference queue', () => {
+  it('are queued up to a byte limit, dropping the oldest first', () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.nat({ max: 400 }), { freq: 2 })), (acts) => {
         const queue = new FrameQueue(1_000);

@@ -13,7 +13,7 @@ const blockAt = (height: number): Block => ({ ...genesis, header: { ...genesis.h
 const proposedAt = (height: number) => proposedBlockOf(blockAt(height), blockHash(blockAt(height).header, hash));
 const copyOf = (height: number) => ({ ...proposedAt(height), bytes: Uint8Array.from(proposedAt(height).bytes) });
 
-/** Counts the calls of the hash function. */
+/** Creates a block cache and counts how often it calls the hash function. */
 function counting() {
   let count = 0;
   const blocks = new ProposedBlocks((bytes) => {
@@ -24,7 +24,7 @@ function counting() {
 }
 
 describe('a block in several messages', () => {
-  test('is read once', () => {
+  test('is decoded once', () => {
     const { blocks, hashed } = counting();
     const first = blocks.read(copyOf(1));
     expect(first).toEqual(blockAt(1));
@@ -58,7 +58,7 @@ describe('a block in several messages', () => {
     expect(blocks.read(copyOf(1))).toEqual(blockAt(1));
   });
 
-  test('is read again after many other blocks', () => {
+  test('is decoded again after many other blocks', () => {
     const { blocks, hashed } = counting();
     blocks.read(copyOf(1));
     for (let height = 2; height < 40; height++) blocks.read(copyOf(height));

@@ -1,4 +1,4 @@
-/** A validator that lost its ledger refills it as an observer, and then resumes with its old votes and lock. */
+/** A validator that lost its ledger downloads the blocks again as an observer. It then resumes with its old votes and consensus lock. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { keccak_256 } from '@noble/hashes/sha3.js';

@@ -44,7 +44,7 @@ type Answer = (message: SnapshotMessage) => SnapshotMessage | null;
 const honest: Answer = (message) => message;
 
 /** Copies a ledger from these servers, starting with the first. The client starts at the genesis block. */
-async function taken(
+async function copyFrom(
   servers: readonly Answer[],
   { ownHeight = (): number => 0, onState = async (): Promise<void> => undefined, place = memoryStore() } = {},
 ) {
@@ -102,20 +102,20 @@ describe('a node that is far behind', () => {
     const onState = async () => {
       if (more-- > 0) await append(ledger, { to: `0x${'78'.repeat(20)}`, value: 1n });
     };
-    expect(await taken([honest], { onState })).toEqual({ outcome: 'installed', refused: [], height: before });
+    expect(await copyFrom([honest], { onState })).toEqual({ outcome: 'installed', refused: [], height: before });
     expect(ledger.head().header.height).toBe(before + 3);
   });
 
   test.each<[string, Answer, boolean]>([
-    ['gives a block that is not final', (message) => changed(message, 'past', (bytes) => bytes.fill(1, 60, 61)), true],
-    ['gives a state that is not the one', (message) => changed(message, 'state', (bytes) => bytes.fill(1, -1)), true],
+    ['sends a corrupt block', (message) => changed(message, 'past', (bytes) => bytes.fill(1, 60, 61)), true],
+    ['sends corrupt state', (message) => changed(message, 'state', (bytes) => bytes.fill(1, -1)), true],
     ['leaves out the end of the state', (message) => (isSlots(message) ? { ...message, entries: [] } : message), true],
-    ['says nothing', (message) => (message.kind === 'snapshot-offer' ? message : null), false],
+    ['offers a snapshot but never sends it', (message) => (message.kind === 'snapshot-offer' ? message : null), false],
     ['falls silent in the middle', (message) => (isSlots(message) ? null : message), false],
-    ['promises more blocks than there are', (message) => (message.kind === 'snapshot-offer' ? { ...message, height: 99 } : message), false],
-    ['changes the state in the middle', (message) => (isSlots(message) ? { ...message, height: 1 } : message), false],
+    ['claims more blocks than it has', (message) => (message.kind === 'snapshot-offer' ? { ...message, height: 99 } : message), false],
+    ['changes the snapshot height during the transfer', (message) => (isSlots(message) ? { ...message, height: 1 } : message), false],
   ])('switches away from a server that %s', async (_what, liar, isLie) => {
-    const { outcome, refused, height } = await taken([liar, honest]);
+    const { outcome, refused, height } = await copyFrom([liar, honest]);
     expect({ outcome, refused, height }).toEqual({
       outcome: 'installed',
       refused: isLie ? ['0x00'] : [],
@@ -134,7 +134,7 @@ describe('a node that is far behind', () => {
           return null;
         },
         discard: async () => undefined,
-        install: () => expect.unreachable('there is no copy'),
+        install: () => expect.unreachable('no copy may be installed'),
       },
       send: () => undefined,
       onRefused: () => undefined,
@@ -154,7 +154,7 @@ describe('a node that is far behind', () => {
     const onState = async () => {
       height = ledger.head().header.height - 1;
     };
-    expect((await taken([honest], { ownHeight: () => height, onState })).outcome).toBe('discarded');
+    expect((await copyFrom([honest], { ownHeight: () => height, onState })).outcome).toBe('discarded');
   });
 
   test('keeps following block by block if the disk has no room for a copy', async () => {
@@ -164,7 +164,7 @@ describe('a node that is far behind', () => {
       if (room-- === 0) throw new AppError('LEDGER_DISK_FAILED', { what: 'full', consequence: 'none', remedy: 'none' });
       await full.write(writes);
     };
-    expect((await taken([honest], { place: { ...full, write } })).outcome).toBe('given up');
+    expect((await copyFrom([honest], { place: { ...full, write } })).outcome).toBe('given up');
   });
 });
 
@@ -241,7 +241,7 @@ describe('a node that serves a copy', () => {
     expect(answers.at(-1)).toEqual({ kind: 'past', fromHeight: 1 + (500 % 9), blocks: pastBlocks(store, 1 + (500 % 9)) });
   });
 
-  test('keeps more snapshots than it allows observers, and ignores nodes without a snapshot', async () => {
+  test('can keep a snapshot for every observer, and ignores a client whose snapshot was evicted', async () => {
     const answered: Hex[] = [];
     const server = new SnapshotServer({
       store,
@@ -375,7 +375,7 @@ function isSlots(message: SnapshotMessage): message is Extract<SnapshotMessage, 
   return message.kind === 'state' && message.entries[0]?.key[0] === 's'.charCodeAt(0);
 }
 
-/** Returns the message with its first payload changed. */
+/** Applies `change` to every block or state value in the message, if the message is of this `kind`. */
 function changed(message: SnapshotMessage, kind: 'past' | 'state', change: (bytes: Uint8Array) => Uint8Array): SnapshotMessage {
   if (message.kind === 'past' && kind === 'past')
     return { ...message, blocks: message.blocks.map((past) => ({ ...past, block: change(past.block.slice()) })) };

@@ -154,7 +154,7 @@ describe('acknowledgements', () => {
   });
 });
 
-/** Runs all work that no gate blocks. The in-memory disk needs only microtasks. */
+/** Runs pending disk operations, unless `disk.gate` blocks them. The in-memory disk needs only microtasks. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await Promise.resolve();
 }
@@ -198,7 +198,7 @@ it('a truncation is reported at every start until the peers have been asked', as
   const { log } = await open(whole, logId);
   await written(log, votes(2));
   const torn = whole.bytesOf(voteLogName).slice(0, -1);
-  // The power fails again while the log is being opened, at every call.
+  // Simulates a second power failure at each system call that opens the log.
   for (let failAt = 1; failAt < 12; failAt++) {
     let disk = new PowerLossDisk();
     disk.put(voteLogName, torn);
@@ -302,7 +302,7 @@ describe('damage', () => {
     disk.put(voteLogName, concatBytes(encodeHeader({ logId, marker }), encodeBatch(marker, 0, [Uint8Array.of(77)])));
     expect(await codeOf(open(disk, logId))).toBe('VOTE_LOG_DAMAGED');
     disk.put(voteLogName, concatBytes(encodeHeader({ logId, marker }), encodeBatch(marker, 1, [])));
-    expect((await open(disk, logId)).records).toEqual([]); // not a batch of this file
+    expect((await open(disk, logId)).records).toEqual([]); // A batch with the wrong sequence number is ignored.
     disk.put(voteLogName, new Uint8Array(0));
     expect(await codeOf(open(disk, logId))).toBe('VOTE_LOG_DAMAGED');
     const newer = encodeHeader({ logId, marker }, 2);

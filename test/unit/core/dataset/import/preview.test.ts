@@ -1,4 +1,4 @@
-/** The preview on the import screen. */
+/** Tests the preview on the import screen. */
 import { expect, test } from 'vitest';
 import { rowsOf } from '../../../../../core/dataset/import/layout.ts';
 import { previewOf } from '../../../../../core/dataset/import/preview.ts';

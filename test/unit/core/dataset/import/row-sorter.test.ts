@@ -1,4 +1,4 @@
-/** The external sort of rows. */
+/** Tests the external merge sort of rows. */
 import { expect, test } from 'vitest';
 import { RowSorter } from '../../../../../core/dataset/import/row-sorter.ts';
 import { memoryScratch } from '../../../../../core/dataset/import/scratch.ts';

@@ -1,8 +1,8 @@
-/** The small chart of a column. */
+/** Tests the data for a column's sparkline. Rows are grouped into buckets, each with a minimum and a maximum. */
 import { expect, test } from 'vitest';
 import { Sketch } from '../../../../../core/dataset/import/sketch.ts';
 
-test('keeps the minimum and maximum of each part as rows are added', () => {
+test('keeps the minimum and maximum of each bucket as rows are added', () => {
   const sketch = new Sketch();
   for (let row = 0; row < 64 * 1000; row++) if (row < 20_000 || row >= 30_000) sketch.add(row, row === 5 ? -7 : row % 10);
   const { ranges } = sketch;
@@ -13,7 +13,7 @@ test('keeps the minimum and maximum of each part as rows are added', () => {
   expect(ranges).toContain(null);
 });
 
-test('has a part for each row of a short column', () => {
+test('has one bucket per row in a short column', () => {
   const sketch = new Sketch();
   for (const [row, value] of [3, 1, 2].entries()) sketch.add(row, value);
   expect(sketch.ranges).toEqual([

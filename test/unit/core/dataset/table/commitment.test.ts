@@ -1,4 +1,4 @@
-/** Facts, summaries, leaves and roots of tables, beside known answers that another program computed. */
+/** Compares a table's facts, summaries, leaves and root with known answers from an independent program. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
@@ -44,7 +44,7 @@ const long: FilledColumn = {
   cells: Array.from({ length: 7000 }, (_, row) => (row % 97 === 5 ? null : BigInt(((row * row) % 1009) - 500))),
 };
 
-/** As the known answers are written: integers as text, facts by name. */
+/** Converts a column to the format of the known answers, with integers as strings and facts keyed by name. */
 function written(kind: ColumnKind, column: Commitment['columns'][number]): unknown {
   const { description, facts, summary, content, leaf } = column;
   const value = {
@@ -75,7 +75,7 @@ describe('the commitment to a table', () => {
     const table = tableOf([long]);
     const { columns: committed } = await commitTable(table, { seed, original: null, datasetId: 1n }, hash);
     const { summary, segments } = committed[0] as Commitment['columns'][number];
-    if (summary === null) throw new TypeError('a number column has a summary');
+    if (summary === null) throw new TypeError('a number column must have a summary');
     const { cells } = await numberCells(() => table.integers(0), table.rows);
     const totals = runningTotals(cells, segments, hash);
     expect(totals.map((total) => String(total.hash))).toEqual(answers.states.hashes);
@@ -95,10 +95,10 @@ describe('a table is refused', () => {
     'with numbers too far apart': [number([0n, 2n ** 32n - 2n])],
     'with two time columns': [time([1n]), time([1n])],
     'with times that decrease': [time([2n, 1n])],
-    'with a row without time before one with': [time([1n, null, 2n])],
+    'with an empty time between two times': [time([1n, null, 2n])],
     'with times too far apart': [time([0n, 2n ** 32n - 2n])],
-    'with a unit for its times': [{ ...time([1n]), unit: 'ms' }],
-    'with more decimals than a number can have': [number([1n], { decimals: 28 })],
+    'with times in a unit other than seconds': [{ ...time([1n]), unit: 'ms' }],
+    'with too many decimals': [number([1n], { decimals: 28 })],
     'with a title of 301 bytes': [number([1n], { title: 'x'.repeat(299) })],
   };
   test.each(Object.entries(cases))('%s', async (_, refused) => {
@@ -107,7 +107,7 @@ describe('a table is refused', () => {
     );
   });
 
-  test('not at the limits themselves', async () => {
+  test('only beyond the limits, not exactly at them', async () => {
     const widest = [time([0n, 2n ** 32n - 3n]), number([-5n, 2n ** 32n - 8n], { title: 'x'.repeat(298) })];
     await expect(commitTable(tableOf(widest), { seed, original: null, datasetId: 1n }, hash)).resolves.toMatchObject({ rows: 2 });
     expect(await timeCells(() => tableOf([time([5n])]).integers(0), 1)).toMatchObject({ values: 0, least: 5n, spread: 0, sum: 0n });

@@ -1,4 +1,7 @@
-/** What two tables have in common: a copy is found though columns were renamed, rows left out and digits changed; other data is not. */
+/**
+ * Tests comparing two tables. A copy must be detected despite renamed columns, omitted rows and changed digits. Unrelated data must not
+ * match.
+ */
 import { expect, test } from 'vitest';
 import { compareTables } from '../../../../../core/dataset/table/compare.ts';
 import { type Column, EMPTY, type Table } from '../../../../../core/dataset/table/table.ts';
@@ -6,7 +9,7 @@ import { type Column, EMPTY, type Table } from '../../../../../core/dataset/tabl
 const minute = 60n;
 const column = (kind: Column['kind'], title: string, decimals = 0): Column => ({ kind, title, unit: '', decimals, rounded: false });
 
-/** A table in one block. */
+/** Builds a table whose rows all fit in one block. */
 function table(columns: readonly (readonly [Column, readonly (bigint | string)[]])[]): Table {
   return {
     columns: columns.map(([described]) => described),
@@ -39,7 +42,7 @@ test('finds a copy with other names, decimals and gaps', async () => {
   expect(columns).toEqual([{ titles: ['pressure', 'p'], compared: 790, equal: 690 }]);
 });
 
-test('finds nothing in other data of the same times', async () => {
+test('finds no match in different data with the same times', async () => {
   const other = table([
     [column('time', 'time'), rows.map((row) => row * minute)],
     [column('number', 'pressure', 1), rows.map((row) => reading(row + 1n))],
@@ -47,7 +50,7 @@ test('finds nothing in other data of the same times', async () => {
   expect(await compareTables(original, other)).toEqual({ rows: [1000, 1000], common: 1000, columns: [] });
 });
 
-test('compares rows by their place where one has no times', async () => {
+test('compares rows by position if one table has no times', async () => {
   const other = table([[column('number', 'x', 1), rows.slice(0, 500).map(reading)]]);
   expect(await compareTables(original, other)).toMatchObject({
     common: 500,

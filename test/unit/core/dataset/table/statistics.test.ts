@@ -1,4 +1,4 @@
-/** Statistics and gaps of a column. */
+/** Tests the statistics of a column and the detection of gaps. */
 import { expect, test } from 'vitest';
 import { type Readings, statisticsOf } from '../../../../../core/dataset/table/statistics.ts';
 
@@ -7,7 +7,7 @@ const of = (...batches: Readings[]) =>
     yield* batches;
   });
 
-test('an empty cell and a pause between batches are gaps, a late or repeated reading is not', async () => {
+test('counts empty cells and pauses between batches as gaps, but not late or repeated readings', async () => {
   expect(
     await of({ values: [1, 2, 3, 3, null, 4], times: [0, 10, 20, 20, 30, 40] }, { values: [-5, 6, 7, 6], times: [100, 110, 124, 134] }),
   ).toEqual({
@@ -27,13 +27,13 @@ test('an empty cell and a pause between batches are gaps, a late or repeated rea
   });
 });
 
-test('the usual step is that of the whole column, and five gaps are listed', async () => {
+test('computes the typical interval from the whole column, and lists five gaps', async () => {
   const times = Array.from({ length: 50_000 }, (_, row) => (row <= 10_000 ? row * 60 : 590_000 + row));
   const { time } = await of({ values: times, times });
   expect(time).toMatchObject({ step: 1, gaps: 10_000, longest: { length: 5 } });
 });
 
-test('a column without times has no gaps, and one without values no range', async () => {
+test('a column without times has no gaps, and a column without values has no range', async () => {
   expect(await of({ values: [1, 2], times: [] })).toMatchObject({ values: 2, time: null });
   expect(await of({ values: [null], times: [5] })).toEqual({ values: 0, missing: 1, range: null, time: null });
 });

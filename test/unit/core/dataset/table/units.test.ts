@@ -1,4 +1,4 @@
-/** What units are in SI. The roots of recorded data depend on every line: a change here is a change of version. */
+/** Tests converting units to SI. The roots of recorded datasets depend on these values, so any change needs a new format version. */
 import { describe, expect, test } from 'vitest';
 import { conversionOf, recordedUnit } from '../../../../../core/dataset/table/conversion.ts';
 import { unitInSi } from '../../../../../core/dataset/table/units.ts';
@@ -23,14 +23,14 @@ test.each([
   ['kBy', 'bit', '8000', '0'],
   ['KiBy', 'bit', '8192', '0'],
   ['[kn_i]', 'm.s-1', '463/900', '0'],
-  // No products of known symbols: units of their own.
+  // These units cannot be parsed as products of known symbols, so they are not converted.
   ['s{since1970}', 's{since1970}', '1', '0'],
   ['kt', 'kt', '1', '0'],
   ['bar/', 'bar/', '1', '0'],
   ['W/(m2', 'W/(m2', '1', '0'],
   ['(m)(m)', '(m)(m)', '1', '0'],
   ['m..s', 'm..s', '1', '0'],
-])('%s is %s', (unit, si, factor, offset) => {
+])('converts "%s" to "%s"', (unit, si, factor, offset) => {
   const text = ([numerator, denominator]: readonly [bigint, bigint]) =>
     denominator === 1n ? `${numerator}` : `${numerator}/${denominator}`;
   const found = unitInSi(unit);
@@ -47,7 +47,7 @@ describe('the conversion', () => {
     expect(conversionOf({ kind: 'number', unit, decimals })).toMatchObject({ numerator, denominator, shift });
   });
 
-  test('is not used for values and steps that do not fit it', () => {
+  test('is skipped if the converted values or their resolution would be out of range', () => {
     expect(recordedUnit({ unit: 'cm-3', decimals: 0 }, 0n, 10n ** 13n)).toBe('cm-3');
     expect(recordedUnit({ unit: 'cm-3', decimals: 0 }, 0n, 10n ** 14n)).toBe('{cm-3}');
     expect(recordedUnit({ unit: 'a', decimals: -11 }, 0n, 10n ** 3n)).toBe('{a}');

@@ -21,7 +21,7 @@ const { words, h } = answers.requirement;
 const columns = answers.table.columns.map(({ cells: _, ...column }) => column);
 const hash = await loadPoseidon();
 
-describe('a requirement in words', () => {
+describe('the JSON description of a requirement', () => {
   test('has the known bounds and hash', () => {
     const slots = encodeSlots(words);
     expect(slots.slice(0, 3).map(({ claims }) => claims.map(({ bound }) => String(bound)))).toEqual(
@@ -30,13 +30,13 @@ describe('a requirement in words', () => {
     expect(String(requirementHash(slots, hash))).toBe(h);
   });
 
-  test('is read back only if it matches the contract', () => {
+  test('is accepted only if it matches the hash in the contract', () => {
     const published = JSON.stringify(words);
     expect(readPublishedRequirement(published, BigInt(h), hash)).toEqual(words);
     expect(readPublishedRequirement(published.replace('240', '241'), BigInt(h), hash)).toBeNull();
     expect(readPublishedRequirement('{', BigInt(h), hash)).toBeNull();
     expect(readPublishedRequirement(published.replace('"480"', '"soon"'), BigInt(h), hash)).toBeNull();
-    // A property that a later version might add.
+    // Unknown properties are ignored, because a later version might add some.
     expect(readPublishedRequirement(published.replace('{', '{"more":1,'), BigInt(h), hash)).toEqual(words);
   });
 
@@ -59,7 +59,7 @@ describe('a requirement in words', () => {
     expect(boundOf({ asks: '', kind: 'number', unit: '', claims: [{ fact: 'values', [side]: '2.5' }] })).toBe(bound);
   });
 
-  test('takes a time without a zone as UTC on every machine', () => {
+  test('reads a time without a zone as UTC on every machine', () => {
     vi.stubEnv('TZ', 'America/New_York');
     try {
       const claims = [{ fact: 'earliest', atLeast: '2026-01-31T00:00:00' }];
@@ -71,15 +71,15 @@ describe('a requirement in words', () => {
 
   test.each([
     ['a volume that would be rounded to 0', { kind: 'number', unit: 'um3', claims: [{ fact: 'least', atLeast: '0.5' }] }],
-    ['a day that each machine reads in its own zone', { kind: 'time', claims: [{ fact: 'earliest', atLeast: '1/31/2026' }] }],
-  ])('has no encoding with %s', (_, slot) => {
+    ['a date whose meaning depends on the local time zone', { kind: 'time', claims: [{ fact: 'earliest', atLeast: '1/31/2026' }] }],
+  ])('cannot be encoded with %s', (_, slot) => {
     expect(() => boundOf({ asks: '', ...slot })).toThrow(UnusableClaim);
   });
 
   const text = (...claims: object[]) => ({ slots: [{ asks: 'state', kind: 'text', claims }] });
   test.each([
-    ['texts that come after another one', text({ fact: 'mostFrequent', atLeast: 'running' })],
-    ['texts between two others', text({ fact: 'mostFrequent', atLeast: 'idle' }, { fact: 'mostFrequent', atMost: 'running' })],
+    ['a lower bound on a text', text({ fact: 'mostFrequent', atLeast: 'running' })],
+    ['a range of texts', text({ fact: 'mostFrequent', atLeast: 'idle' }, { fact: 'mostFrequent', atMost: 'running' })],
     ['a claim with two bounds', text({ fact: 'share', atLeast: '5', atMost: '9' })],
     ['a fact that times do not have', { slots: [{ asks: 'x', kind: 'time', claims: [{ fact: 'least', atMost: '1' }] }] }],
     ['nine slots', { slots: Array(9).fill(words.slots[0]) }],
@@ -90,14 +90,14 @@ describe('a requirement in words', () => {
   });
 });
 
-describe('the answer of an offer', () => {
+describe("an offer's answer (its list of columns)", () => {
   const answer = answerOf(columns, answers.offer.positions);
 
   test('has the known hash', () => {
     expect(String(answerHash(words, answer, hash))).toBe(answers.offer.answer);
   });
 
-  test('is read back only if it names the columns that were proved', () => {
+  test('is accepted only if it lists the columns that were proved', () => {
     const proved = BigInt(answers.offer.answer);
     expect(readPublishedAnswer(JSON.stringify(answer), words, proved, hash)).toEqual(answer);
     const finer = { ...answer, columns: answer.columns.map((column) => ({ ...column, decimals: 0 })) };
@@ -107,7 +107,7 @@ describe('the answer of an offer', () => {
   });
 });
 
-test('refuses an answer whose unit does not fit the field', () => {
+test('refuses an answer whose unit factor overflows the finite field', () => {
   const asked: Requirement = { version: 2, slots: [{ asks: 'a', kind: 'number', unit: '', claims: [] }], keywords: [] };
   const answer = answerOf([{ kind: 'number', title: 'a', unit: 'km9.km9.km9', decimals: 0, rounded: false }], [0]);
   expect(readPublishedAnswer(JSON.stringify(answer), asked, 1n, hash)).toBeNull();

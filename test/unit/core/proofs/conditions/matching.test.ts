@@ -17,10 +17,15 @@ const slot = (asks: string, unit: string, atMost: string): RequirementSlot => ({
 const table = tableOf([column('inside', 'Cel', 20n), column('oven', '[degF]', 212n), column('level', '', 3n)]);
 
 test.each([
-  ['takes the column with the title, in another unit', [slot('Oven', 'Cel', '100')], 'meets', [1]],
-  ['never replaces the column with the title', [slot('oven', 'Cel', '99')], 'fails', [1]],
+  ['chooses the column with the requested title, even in another unit', [slot('Oven', 'Cel', '100')], 'meets', [1]],
+  ['keeps the column with the requested title, even if it fails the condition', [slot('oven', 'Cel', '99')], 'fails', [1]],
   ['proposes a column with another name', [slot('room', 'Cel', '25')], 'other-names', [0]],
-  ['leaves a column to the slot that needs it', [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')], 'other-names', [1, 0]],
+  [
+    'reserves a column for the condition that no other column meets',
+    [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')],
+    'other-names',
+    [1, 0],
+  ],
   ['uses no column twice', [slot('inside', 'Cel', '25'), slot('b', 'Cel', '25')], 'fails', [0, 1]],
   ['notices that only the unit is missing', [slot('level', 'm', '3')], 'no-unit', [2]],
   ['checks the values of a column without a unit', [slot('level', 'm', '2')], 'fails', [2]],

@@ -1,4 +1,4 @@
-/** Which earlier offers of a dataset block a new one. */
+/** Tests which earlier offers of a dataset block a new offer. */
 import { expect, test } from 'vitest';
 import { exclusiveConflict } from '../../../../../core/sharing/trade/exclusivity.ts';
 
@@ -6,8 +6,8 @@ test.each([
   ['was never offered', {}, null, null],
   ['has an open offer', { running: 1 }, null, 'offered'],
   ['is in the last second of an exclusive sale', { sold: true, exclusiveUntil: 100n }, 'reserved', 'reserved'],
-  ['is past an exclusive sale', { sold: true, exclusiveUntil: 99n }, null, 'sold'],
-])('judges a dataset that %s', (_, change, ordinary, exclusive) => {
+  ['has an expired exclusive sale', { sold: true, exclusiveUntil: 99n }, null, 'sold'],
+])('finds the conflicts for a dataset that %s', (_, change, ordinary, exclusive) => {
   const use = { running: 0, sold: false, exclusiveUntil: 0n, ...change };
   expect([0n, 500n].map((exclusiveUntil) => exclusiveConflict(use, { exclusiveUntil }, 100n))).toEqual([ordinary, exclusive]);
 });

@@ -12,9 +12,9 @@ test.each<[string, boolean, string, Partial<DatasetUse>]>([
   ['sold', true, 'OFFER_EXCLUSIVE', { sold: true }],
   ['offered', true, 'OFFER_EXCLUSIVE', { running: 1 }],
   ['sold and offered', false, 'free', { sold: true, running: 1 }],
-  ['promised until now', false, 'OFFER_EXCLUSIVE', { sold: true, exclusiveUntil: NOW }],
-  ['promised until a second ago', false, 'free', { sold: true, exclusiveUntil: NOW - 1n }],
-])('a dataset that is %s elsewhere, asked for exclusively (%s): %s', async (_, isExclusive, expected, elsewhere) => {
+  ['reserved until now', false, 'OFFER_EXCLUSIVE', { sold: true, exclusiveUntil: NOW }],
+  ['reserved until a second ago', false, 'free', { sold: true, exclusiveUntil: NOW - 1n }],
+])('a dataset that is %s in another market (exclusive request: %s) gives %s', async (_, isExclusive, expected, elsewhere) => {
   const own = { running: 1, exclusiveUntil: 2n ** 64n - 1n };
   const open = (address: string) => {
     const use = { running: 0, sold: false, exclusiveUntil: 0n, ...(address === '0x01' ? elsewhere : own) };

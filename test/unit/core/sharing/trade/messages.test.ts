@@ -24,8 +24,8 @@ test('a receipt is valid for only one chain, market, offer and grant', () => {
 
 test.each([
   ['v as 0 or 1', BigInt(s), v - 27],
-  ['v as in a transaction', BigInt(s), v + 10],
-  ['the higher s', secp256k1.Point.Fn.ORDER - BigInt(s), 55 - v],
+  ['an EIP-155 v value', BigInt(s), v + 10],
+  ['a high s value', secp256k1.Point.Fn.ORDER - BigInt(s), 55 - v],
 ])('refuses the same signature with %s', (_, otherS, otherV) => {
   const other = `${r}${otherS.toString(16).padStart(64, '0')}${otherV.toString(16).padStart(2, '0')}` as Hex;
   expect(isReceiptOf(address, other, place, 5n, grantHash)).toBe(false);

@@ -8,7 +8,7 @@ test.each([
   ['buyer', 'open', ['buy'], 'unsold'],
   ['owner', 'sold', [], 'no-verdict'],
   ['buyer', 'sold', ['receive'], 'no-verdict'],
-] as const)('the %s of an offer that is %s can %j until its last second, and only settle after it', (side, state, actions, silence) => {
+] as const)('the %s of an offer in state %s can %j until the deadline, and then can only settle', (side, state, actions, silence) => {
   expect(turnOf(side, { state, dueAt: 100n }, 100n)).toEqual({ waitsFor: 'buyer', actions, until: 100n, silence });
   expect(turnOf(side, { state, dueAt: 100n }, 101n)).toEqual({ waitsFor: side, actions: ['settle'], until: null, silence });
 });

@@ -1,4 +1,7 @@
-/** What a buyer may do with an offer in each of its states: the next step is offered, and never one that the chain would refuse. */
+/**
+ * Tests the buyer's actions in each state of an offer. The app must suggest the next step, and never a step that the chain would
+ * refuse.
+ */
 import { describe, expect, test } from 'vitest';
 import { type OfferView, offerView } from '../../../../../electron/views.ts';
 import { buyerTurn, isAskedFirst, isDone, isProved, leadingOffer } from '../../../../../renderer/features/requirements/buyer-turn.ts';
@@ -61,7 +64,7 @@ describe('whose turn it is', () => {
     expect(buyerTurn(offer(change), NOW)).toMatchObject({ turn, next, others });
   });
 
-  test('an action that ended because it waits is not said to be done', () => {
+  test('an action counts as done only once the purchase reaches the matching state', () => {
     const done = (workState: string | null) =>
       (['fetch', 'accept', 'receive', 'confirm'] as const).filter((action) => isDone(action, offer({ workState })));
     expect(done(null)).toEqual([]);
@@ -73,7 +76,7 @@ describe('whose turn it is', () => {
     expect(done('closed')).toEqual([]);
   });
 
-  test('what moves money is asked about first', () => {
+  test('actions that move money ask for confirmation', () => {
     expect(
       (['fetch', 'receive', 'buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge'] as const).filter(isAskedFirst),
     ).toEqual(['buy', 'accept', 'confirm', 'refund', 'notDelivered', 'acknowledge']);
@@ -88,7 +91,7 @@ test('an offer is proved once the contract has checked it', () => {
 
 test.each<[string, Partial<OfferView>, string | null, string]>([
   ['the oldest open offer', { chainState: 'open' }, null, '1'],
-  ['the offer that a link names', { chainState: 'open' }, '7', '7'],
+  ['the offer that a link points to', { chainState: 'open' }, '7', '7'],
   ['a sale that has begun', { chainState: 'sold', workState: 'bought' }, null, '7'],
   ['data that has arrived', { chainState: 'paid', received: true }, null, '7'],
 ])('the primary button goes to %s', (_, last, sought, offerId) => {

@@ -1,4 +1,4 @@
-/** The builder of requirements: what people type becomes exactly what they mean, or is refused beside the field. */
+/** Tests the request form. Input is either converted exactly or refused with an error at its field. */
 import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/words.ts';
@@ -26,7 +26,7 @@ describe('numbers', () => {
     ['007', '.', '7'],
     ['1,000', ',', '1.000'],
     ['0.001', ',', '0.001'],
-  ] as const)('"%s" with the mark %s is %s', (typed, mark, text) => {
+  ] as const)('"%s" with the decimal mark %s is %s', (typed, mark, text) => {
     expect(readNumber(typed, mark)).toEqual({ ok: true, text });
   });
 
@@ -38,24 +38,24 @@ describe('numbers', () => {
     ['abc', '.', 'notNumber'],
     ['1e3', '.', 'notNumber'],
     ['.5', '.', 'notNumber'],
-  ] as const)('"%s" with the mark %s is refused as %s', (typed, mark, problem) => {
+  ] as const)('"%s" with the decimal mark %s is refused as %s', (typed, mark, problem) => {
     expect(readNumber(typed, mark)).toEqual({ ok: false, problem });
   });
 
-  test('coins are exact to the last wei, and nothing finer or negative passes', () => {
+  test('coins are exact to one wei, and finer or negative amounts are refused', () => {
     expect(readCoins('0.000000000000000001', '.')).toBe(1n);
     expect(readCoins('12345678901234567890', '.')).toBe(12345678901234567890n * 10n ** 18n);
     expect(readCoins('0.0000000000000000001', '.')).toBeNull();
     expect(readCoins('-1', '.')).toBeNull();
   });
 
-  test('the mark follows the language', () => {
+  test('the decimal mark follows the language', () => {
     expect([decimalMarkOf('en'), decimalMarkOf('de')]).toEqual(['.', ',']);
   });
 });
 
 describe('a draft', () => {
-  test('that is complete gives a request that the contract takes', () => {
+  test('that is complete gives a request that the IPC schema accepts', () => {
     const { problems, request, price } = readDraft(complete, '.');
     expect([...problems]).toEqual([]);
     expect(price).toBe(5n * 10n ** 18n);
@@ -78,14 +78,14 @@ describe('a draft', () => {
     });
   });
 
-  test('names every field that is missing, and sketches the rest', () => {
+  test('reports every missing field, and still gives a preview', () => {
     const { problems, request, words, sketch } = readDraft(emptyDraft(), '.');
     expect([...problems.keys()].sort()).toEqual(['columns.0.name', 'price']);
     expect([request, words]).toEqual([null, null]);
     expect(sketch.slots).toMatchObject([{ asks: '…', kind: 'number' }]);
   });
 
-  test('has words to check while only its price is missing', () => {
+  test('gives its conditions but no request if only the price is missing', () => {
     const reading = readDraft({ ...complete, price: '' }, '.');
     expect(reading.words).not.toBeNull();
     expect(reading.request).toBeNull();
@@ -109,7 +109,7 @@ describe('a draft', () => {
     expect(request).toBeNull();
   });
 
-  test('may leave bounds open, and asks for whole days of the calendar in UTC', () => {
+  test('may omit bounds, and converts dates to whole days in UTC', () => {
     const open = { ...pressure, low: '', unit: '°C' };
     const time = { timeUsed: true, from: '2026-03-01', to: '2026-03-02', minSpanDays: '1.5' };
     const { words } = readDraft({ ...complete, columns: [open], ...time }, '.');
@@ -136,7 +136,7 @@ describe('a draft', () => {
     expect(() => encodeSlots(words as Requirement)).not.toThrow();
   });
 
-  test('takes keywords once each, without blanks', () => {
+  test('trims and deduplicates keywords', () => {
     const { words } = readDraft({ ...complete, keywords: ' pipeline,Pressure; Pipeline\n\n north ' }, '.');
     expect(words?.keywords).toEqual(['pipeline', 'pressure', 'north']);
   });
