@@ -1,4 +1,4 @@
-/** The time of blocks, read over Ethereum JSON-RPC. */
+/** Reads block timestamps over Ethereum JSON-RPC. */
 import type { JsonRpcProvider } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
@@ -15,13 +15,13 @@ export class BlockClock {
     this.#provider = provider;
   }
 
-  /** The newest block's number and time, in Unix seconds. */
+  /** Returns the newest block's number and its time in Unix seconds. */
   async newest(): Promise<{ readonly number: number; readonly seconds: number }> {
     const block = await this.#block('latest');
     return { number: block.number, seconds: block.timestamp };
   }
 
-  /** The time of a block that would be made now, in Unix seconds. An idle chain makes none, so its newest block may be old. */
+  /** Returns the time of the pending block in Unix seconds. The newest block may be old, because an idle chain makes no blocks. */
   async nowSeconds(): Promise<number> {
     try {
       return Number(await this.#provider.call({ data: ANSWER_BLOCK_TIME, blockTag: 'pending' }));
@@ -30,7 +30,7 @@ export class BlockClock {
     }
   }
 
-  /** When a block was made, in Unix seconds. */
+  /** Returns the time of a block in Unix seconds. */
   async secondsOf(number: number): Promise<number> {
     const known = this.#known.get(number) ?? (await this.#block(number)).timestamp;
     this.#known.set(number, known);
@@ -40,7 +40,7 @@ export class BlockClock {
   async #block(which: number | 'latest') {
     try {
       const block = await this.#provider.getBlock(which);
-      assert(block !== null, 'a final block is there');
+      assert(block !== null, 'a final block must exist');
       return block;
     } catch (error) {
       throw chainFailure(error);

@@ -7,7 +7,7 @@ import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-/** Limit of the search for a salt in calldata. The contracts' own calls are far smaller. */
+/** The search for a salt covers at most this much calldata. Direct calls to the contracts are far smaller. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
 
 /** A published requirement of version 1. */
@@ -20,27 +20,27 @@ export interface Publication {
 
 export interface RecordedDataset {
   readonly datasetId: Hex;
-  /** Unix seconds as its owner stated them. */
+  /** The recording time that the owner stated, in Unix seconds. */
   readonly recordedAt: number;
   readonly blockNumber: number;
   readonly transactionHash: Hex;
 }
 
-/** A request of version 2 that was published. */
+/** A published request of version 2. */
 export interface PublishedRequest {
   readonly requestId: Hex;
   readonly blockNumber: number;
   readonly transactionHash: Hex;
 }
 
-/** The history of pseudonyms on the final chain, oldest first. Every method may throw `CHAIN_UNREACHABLE`. */
+/** Lists a pseudonym's actions in final blocks, oldest first. Every method may throw `CHAIN_UNREACHABLE`. */
 export interface ChainHistory {
   publications(publisher: Hex): Promise<Publication[]>;
   records(owner: Hex): Promise<RecordedDataset[]>;
   offersMade(owner: Hex): Promise<bigint[]>;
-  /** Offers whose price the consumer has locked. */
+  /** Returns the ids of the offers whose price the consumer has locked. */
   acceptances(consumer: Hex): Promise<bigint[]>;
-  /** Requests, offers and purchases of version 2. The lists are empty if the network has no such market. */
+  /** This method and the next two read the markets of version 2. They return empty lists if the network has no such market. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   sales(owner: Hex): Promise<bigint[]>;
   bought(buyer: Hex): Promise<bigint[]>;

@@ -1,13 +1,13 @@
-/** The compiled contracts: interface and bytecode as contracts/build.ts wrote them. */
+/** Loads the ABI and bytecode of the contracts that contracts/build.ts compiled. */
 import { Interface, type InterfaceAbi } from 'ethers';
 import type { ContractName } from '../../sharing/chain.ts';
 import { builtArtifacts } from '../proving/built-artifacts.ts';
 
 interface ContractArtifact {
   readonly abi: Interface;
-  /** Creation bytecode with prefix, without constructor arguments. */
+  /** The creation bytecode, with the `0x` prefix and without constructor arguments. */
   readonly bytecode: string;
-  /** Code on the chain with prefix, immutables as zeros. */
+  /** The deployed bytecode, with the `0x` prefix. Immutables are zeroed. */
   readonly deployedBytecode: string;
   /** Offset and length of each immutable. */
   readonly immutables: readonly (readonly [number, number])[];
@@ -25,7 +25,7 @@ const fileNames: Record<ContractName | GenesisContractName, string> = {
   misbehaviourRecords: 'MisbehaviourRecords',
 };
 
-/** @throws AppError `RESOURCES_MISSING` if set-up has not built the contract, `RESOURCES_CHANGED` */
+/** @throws AppError `RESOURCES_MISSING` if the contract has not been built, `RESOURCES_CHANGED` if its file was modified */
 export function loadContractArtifact(name: ContractName | GenesisContractName): ContractArtifact {
   const text = new TextDecoder().decode(builtArtifacts.read(`contracts/${fileNames[name]}.json`));
   const artifact = JSON.parse(text) as Omit<ContractArtifact, 'abi'> & { readonly abi: InterfaceAbi };

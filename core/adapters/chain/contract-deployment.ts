@@ -15,12 +15,12 @@ import { sendAndWait } from './ethers-transaction-sender.ts';
 
 interface Deployment {
   readonly provider: ChainProvider;
-  /** The account that deploys and may fill the verifier's list until it is sealed. */
+  /** The private key of the deploying account. This account may register verifying keys until the verifier is sealed. */
   readonly deployerKey: Uint8Array;
   readonly enrolmentAccount: Hex;
   readonly parametersHash: Hex;
   readonly development: boolean;
-  /** By circuit name. */
+  /** The verifying keys by circuit name. */
   readonly verifyingKeys: Readonly<Record<string, VerifyingKey>>;
   /** The accounts that sign receipts. */
   readonly proxies: readonly Hex[];
@@ -56,7 +56,7 @@ export function deployMarket(
   return deployerOf(deployment)('tradeMarket', entityRegistry, dataRecords, groth16Verifier, deployment.proxies, deployment.threshold);
 }
 
-/** Deploys a verifier that accepts proofs of these circuits only. */
+/** Deploys a verifier, registers `verifyingKeys`, and seals the verifier so that no key can be added. */
 async function deployVerifier(deployment: Deployment): Promise<Hex> {
   const { provider, deployerKey, verifyingKeys, onStep } = deployment;
   const verifier = await deployerOf(deployment)('groth16Verifier');

@@ -23,7 +23,7 @@ export interface ContractEvent {
 /** Normalizes a hex value from ethers to lower case. */
 export const hex = (value: unknown): Hex => String(value).toLowerCase() as Hex;
 
-/** The number of the newest final block. */
+/** Returns the number of the newest final block. */
 export async function finalBlock(provider: JsonRpcProvider, confirmations: number): Promise<number> {
   return Math.max(0, (await provider.getBlockNumber()) - confirmations);
 }
@@ -34,7 +34,7 @@ export async function newestSeconds(provider: JsonRpcProvider): Promise<bigint> 
   return BigInt(Math.max(newest, Math.floor(systemClock.nowMs() / 1000)));
 }
 
-/** The final events of a contract under these topics, oldest first. */
+/** Returns a contract's events in final blocks that match `topics`, oldest first. */
 export async function finalEvents(
   provider: ChainProvider,
   contract: Contract,
@@ -60,7 +60,7 @@ export async function logsUpTo(provider: ChainProvider, filter: Filter, last: nu
       found.push(await provider.getLogs({ ...filter, fromBlock, toBlock: fromBlock + blocks - 1 }));
       fromBlock += blocks;
     } catch (error) {
-      // Hosted nodes refuse with an HTTP status, others with an error of JSON-RPC.
+      // Hosted nodes refuse with an HTTP status. Other nodes return a JSON-RPC error.
       const { error: refusal, info } = error as { error?: { message?: unknown }; info?: { responseBody?: unknown } };
       if (blocks === 1 || !tooWide.test(String(refusal?.message ?? info?.responseBody).slice(0, 500))) throw error;
       blocksMax = Math.ceil(blocks / 2);
@@ -69,7 +69,7 @@ export async function logsUpTo(provider: ChainProvider, filter: Filter, last: nu
   return found.flat();
 }
 
-/** Strings on the chain may be invalid UTF-8, which makes ethers throw. This replaces them with empty strings. */
+/** Returns an event's arguments. A string with invalid UTF-8 makes ethers throw, so it is replaced by an empty string. */
 function argumentsOf({ args, fragment }: LogDescription): Result {
   const values = fragment.inputs.map((_, index) => {
     try {
@@ -82,7 +82,7 @@ function argumentsOf({ args, fragment }: LogDescription): Result {
   return Result.fromItems(values, names);
 }
 
-/** The first topic of an event. */
+/** Returns the hash of an event's signature, which is the first topic of its logs. */
 export function topicOf(contract: Contract, event: string): string {
   const fragment = contract.interface.getEvent(event);
   if (!fragment) throw new TypeError(`the contract has no event ${event}`);

@@ -24,13 +24,13 @@ export function requireValidators({ chain }: Network): void {
     });
 }
 
-/** The current epoch, as one node reports it. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
+/** Returns the current epoch as one node reports it. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
 export async function askValidators(provider: ChainProvider, network: Network): Promise<LedgerEpoch> {
   requireValidators(network);
   try {
     const answer: unknown = await provider.send('vouchsafe_validators', []);
     const parsed = epochSchema.safeParse(answer);
-    if (!parsed.success) throw makeError('vouchsafe_validators was answered with no list', 'BAD_DATA', { value: answer });
+    if (!parsed.success) throw makeError('vouchsafe_validators did not return a validator list', 'BAD_DATA', { value: answer });
     return parsed.data;
   } catch (error) {
     throw chainFailure(error);

@@ -1,4 +1,5 @@
 /** Implements {@link ChainReader} with ethers: reads the final chain over Ethereum JSON-RPC. */
+
 import { Contract, type JsonRpcProvider } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -12,18 +13,17 @@ import {
   offerStates,
 } from '../../sharing/chain-reader.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
+import { hex } from './contract-events.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
-/** A service must not keep its clients waiting for a chain that hangs. */
+/** Queries time out, so that a service does not keep its clients waiting when the chain hangs. */
 const answerTimeoutMs = 15_000;
 const zeroAddress = `0x${'0'.repeat(40)}`;
 const zeroWord = `0x${'0'.repeat(64)}`;
 
 type Read = (contract: ContractName, method: string, ...values: readonly unknown[]) => Promise<Record<string, unknown>>;
 
-const hex = (value: unknown): Hex => String(value).toLowerCase() as Hex;
-
-/** Reads the state `confirmations` blocks below the newest. With 0, every block is final. */
+/** Creates a reader of the state that lies `confirmations` blocks below the newest block. If it is 0, the newest block is read. */
 export function createEthersChainReader(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
   const contracts = new Map<ContractName, Contract>();
   const contractOf = (name: ContractName): Contract => {

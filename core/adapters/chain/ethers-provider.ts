@@ -18,9 +18,9 @@ import type { Network } from '../../sharing/network-file.ts';
 import { newAgent } from '../http/outgoing.ts';
 import { tellSlowService } from '../http/slow-services.ts';
 
-/** How long a node may take to answer; ethers would wait five minutes. */
+/** The timeout if there is only one node. The default of ethers is five minutes. */
 const answerMsMax = 60_000;
-/** Shorter timeouts if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
+/** The timeouts are shorter if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
 /** The wait for a lagging node is bounded, because the previous node may have lied about its height. */
@@ -36,7 +36,10 @@ function networkFailure(error: unknown): unknown {
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
 }
 
-/** Waits for `Retry-After`, whose seconds ethers misreads as milliseconds. Returns false if the wait is too long for this request. */
+/**
+ * Waits as long as the `Retry-After` header asks, because ethers misreads its seconds as milliseconds. Returns false without waiting if
+ * the request would time out.
+ */
 async function waitAsTold(request: FetchRequest, response: FetchResponse): Promise<boolean> {
   const waitMs = 1000 * Number(/^\d+$/.exec(response.headers['retry-after'] ?? '')?.[0] ?? 0);
   if (waitMs >= request.timeout) return false;
@@ -57,19 +60,19 @@ export class ChainProvider extends JsonRpcProvider {
   readonly #agents: readonly Agent[];
   /** No event of the network is older than this block. */
   readonly firstBlock: number;
-  /** The highest block that an answer named, and the node that is known to have it. */
+  /** The highest block number seen in a response, and the index of the node that is known to have that block. */
   #seen = { height: 0, node: 0 };
   #current = 0;
   /** Timeout of the next request. */
   #answerMs = answerMsMax;
 
-  /** `batches` combines concurrent requests. Use it only for data that does not change. */
+  /** If `batches` is set, concurrent requests are sent as one batch. Use it only for data that does not change. */
   constructor(
     rpcUrls: readonly string[],
     chainId: number,
     { batches, authority, firstBlock = 0 }: { batches?: boolean; firstBlock?: number } & Pick<Network, 'authority'> = {},
   ) {
-    assert(rpcUrls.length > 0, 'a chain has the address of a node');
+    assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
     super(rpcUrls[0], chainId, { staticNetwork: true, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
     this.firstBlock = firstBlock;
     this.#agents = rpcUrls.map((url) => newAgent({ url, authority }));
@@ -125,7 +128,7 @@ export class ChainProvider extends JsonRpcProvider {
   override async _perform(request: PerformActionRequest): Promise<unknown> {
     const answer: unknown = await super._perform(request);
     if (answeredWithObjects.has(request.method) && typeof answer !== 'object')
-      throw makeError(`${request.method} was answered with no object`, 'BAD_DATA', { value: answer });
+      throw makeError(`${request.method} did not return an object`, 'BAD_DATA', { value: answer });
     const receipt = request.method === 'getTransactionReceipt' ? (answer as { blockNumber?: string } | null) : null;
     const height = Number(request.method === 'getBlockNumber' ? answer : receipt?.blockNumber);
     if (height > this.#seen.height) this.#seen.height = height;

@@ -16,7 +16,7 @@ const integer = (value: unknown): bigint => BigInt(String(value));
 const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`;
 const zeroAddress = `0x${'0'.repeat(40)}`;
 
-/** A reader of all markets. Each query uses the network's current list of markets. */
+/** Creates a reader of all markets. Each query uses the network's current list of markets. */
 export function createEthersMarkets(provider: ChainProvider, held: { readonly network: Network }): Markets {
   const { contracts, chain } = held.network;
   return acrossMarkets(
@@ -25,7 +25,7 @@ export function createEthersMarkets(provider: ChainProvider, held: { readonly ne
   );
 }
 
-/** A reader of one market. `confirmations` comes from the network file. */
+/** Creates a reader of one market. `confirmations` comes from the network file. */
 export function createEthersTrade(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): TradeReader {
   const open = (name: 'tradeMarket' | 'dataRecords') => new Contract(addressOf(addresses, name), loadContractArtifact(name).abi, provider);
   const [market, dataRecords] = [open('tradeMarket'), open('dataRecords')];

@@ -26,7 +26,7 @@ const POLL_MS = 100;
 const POLLS_PER_DELIVERY = 50;
 /** Switch nodes after this many polls, because the current node may be cut off from the others. */
 const POLLS_PER_NODE = 100;
-/** Gas above the estimate, in percent: state may change between simulation and inclusion. */
+/** The margin added to the gas estimate, because the state may change between simulation and inclusion. */
 const GAS_MARGIN_PERCENT = 25n;
 /** The fee limit of one transaction. A more expensive transaction is not signed. */
 const FEE_WEI_MAX = 10n ** 18n / 4n;
@@ -34,7 +34,7 @@ const FEE_WEI_MAX = 10n ** 18n / 4n;
 /** EIP-1474: the request exceeds a limit of the node. Our validators return it when a quota is used up. */
 const LIMIT_EXCEEDED = -32_005;
 
-/** Matches the messages of nodes for a call that ran and failed. */
+/** Matches a node's error message for a call that ran and failed. */
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
 
 /**
@@ -64,8 +64,8 @@ export function chainFailure(error: unknown): unknown {
 }
 
 /**
- * Returns the decoded revert reason or the node's message, and undefined for other failures. ethers reports every failed simulation as
- * a revert, even if the node is only behind or overloaded.
+ * Returns the reason for a revert, or undefined if the error is not a revert. The node's message is checked too, because ethers reports
+ * a revert even if the node is only behind or overloaded.
  */
 function revertReason(error: unknown, abis: readonly Interface[]): string | undefined {
   if (!isError(error, 'CALL_EXCEPTION')) return undefined;
@@ -81,7 +81,7 @@ function revertReason(error: unknown, abis: readonly Interface[]): string | unde
   return error.reason ?? error.shortMessage;
 }
 
-/** {@link TransactionSender} over one JSON-RPC address. */
+/** Implements {@link TransactionSender} with ethers. */
 export class EthersTransactionSender implements TransactionSender {
   readonly provider: ChainProvider;
   readonly #addresses: ContractAddresses;
@@ -183,8 +183,8 @@ export class EthersTransactionSender implements TransactionSender {
 }
 
 /**
- * Sends a transaction from a connected wallet and returns its final receipt. It does not survive a crash, so use it only for operator
- * actions.
+ * Sends a transaction from a connected wallet and returns its final receipt. The transaction is not resent after a crash, so use this
+ * only for operator actions.
  * @throws AppError `CHAIN_INSUFFICIENT_FUNDS`, `CHAIN_TRANSACTION_REJECTED`, `CHAIN_UNREACHABLE`
  */
 export async function sendAndWait(
@@ -196,7 +196,7 @@ export async function sendAndWait(
   try {
     const receipt = await finalReceipt(provider, await signWith(wallet, request), confirmations);
     if (receipt?.status === 1) return receipt;
-    throw rejected('the transaction', receipt === null ? 'its nonce was used by another one' : 'it was reverted', undefined);
+    throw rejected('the transaction', receipt === null ? 'another transaction used its nonce' : 'it was reverted', undefined);
   } catch (error) {
     if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error);
     throw chainFailure(error);
@@ -295,7 +295,7 @@ function rejected(method: string, reason: string, cause: unknown): AppError {
     {
       what: say`The contract would refuse ${method}: ${reason}.`,
       consequence: 'Nothing was sent; the chain is unchanged.',
-      remedy: 'Read the reason, correct what it names, and repeat the step.',
+      remedy: 'Correct the cause given above, then repeat the step.',
     },
     { data: { reason, method }, cause },
   );

@@ -11,7 +11,10 @@ const pageSize = 100n;
 const logBlocksMax = 10_000;
 const kinds = ['two-prepares', 'two-commits', 'two-proposals', 'amnesia'] as const;
 
-/** For amnesia, height and view refer to the forgotten COMMIT. */
+/**
+ * A recorded violation. "Amnesia" means that a validator ignored its own earlier COMMIT, and `height` and `view` then refer to that
+ * COMMIT.
+ */
 export interface RecordedMisbehaviour {
   /** The signer of the conflicting messages. */
   readonly accused: Hex;
@@ -26,7 +29,7 @@ export interface RecordedMisbehaviour {
   readonly transactionHash: Hex;
 }
 
-/** All records, oldest first. Empty if the chain keeps no such records. @throws AppError `CHAIN_UNREACHABLE` */
+/** Returns all records, oldest first. The list is empty if the chain lacks the contract. @throws AppError `CHAIN_UNREACHABLE` */
 export async function recordedMisbehaviour(provider: ChainProvider): Promise<RecordedMisbehaviour[]> {
   try {
     if ((await provider.getCode(misbehaviourAddress)) === '0x') return [];

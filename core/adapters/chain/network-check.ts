@@ -14,7 +14,7 @@ import type { Network } from '../../sharing/network-file.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
-/** @throws AppError `NETWORK_CHAIN_MISMATCH` naming the first difference; `CHAIN_UNREACHABLE`; `PROOF_KEY_*` */
+/** @throws AppError `NETWORK_CHAIN_MISMATCH` for the first difference found, `CHAIN_UNREACHABLE`, `PROOF_KEY_*` */
 export async function checkNetworkOnChain(provider: JsonRpcProvider, network: Network): Promise<void> {
   try {
     for await (const difference of differences(provider, network)) throw mismatch(difference);
@@ -31,7 +31,7 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
   const ask = questions(provider);
   const { entityRegistry, dataRecords, groth16Verifier, sharingMarket } = contracts;
   if ((await ask('entityRegistry', entityRegistry, 'parametersHash')) !== pkg.parametersHash)
-    yield say`its registry names other public parameters`;
+    yield say`its registry has different public parameters`;
   if ((await ask('entityRegistry', entityRegistry, 'enrolmentAccount')) !== pkg.enrolmentAddress)
     yield say`its registry trusts another enrolment account`;
   if ((await ask('entityRegistry', entityRegistry, 'development')) !== String(network.development))
@@ -46,7 +46,8 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
     );
   for (const { address, verifier, circuits, threshold, proxies } of network.markets) {
     yield* marketDifferences(ask, contracts, { contract: 'tradeMarket', address, verifier }, circuits);
-    if ((await ask('tradeMarket', address, 'threshold')) !== String(threshold)) yield say`its market needs another number of storage nodes`;
+    if ((await ask('tradeMarket', address, 'threshold')) !== String(threshold))
+      yield say`its market requires a different number of storage nodes`;
     if ((await ask('tradeMarket', address, 'proxies')) !== proxies.map(({ account }) => account).join(','))
       yield say`its market takes the receipts of other storage nodes`;
   }
@@ -70,7 +71,7 @@ async function* marketDifferences(
 ): AsyncGenerator<Sentence> {
   if ((await ask(contract, address, 'registry')) !== contracts.entityRegistry) yield say`its market belongs to another registry`;
   if ((await ask(contract, address, 'records')) !== contracts.dataRecords) yield say`its market belongs to other data records`;
-  if ((await ask(contract, address, 'verifier')) !== verifier) yield say`its market asks another verifier`;
+  if ((await ask(contract, address, 'verifier')) !== verifier) yield say`its market uses a different verifier`;
   if ((await ask('groth16Verifier', verifier, 'isSealed')) !== 'true') yield say`its list of verifying keys is still open`;
   for (const [circuit, { verifyingKey }] of Object.entries(circuits)) {
     const { alpha, beta, gamma, delta, ic } = contractVerifyingKey(parseVerifyingKey(verifyingKey));

@@ -13,7 +13,7 @@ import type { ChainProvider } from './ethers-provider.ts';
 
 type PaymentInBlock = Omit<TradePayment, 'atSeconds'> & { readonly blockNumber: number };
 
-/** A reader of all payments so far. It throws `CHAIN_UNREACHABLE`. */
+/** Returns a function that reads all payments so far. The function may throw `CHAIN_UNREACHABLE`. */
 export function paymentReader(provider: ChainProvider, { markets, contracts, chain }: Network): () => Promise<TradePayment[]> {
   const clock = new BlockClock(provider);
   const events = async (name: 'tradeMarket' | 'sharingMarket', address: Hex, wanted: readonly string[]) => {
@@ -63,7 +63,7 @@ function indexOf(events: readonly ContractEvent[], name: string, field: string):
   const known = new Map(events.filter(({ event }) => event === name).map(({ args }) => [args[field], args]));
   return (id) => {
     const found = known.get(id);
-    assert(found !== undefined, 'a trade begins before it ends');
+    assert(found !== undefined, 'the earlier events of a finished trade must exist');
     return found;
   };
 }

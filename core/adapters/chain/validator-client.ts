@@ -21,7 +21,7 @@ const answerBytesMax = 33_554_432;
 const count = z.int().min(0);
 const key = hexOfLength(32);
 const said = saidShape(z.string().max(4_000), 4);
-/** A fault as it is on the wire: an error's code, sentences and data. */
+/** The wire format of an error: its code, sentences and data. */
 const fault = z.object({
   code: z.string().max(100),
   sentences: z.object({ what: said, consequence: said, remedy: said }),
@@ -68,7 +68,7 @@ const paceSchema: z.ZodType<Pace> = z.object({
     .max(2 * paceBlocksMax),
 });
 
-/** A block and its certificate, as `vouchsafe_certifiedBlock` gives them. */
+/** The response of `vouchsafe_certifiedBlock`: a block and its certificate. */
 export const certifiedBlockSchema = z
   .object({
     block: hexUpTo(encodedBytesMax),
@@ -76,12 +76,12 @@ export const certifiedBlockSchema = z
   })
   .nullable();
 
-/** Bytes of a block that {@link certifiedBlockSchema} has read. */
+/** Converts the hex strings of a parsed block and its certificate to bytes. */
 export function certifiedBytes({ block, certificate: { kind, votes } }: NonNullable<z.infer<typeof certifiedBlockSchema>>) {
   return { block: fromHex(block), certificate: { kind, votes: fromHex(votes) } };
 }
 
-/** An epoch that has begun, as `vouchsafe_validators` gives it. */
+/** The response of `vouchsafe_validators` for one epoch. It is null if the epoch has not begun. */
 export const epochSchema = z.object({ startHeight: z.int().min(1) }).nullable();
 
 const receiptsSchema = z
@@ -127,7 +127,7 @@ export class ValidatorClient {
     });
   }
 
-  /** The validator's genesis document. The caller must check its hash. @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION` */
+  /** Returns the validator's genesis document. The caller must check its hash. @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION` */
   async genesis(): Promise<GenesisDocument> {
     return parseGenesisDocument(await this.#ask('vouchsafe_genesis', [], z.unknown()));
   }
@@ -136,23 +136,23 @@ export class ValidatorClient {
     return this.#ask('vouchsafe_status', [], statusSchema);
   }
 
-  /** The timings that it has kept for blocks that became final since `fromMs`. */
+  /** Returns the validator's timings for the blocks that became final since `fromMs`. */
   pace(fromMs: number): Promise<Pace> {
     return this.#ask('vouchsafe_pace', [fromMs], paceSchema);
   }
 
-  /** A final block with its certificate. Null for the genesis block, and if the block is not final at this validator. */
+  /** Returns a final block with its certificate. Returns null for the genesis block, or if the block is not final at this validator. */
   async certifiedBlock(height: number) {
     const found = await this.#ask('vouchsafe_certifiedBlock', [height], certifiedBlockSchema);
     return found === null ? null : certifiedBytes(found);
   }
 
-  /** The height of the last block before `epoch` (1 or higher). Null if this validator has not reached that epoch. */
+  /** Returns the height of the last block before `epoch`, or null if this validator has not reached it. `epoch` must be at least 1. */
   async epochStart(epoch: number): Promise<number | null> {
     return (await this.#ask('vouchsafe_validators', [epoch], epochSchema))?.startHeight ?? null;
   }
 
-  /** The results of a final block's transactions, in order. Null if this validator lacks the block. */
+  /** Returns the results of a final block's transactions in order, or null if this validator lacks the block. */
   async outcomes(height: number): Promise<TransactionResult[] | null> {
     const receipts = await this.#ask('eth_getBlockReceipts', [`0x${height.toString(16)}`], receiptsSchema);
     return (
@@ -172,7 +172,7 @@ export class ValidatorClient {
     );
     if (answer.error !== undefined) throw this.#connection.malformed(verbatim(answer.error.message));
     const result = schema.safeParse(answer.result);
-    if (!result.success) throw this.#connection.malformed(say`${method} has another form`);
+    if (!result.success) throw this.#connection.malformed(say`the result of ${method} has an unexpected format`);
     return result.data;
   }
 }

@@ -42,8 +42,10 @@ export async function copyToNewFile(
       exists ? 'FILE_EXISTS' : 'FILE_NOT_WRITABLE',
       {
         what: exists ? say`There is a file ${target} already.` : say`${target} cannot be written (${reason}).`,
-        consequence: exists ? 'It was not changed, and nothing was copied.' : 'No copy was made; what was received is kept.',
-        remedy: exists ? 'Name another file, or move that one away.' : 'Check that the folder exists, may be written and has room.',
+        consequence: exists ? 'It was not changed, and nothing was copied.' : 'No copy was made. The received data is kept.',
+        remedy: exists
+          ? 'Choose another file name, or move the existing file.'
+          : 'Check that the folder exists and is writable, and that the disk has free space.',
       },
       { data: { path: target, reason }, cause },
     );

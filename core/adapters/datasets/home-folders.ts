@@ -8,7 +8,7 @@ import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-f
 
 export const datasetPaths = {
   own: (home: string, datasetId: Hex): string => join(home, 'datasets', datasetId.slice(2)),
-  /** The temporary folder of an import. Call {@link finishImport} after saving the dataset's document. */
+  /** Returns the temporary folder of an import. Call {@link finishImport} after saving the dataset's document. */
   imported: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.import`,
   received: (home: string, offerId: string): string => join(home, 'received', offerId),
   ciphertext: (home: string, datasetId: Hex): string => join(home, 'ciphertexts', datasetId.slice(2)),

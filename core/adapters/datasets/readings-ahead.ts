@@ -12,7 +12,7 @@ export interface ReadingsTools {
   readonly prover: Prover;
 }
 
-/** Segments of a column. */
+/** A range of segments in the column at `position`. `from` is inclusive and `until` is exclusive. */
 export interface Segments {
   readonly datasetId: TableFacts['datasetId'];
   readonly position: number;

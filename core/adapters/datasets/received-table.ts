@@ -25,14 +25,14 @@ import { describeFolder, type TableDocument, tablePaths } from './table-folder.t
 export interface ExpectedTable {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
-  /** The requirement and the columns that answer it, for comparing texts. Null if there is no request yet. */
+  /** The requirement and the positions of the columns that match it. They are needed to compare texts. Null if there is no request yet. */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }
 
 /** The judge's steps that a payload can fail. Step 1 opens the header and runs elsewhere. */
 export type FailedStep = 2 | 3 | 4;
 
-/** The data, or the failed step and the reason. */
+/** The result of checking a payload: either the table, or the failed step with a reason. */
 export type PayloadVerdict =
   | { readonly ok: true; readonly document: TableDocument; readonly commitment: Commitment }
   | { readonly ok: false; readonly step: FailedStep; readonly reason: string };
@@ -99,7 +99,7 @@ async function receiveTable(
       const commitment = await commitTable(table, facts, hash, watch);
       if (commitment.root !== expected.datasetRoot) return { ok: false, step: 4, reason: 'the dataset root differs from the chain' };
       if (expected.asked !== null && (await hasTextOfSameNumber(table, expected.asked.requirement, expected.asked.positions)))
-        return { ok: false, step: 4, reason: 'a text only shares the hash of the one that was asked for' };
+        return { ok: false, step: 4, reason: 'a text differs from the requested text but has the same hash' };
       await describeFolder(folder, document);
       kept = true;
       return { ok: true, document, commitment };
@@ -121,12 +121,12 @@ async function unpack(
   folder: string,
 ): Promise<{ readonly document: TableDocument; readonly seed: Hex; readonly original: Uint8Array | null }> {
   const stream = createReadStream(payload, { highWaterMark: 1 << 20 });
-  const bytes = new ByteSource(stream, () => new MalformedTable('a payload ends after its last part'));
+  const bytes = new ByteSource(stream, () => new MalformedTable('the payload is truncated'));
   try {
     const manifest = await readManifest(bytes);
     await TableFile.receive(tablePaths.cells(folder), manifest, bytes);
     const original = manifest.original === null ? null : await writeOriginal(tablePaths.original(folder), manifest.original, bytes);
-    if (!(await bytes.ended())) throw new MalformedTable('nothing follows the last part of a payload');
+    if (!(await bytes.ended())) throw new MalformedTable('the payload has extra bytes after its last part');
     const { columns, rows, seed } = manifest;
     const document = {
       columns: [...columns],

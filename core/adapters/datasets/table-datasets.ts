@@ -57,9 +57,9 @@ export interface ImportChoices {
   readonly units: ReadonlyMap<string, string>;
   /** Names of number columns that the file must have. */
   readonly numeric?: readonly string[];
-  /** The columns or series to record, by their index in the inspection, each with its unit. Default: all. */
-  readonly picked?: readonly (readonly [place: number, unit: string])[];
-  /** Like `picked`, but by name and with the file's units. */
+  /** The columns or series to record. Each pair has an index into the result of `inspectTable`, and a unit. By default all are recorded. */
+  readonly picked?: readonly (readonly [index: number, unit: string])[];
+  /** The names of the columns or series to record. Ignored if `picked` is set. */
   readonly columns?: readonly string[];
   /** The file name that the buyer sees. Default: the actual name. */
   readonly fileName?: string;
@@ -102,28 +102,28 @@ export class TableDatasets {
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
     // The files are read twice: to detect their format, then to import their cells.
-    let isUnderstood = false;
-    const tellHalf = (done: number, total: number) => onProgress?.(isUnderstood ? total + done : done, 2 * total);
+    let isInspected = false;
+    const tellHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : done, 2 * total);
     const reading = await inspectTable(
       source,
       { ...(signal ? { signal } : {}), onProgress: tellHalf },
       { defaultsToUtc: true, ...answers },
     );
-    isUnderstood = true;
+    isInspected = true;
     onReading?.(reading);
     const { recipe } = reading;
     const found = reading.series.length > 0 ? reading.series : reading.columns;
-    const chosen = picked === undefined ? placesNamed(found, names) : new Map(picked);
-    if (chosen !== undefined && [...chosen.keys()].some((place) => found[place] === undefined)) throw fileChanged();
+    const chosen = picked === undefined ? indexesOfColumns(found, names) : new Map(picked);
+    if (chosen !== undefined && [...chosen.keys()].some((index) => found[index] === undefined)) throw fileChanged();
     const lacking = numeric?.find((name) => !found.some((column) => column.name === name && column.kind === 'number'));
     if (lacking !== undefined) throw noNumberColumn(lacking);
-    const withUnit = (column: ColumnRecipe, place: number) => ({
+    const withUnit = (column: ColumnRecipe, index: number) => ({
       ...column,
-      unit: chosen?.get(place) ?? units.get(column.name) ?? column.unit,
+      unit: chosen?.get(index) ?? units.get(column.name) ?? column.unit,
     });
-    const isLong = reading.series.length > 0;
-    const columns = isLong ? recipe.columns : recipe.columns.map(withUnit);
-    const series = new Map([...recipe.series].map(([name, column], place) => [name, withUnit(column, place)]));
+    const hasSeries = reading.series.length > 0;
+    const columns = hasSeries ? recipe.columns : recipe.columns.map(withUnit);
+    const series = new Map([...recipe.series].map(([name, column], index) => [name, withUnit(column, index)]));
     const kept = chosen === undefined ? {} : { columns: new Set(chosen.keys()) };
     const original = originalOf(await inputFiles(source));
     const changed = { ...reading, recipe: { ...recipe, columns, series } };
@@ -141,7 +141,7 @@ export class TableDatasets {
     return removeDatasetFiles(this.#home, datasetId);
   }
 
-  /** Returns a file's column names, which select a preset. */
+  /** Returns a file's column names, which are used to choose a preset. */
   header(source: string): Promise<readonly string[]> {
     return readHeader(source);
   }
@@ -188,9 +188,9 @@ export class TableDatasets {
 
   async commitment({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions = {}): Promise<Commitment> {
     const folder = this.ownFolder(datasetId);
-    const place = join(folder, commitmentName);
+    const path = join(folder, commitmentName);
     // The file is written atomically and derived from this folder's table, so it can be reused.
-    if (existsSync(place)) return JSON.parse(await readFile(place, 'utf8'), revived) as Commitment;
+    if (existsSync(path)) return JSON.parse(await readFile(path, 'utf8'), revived) as Commitment;
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const commitment = await withTable(folder, async (table, document) =>
       commitTable(
@@ -200,11 +200,11 @@ export class TableDatasets {
         watch,
       ),
     );
-    await writeFileAtomically(place, utf8(JSON.stringify(commitment, withIntegers)));
+    await writeFileAtomically(path, utf8(JSON.stringify(commitment, withIntegers)));
     return commitment;
   }
 
-  /** Returns the facts of each column. This writes nothing, so it can run during other work on the dataset. */
+  /** Returns the `facts` of each column's commitment. This writes nothing, so it can run during other work on the dataset. */
   async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
     const folder = this.ownFolder(dataset.datasetId);
     const columns = existsSync(join(folder, commitmentName))
@@ -222,8 +222,8 @@ export class TableDatasets {
   }
 
   /**
-   * Encrypts the payload, then checks it as a buyer would. Otherwise a faulty disk could cost the owner the deposit. @throws AppError
-   * `DATASET_NOT_SOUND`
+   * Encrypts the payload, then checks it as a buyer would. Otherwise a faulty disk could cost the owner the deposit.
+   * @throws AppError `DATASET_NOT_SOUND`
    */
   async encrypt(facts: TableFacts, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }> {
     const { bytes, source } = await payloadOf(this.ownFolder(facts.datasetId), facts.seed);
@@ -304,20 +304,20 @@ export class TableDatasets {
 
   /** Returns the stored proof of a segment. */
   async provedReadings(datasetId: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
-    const place = this.#proofPlace(datasetId, position, segment);
-    if (!existsSync(place)) return undefined;
-    const read = provedStatementSchema.safeParse(JSON.parse(await readFile(place, 'utf8')));
+    const path = this.#proofPath(datasetId, position, segment);
+    if (!existsSync(path)) return undefined;
+    const read = provedStatementSchema.safeParse(JSON.parse(await readFile(path, 'utf8')));
     return read.success ? read.data : undefined;
   }
 
   /** Stores a proof, because another market may need it too. */
   async keepReadings(datasetId: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
-    const place = this.#proofPlace(datasetId, position, segment);
-    await writing(place, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
-    await writeFileAtomically(place, utf8(JSON.stringify(proved)));
+    const path = this.#proofPath(datasetId, position, segment);
+    await writing(path, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
+    await writeFileAtomically(path, utf8(JSON.stringify(proved)));
   }
 
-  #proofPlace(datasetId: Hex, position: number, segment: number): string {
+  #proofPath(datasetId: Hex, position: number, segment: number): string {
     return join(this.ownFolder(datasetId), proofsFolder, `${position}-${segment}.json`);
   }
 
@@ -331,8 +331,8 @@ export class TableDatasets {
   }
 
   /**
-   * Saves the received original to a new file. If the owner sent no original, saves the table as CSV. @throws AppError `FILE_EXISTS`,
-   * `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
+   * Saves the received original to a new file. If the owner sent no original, saves the table as CSV.
+   * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
    */
   async save(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
     const folder = this.receivedFolder(offerId);
@@ -354,14 +354,14 @@ export class TableDatasets {
   }
 }
 
-/** Finds the indexes of the named columns, without overriding their units. @throws AppError `DATASET_NO_COLUMN` */
-function placesNamed(
+/** Maps the index of each column in `names` to undefined, which means "keep the unit". @throws AppError `DATASET_NO_COLUMN` */
+function indexesOfColumns(
   found: readonly { readonly name: string }[],
   names: readonly string[] | undefined,
 ): ReadonlyMap<number, undefined> | undefined {
   const missing = names?.find((name) => found.every((column) => column.name !== name));
   if (missing !== undefined) throw noColumn(missing);
-  return names && new Map(found.flatMap(({ name }, place) => (names.includes(name) ? [[place, undefined]] : [])));
+  return names && new Map(found.flatMap(({ name }, index) => (names.includes(name) ? [[index, undefined]] : [])));
 }
 
 function withIntegers(_: string, value: unknown): unknown {

@@ -18,7 +18,7 @@ import { KeyedFile } from '../system/keyed-file.ts';
 
 const decompress = promisify(zstdDecompress);
 const LENGTH_BYTES = 4;
-/** Uncompressed bytes of a number or time. */
+/** The uncompressed size of one number or time. */
 const INTEGER_BYTES = 8;
 const INTEGER_FRAME_BYTES_MAX = INTEGER_BYTES * BLOCK_ROWS;
 /** The factor by which incompressible data may grow. */
@@ -52,15 +52,15 @@ export class TableFile implements Table {
   readonly rows: number;
   readonly #file: KeyedFile;
   /** The offset of each frame in block order, followed by the end of the last frame. */
-  readonly #places: Float64Array;
+  readonly #offsets: Float64Array;
   /** The uncompressed size of each column, as measured so far. */
   readonly #bytes: Float64Array;
 
-  private constructor(file: KeyedFile, { columns, rows }: TableShape, places: Float64Array) {
+  private constructor(file: KeyedFile, { columns, rows }: TableShape, offsets: Float64Array) {
     this.#file = file;
     this.columns = columns;
     this.rows = rows;
-    this.#places = places;
+    this.#offsets = offsets;
     this.#bytes = Float64Array.from(this.columns, ({ kind }) => (kind === 'text' ? 0 : INTEGER_BYTES * rows));
   }
 
@@ -89,15 +89,15 @@ export class TableFile implements Table {
     requireIntegers(shape);
     const file = await KeyedFile.open(path, shape.key === undefined ? null : fromHex(shape.key));
     try {
-      const places = new Float64Array(blockCount(shape.rows) * shape.columns.length + 1);
-      for (let frame = 0; frame + 1 < places.length; frame++) {
-        const place = places[frame] as number;
-        const length = lengthOf(await readExactly(file, place, LENGTH_BYTES));
+      const offsets = new Float64Array(blockCount(shape.rows) * shape.columns.length + 1);
+      for (let frame = 0; frame + 1 < offsets.length; frame++) {
+        const offset = offsets[frame] as number;
+        const length = lengthOf(await readExactly(file, offset, LENGTH_BYTES));
         requireFrame((shape.columns[frame % shape.columns.length] as Column).kind, length);
-        places[frame + 1] = place + LENGTH_BYTES + length;
+        offsets[frame + 1] = offset + LENGTH_BYTES + length;
       }
-      requireTable(places.at(-1) === file.size, 'the frames of a table follow each other to its end');
-      return new TableFile(file, shape, places);
+      requireTable(offsets.at(-1) === file.size, 'the frames must fill the table file exactly');
+      return new TableFile(file, shape, offsets);
     } catch (error) {
       await file.close();
       throw error;
@@ -108,13 +108,13 @@ export class TableFile implements Table {
     for (let block = 0; block < blockCount(this.rows); block++) yield this.integerBlock(position, block);
   }
 
-  /** One block of a number or time column. */
+  /** Reads one block of a number or time column. */
   async integerBlock(position: number, block: number): Promise<BigInt64Array> {
     const rows = blockRows(this.rows, block);
     return decodeIntegers(await this.#frame(block, position, INTEGER_BYTES * rows), rows);
   }
 
-  /** One block of a text column. */
+  /** Reads one block of a text column. */
   async textBlock(position: number, block: number): Promise<readonly string[]> {
     return decodeTexts(await this.#frame(block, position, TEXT_FRAME_BYTES_MAX), blockRows(this.rows, block));
   }
@@ -125,7 +125,7 @@ export class TableFile implements Table {
       const bytes = await this.#frame(block, position, TEXT_FRAME_BYTES_MAX);
       read += bytes.length;
       this.#bytes[position] = Math.max(read, this.#bytes[position] as number);
-      // The size of a text column is known only after reading it, so check the total after each column.
+      // The size of a text column is known only after reading it, so check the total after each block.
       requireFrames(this.#bytes.reduce((sum, each) => sum + each, 0));
       yield decodeTexts(bytes, blockRows(this.rows, block));
     }
@@ -137,20 +137,20 @@ export class TableFile implements Table {
 
   async #frame(block: number, position: number, bytesMax: number): Promise<Uint8Array> {
     const frame = block * this.columns.length + position;
-    const begin = (this.#places[frame] as number) + LENGTH_BYTES;
-    const compressed = await readExactly(this.#file, begin, (this.#places[frame + 1] as number) - begin);
+    const begin = (this.#offsets[frame] as number) + LENGTH_BYTES;
+    const compressed = await readExactly(this.#file, begin, (this.#offsets[frame + 1] as number) - begin);
     try {
       return await decompress(compressed, { maxOutputLength: bytesMax });
     } catch (error) {
       // A lack of memory does not mean that the table is malformed.
-      if (!isOfFrame(error)) throw error;
-      throw new MalformedTable('a frame is one of zstd, no longer than its kind allows', { cause: error });
+      if (!isFrameError(error)) throw error;
+      throw new MalformedTable('a frame must be valid zstd and within the size limit of its column kind', { cause: error });
     }
   }
 }
 
 /** Whether the error comes from a malformed frame rather than from this machine. */
-function isOfFrame(error: unknown): boolean {
+function isFrameError(error: unknown): boolean {
   const { code = '' } = error as { code?: string };
   return code === 'ERR_BUFFER_TOO_LARGE' || (code.startsWith('ZSTD_error_') && code !== 'ZSTD_error_memory_allocation');
 }
@@ -161,7 +161,7 @@ function requireIntegers({ columns, rows }: TableShape): void {
 }
 
 function requireFrames(bytes: number): void {
-  requireTable(bytes <= FRAMES_BYTES_MAX, 'all frames together have 2^33 bytes at most');
+  requireTable(bytes <= FRAMES_BYTES_MAX, 'all frames together must have at most 2^33 bytes');
 }
 
 function lengthOf(bytes: Uint8Array): number {
@@ -170,11 +170,11 @@ function lengthOf(bytes: Uint8Array): number {
 
 function requireFrame(kind: Column['kind'], length: number): void {
   const bytesMax = kind === 'text' ? TEXT_FRAME_BYTES_MAX : INTEGER_FRAME_BYTES_MAX;
-  requireTable(length <= COMPRESSION_GROWTH * bytesMax + 64, 'no frame is longer than its content allows');
+  requireTable(length <= COMPRESSION_GROWTH * bytesMax + 64, 'a compressed frame must be within the size limit of its column kind');
 }
 
 async function readExactly(file: KeyedFile, position: number, length: number): Promise<Uint8Array> {
   const bytes = await file.read(position, length);
-  requireTable(bytes.length === length, 'the frames of a table follow each other to its end');
+  requireTable(bytes.length === length, 'the frames must fill the table file exactly');
   return bytes;
 }

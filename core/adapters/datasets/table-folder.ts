@@ -26,12 +26,12 @@ const documentShape = z.strictObject({
   version: z.literal(2),
   columns: z.array(columnShape),
   rows: z.int().positive(),
-  /** The keys of the folder's files, if they are encrypted. */
+  /** The key of the cells file, if that file is encrypted. The original file has its own key. */
   key: keyShape.exactOptional(),
   original: z
     .strictObject({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex), key: keyShape.exactOptional() })
     .nullable(),
-  /** Set for received datasets. */
+  /** The seed of the commitment, if the table was unpacked from a payload. Null for an imported table. */
   seed: z.custom<Hex>(isHex).nullable(),
 });
 
@@ -165,7 +165,7 @@ export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly b
   };
 }
 
-/** The hash of the original that a commitment covers. */
+/** Returns the SHA-256 of the original file, which is part of the commitment. Returns null if there is no original. */
 export function committedOriginal({ original }: TableDocument): Uint8Array | null {
   return original === null ? null : fromHex(original.sha256);
 }

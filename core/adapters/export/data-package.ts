@@ -27,7 +27,10 @@ const mediaTypes = {
   parquet: 'application/vnd.apache.parquet',
 } as const;
 
-/** Returns the path of the description, or null if a Data Package cannot hold the file name. Never overwrites another program's package. */
+/**
+ * Writes the description and returns its path. Returns null if a Data Package does not allow the file's name. Never overwrites another
+ * program's package.
+ */
 export async function describeExport(file: ExportedFile): Promise<string | null> {
   const name = basename(file.path);
   if (/^[.~]|\\|:\/\//.test(name)) return null;

@@ -39,7 +39,10 @@ export interface ExportTarget {
   readonly replaces: boolean;
 }
 
-/** `source` says where the data comes from. Errors: AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE`. */
+/**
+ * Writes the file and its description. `source` states the origin of the data.
+ * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE`
+ */
 export async function exportTable(
   table: Table,
   { path, format, replaces }: ExportTarget,

@@ -10,7 +10,7 @@ import { notPossible } from './refusals.ts';
 /** The number of cells buffered for one row group. */
 const GROUP_CELLS = 1 << 20;
 
-/** Errors: AppError `EXPORT_NOT_POSSIBLE`. */
+/** @throws AppError `EXPORT_NOT_POSSIBLE` */
 export async function* parquetOf(table: Table): AsyncGenerator<Uint8Array> {
   const { columns } = table;
   const names = exportedNames(columns, false);
@@ -48,17 +48,17 @@ function elementOf({ kind, decimals }: Column, name: string): SchemaElement {
   const element = { name, repetition_type: 'OPTIONAL' } as const;
   if (kind === 'text') return { ...element, type: 'BYTE_ARRAY', converted_type: 'UTF8' };
   if (kind === 'number') return { ...element, type: decimals === 0 ? 'INT64' : 'DOUBLE' };
-  const unit = (['MILLIS', 'MICROS', 'NANOS'] as const)[placesOfTime(decimals) / 3 - 1] ?? 'NANOS';
+  const unit = (['MILLIS', 'MICROS', 'NANOS'] as const)[timestampDecimals(decimals) / 3 - 1] ?? 'NANOS';
   return { ...element, type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit } };
 }
 
-/** Parquet has times with 3, 6 and 9 decimals. */
-function placesOfTime(decimals: number): number {
+/** Rounds the number of decimals up to a precision that Parquet timestamps support: 3, 6 or 9. */
+function timestampDecimals(decimals: number): number {
   return Math.max(3, Math.ceil(decimals / 3) * 3);
 }
 
 function append(target: unknown[], { kind, decimals }: Column, cells: Cells): void {
-  const factor = 10n ** BigInt(placesOfTime(decimals) - Math.max(decimals, 0));
+  const factor = 10n ** BigInt(timestampDecimals(decimals) - Math.max(decimals, 0));
   for (const cell of cells) target.push(exportedValue(cell));
 
   function exportedValue(cell: bigint | string): unknown {

@@ -55,7 +55,7 @@ export interface BackupInput extends BackupEntry {
   bytes(): AsyncIterable<Uint8Array>;
 }
 
-/** Progress is counted in bytes of the files. */
+/** `onProgress` counts the bytes of the files in the backup. */
 export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
@@ -65,14 +65,13 @@ export interface BackupOptions {
 export interface BackupSink {
   /** Called with the validated manifest, before the first file. */
   begin(manifest: BackupManifest): Promise<void>;
-  /** Called for each file. Read `bytes` to the end, where it throws if the content differs from the manifest. */
+  /** Called for each file. Read `bytes` to the end, because only then does it throw if the content differs from the manifest. */
   file(entry: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): Promise<void>;
 }
 
 /**
- * Writes a backup to `path`. An existing file is replaced only when the new one is complete.
- * @throws AppError `BACKUP_SOURCE_CHANGED`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`; the
- * signal's reason
+ * Writes a backup to `path`. An existing file is replaced only when the new file is complete. If cancelled, throws `signal.reason`.
+ * @throws AppError `BACKUP_SOURCE_CHANGED`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function writeBackup(
   path: string,
@@ -113,9 +112,10 @@ export async function writeBackup(
 }
 
 /**
- * Streams a backup to `sink`. On return, every byte is authenticated and every file matches the manifest.
+ * Streams a backup to `sink`. On return, every byte is authenticated and every file matches the manifest. Errors of the sink pass
+ * through. If cancelled, throws `signal.reason`.
  * @throws AppError `BACKUP_NOT_A_BACKUP`, `BACKUP_NEWER_VERSION`, `BACKUP_WRONG_PASSPHRASE`, `BACKUP_DAMAGED`,
- * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`; the sink's errors; the signal's reason
+ * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`
  */
 export async function readBackup(path: string, passphrase: string, sink: BackupSink, options: BackupOptions = {}): Promise<BackupManifest> {
   const input = await openBackup(path);
@@ -134,7 +134,7 @@ function headerOf(name: string, size: number): Header {
   return { name, size, mode: 0o600, mtime: new Date(0), type: 'file' };
 }
 
-/** The tar: the manifest, then every file. */
+/** Yields the tar archive: first the manifest, then every file. */
 async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[], options: BackupOptions): AsyncGenerator<Uint8Array> {
   const { signal, onProgress } = options;
   const total = inputs.reduce((sum, { size }) => sum + size, 0);
@@ -142,7 +142,7 @@ async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[],
   const tar = packTar();
   const fill = async (): Promise<void> => {
     const encoded = utf8(JSON.stringify(manifest));
-    assert(encoded.length <= manifestBytesMax, 'the manifest of so many files is not too large');
+    assert(encoded.length <= manifestBytesMax, 'the manifest must be within its size limit');
     await addEntry(tar, headerOf(manifestName, encoded.length), [encoded]);
     for (const input of inputs) {
       const checked = checkedBytes(input, input.bytes(), () => sourceChanged(input.path));
@@ -194,7 +194,7 @@ async function addEntry(
   await ended;
 }
 
-/** Yields the bytes. Throws `refusal` as soon as they exceed the entry's size, or at the end if they do not match the entry. */
+/** Yields the bytes of an entry. Throws `refusal()` as soon as there are too many, or at the end if their size or hash is wrong. */
 async function* checkedBytes(
   { size, sha256 }: Pick<BackupEntry, 'size' | 'sha256'>,
   bytes: AsyncIterable<Uint8Array>,
@@ -305,7 +305,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
       if (expected.path !== name || expected.size !== size)
         throw contentInvalid(say`its manifest expects ${expected.path}, but the entry ${shown(name)} differs in name or size`);
       position++;
-      const bytes = checkedBytes(expected, entry, () => contentInvalid(say`${expected.path} has another SHA-256 than its manifest says`));
+      const bytes = checkedBytes(expected, entry, () => contentInvalid(say`the SHA-256 of ${expected.path} differs from the manifest`));
       await sink.file(expected, watched(bytes), manifest);
     }
   } catch (error) {
@@ -347,7 +347,7 @@ async function readManifest({ name, size }: Header, bytes: AsyncIterable<Uint8Ar
   if (parsed.success) return parsed.data;
   // The manifest holds the home's key, so the error names the field but not its value.
   const [issue] = parsed.error.issues;
-  throw contentInvalid(say`its manifest is not one of this format (${issue?.path.join('.') || (issue?.message ?? 'malformed')})`);
+  throw contentInvalid(say`its manifest is invalid (${issue?.path.join('.') || (issue?.message ?? 'malformed')})`);
 }
 
 async function readPrefix(input: FileHandle, passphrase: string): Promise<{ prefix: Uint8Array; key: Uint8Array }> {

@@ -1,16 +1,16 @@
 /**
- * The manifest is the first entry of a backup (docs/formats.md, "Backups"). It names the kind of home, and lists every file with size
- * and SHA-256.
+ * The manifest is the first entry of a backup (docs/formats.md, "Backups"). It states the kind of home, and lists every file with its
+ * size and SHA-256.
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import { plaintextBytesMax } from '../../crypto/file-stream.ts';
 import { documentBytesMax } from '../../crypto/sealed-document.ts';
 
-/** 1 for the home of a person without tables, 2 for any other home, 3 for all homes of a network. */
+/** Version 1 holds a person's home that has no tables. Version 2 holds any other single home. Version 3 holds all homes of a network. */
 export const manifestVersionMax = 3;
 const filesMax = 200_000;
-/** Header, digest, check value and tag of a sealed document, and room to spare. */
+/** The extra 1024 bytes are more than enough for a sealed document's header, digest, check value and tag. */
 const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
 
@@ -19,9 +19,9 @@ const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
-/** Folders of the homes of a network. */
+/** Matches the home folders inside a network's folder. */
 const homeName = '(?:operator|pkg|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][0-9]?)';
-/** Files of the database of a ledger. */
+/** Matches the LevelDB files of a ledger. */
 const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|log))';
 
 /** The allowed and required files for each kind of home. This excludes absolute paths, `..`, and names that a file system could confuse. */
@@ -70,7 +70,7 @@ export const manifestShape = z
   .discriminatedUnion('version', [
     z.strictObject({ version: z.literal(1), ...facts }),
     z.strictObject({ version: z.literal(2), kind: z.enum(['person', 'operator', 'pkg', 'proxy']), ...facts }),
-    /** `homeKey` is the operator's; `homes` has the key of each home by its folder. */
+    /** `homeKey` is the key of the operator's home. `homes` maps each home's folder to its key. */
     z.strictObject({
       version: z.literal(3),
       kind: z.literal('network'),
@@ -82,16 +82,16 @@ export const manifestShape = z
     const { files } = manifest;
     const { paths, needed } = homeKinds[kindOfBackup(manifest)];
     const refuse = (message: string): void => context.addIssue({ code: 'custom', message });
-    if (files.some(({ path }) => !paths.test(path))) refuse('it names a file that no such home has');
+    if (files.some(({ path }) => !paths.test(path))) refuse('it lists a file that does not belong in this kind of home');
     if (files.some(({ path }, index) => index > 0 && path <= (files[index - 1]?.path ?? ''))) refuse('its files are not in order');
-    for (const path of needed) if (!files.some((file) => file.path === path)) refuse(`it does not name ${path}`);
+    for (const path of needed) if (!files.some((file) => file.path === path)) refuse(`it does not list ${path}`);
     if (files.some(({ path, size }) => documentAt(path) !== null && size > sealedDocumentBytesMax)) refuse('a document is too large');
     if (files.some(({ path }) => documentAt(path) !== null && keyOfDocuments(manifest, path) === undefined))
       refuse('it lacks the key of a home');
     if (tarBytes(files) > plaintextBytesMax) refuse('its files are larger than a backup can be');
   });
 
-/** One file of a home as a backup names it. */
+/** The manifest's entry for one file. */
 export type BackupEntry = z.infer<typeof fileShape>;
 /** Lists the files in the order of the archive. */
 export type BackupManifest = z.infer<typeof manifestShape>;
@@ -100,18 +100,18 @@ export function kindOfBackup(manifest: { readonly version: number; readonly kind
   return manifest.kind ?? 'person';
 }
 
-/** Parses a backup path into the document's name and, for a network, its home folder. Null if the file is not a document. */
+/** Returns the document name in a backup path and, for a network, the home folder. Returns null if the file is not a document. */
 export function documentAt(path: string): { readonly home: string; readonly name: string } | null {
   const [, home = '', name] = /^(?:([^/]+)\/)?documents\/([^/]+)$/.exec(path) ?? [];
   return name === undefined ? null : { home, name };
 }
 
-/** The document key of the home that contains `path`. */
+/** Returns the document key of the home that contains `path`. */
 export function keyOfDocuments(manifest: BackupManifest, path: string): Hex | undefined {
   return manifest.version === 3 ? manifest.homes[path.split('/')[0] as string] : manifest.homeKey;
 }
 
-/** Whether a folder of a network is the home of its operator or of a service. */
+/** Whether `folder`, inside a network's folder, is the home of the operator or of a service. */
 export function isNetworkHome(folder: string): boolean {
   return networkHome.test(folder);
 }
@@ -120,17 +120,17 @@ export function isValidatorHome(folder: string): boolean {
   return folder.startsWith('validator-');
 }
 
-/** Whether the file marks a table, which older versions cannot read. */
+/** Whether the file is a table's description. Older versions of Vouchsafe cannot read tables. */
 export function isTable(path: string): boolean {
   return path.endsWith('/table.json');
 }
 
-/** Whether a file of this name belongs in a backup of such a home. */
+/** Whether `path` is allowed in a backup of this kind of home. */
 export function isBackupPath(kind: HomeKind, path: string): boolean {
   return homeKinds[kind].paths.test(path);
 }
 
-/** The size of the files in tar format, excluding the manifest. */
+/** Returns the size of the files in tar format, excluding the manifest. */
 export function tarBytes(files: readonly { readonly size: number }[]): number {
   return files.reduce((sum, { size }) => sum + entryBytes(size), 2 * tarBlockBytes);
 }

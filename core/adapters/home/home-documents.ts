@@ -1,4 +1,4 @@
-/** The sealed documents of a home behind the {@link Documents} port of workflows and services. */
+/** Implements the {@link Documents} port with the sealed documents of a home. */
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { Documents } from '../../sharing/documents.ts';

@@ -11,7 +11,7 @@ import { say } from '../../base/sentence.ts';
 export const lockFileName = 'home.lock';
 /** SQLITE_BUSY: somebody else holds the lock. */
 const busy = 5;
-/** Characters of a process's command line that a message shows. */
+/** An error message shows at most this many characters of a process's command line. */
 const commandLengthMax = 200;
 
 /** A held lock. Releasing twice does nothing. */
@@ -20,8 +20,8 @@ export interface HomeLock {
 }
 
 /**
- * Takes the lock of the home in `folder`, without waiting.
- * @throws AppError `HOME_IN_USE` when another process, or another store of this one, holds it; `HOME_UNREADABLE`.
+ * Locks the home in `folder` without waiting.
+ * @throws AppError `HOME_IN_USE` if this or another process already holds the lock, otherwise `HOME_UNREADABLE`
  */
 export function lockHome(folder: string): HomeLock {
   try {

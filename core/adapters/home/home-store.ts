@@ -60,14 +60,15 @@ export class HomeStore {
     return (await readOrNull(folder, homeKeyName)) !== null;
   }
 
-  /** Opens the home in `folder`, or makes it. Errors: those of {@link HomeStore.open} and {@link HomeStore.create}. */
+  /** Opens the home in `folder`, or creates it. Throws like {@link HomeStore.open} and {@link HomeStore.create}. */
   static async openOrCreate(folder: string, lock: DocumentLock): Promise<HomeStore> {
     return (await HomeStore.exists(folder)) ? HomeStore.open(folder, lock) : HomeStore.create(folder, lock);
   }
 
   /**
-   * Makes a home in `folder`, which is empty or does not exist, and opens it.
-   * @throws AppError `HOME_EXISTS`, `HOME_FOLDER_OCCUPIED`, `HOME_IN_USE`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`.
+   * Creates a home and opens it. `folder` must be empty or not exist.
+   * @throws AppError `HOME_EXISTS`, `HOME_FOLDER_OCCUPIED`, `HOME_IN_USE`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`,
+   * `DISK_NOT_WRITABLE`
    */
   static async create(folder: string, lock: DocumentLock, ports = systemSealing): Promise<HomeStore> {
     if ('passphrase' in lock) requireAcceptablePassphrase(lock.passphrase);
@@ -86,7 +87,7 @@ export class HomeStore {
 
   /**
    * Opens the home in `folder`.
-   * @throws AppError `HOME_MISSING`, `HOME_IN_USE`, and those of openDocument (`SEALED_WRONG_PASSPHRASE`, `SEALED_DAMAGED`, ...).
+   * @throws AppError `HOME_MISSING`, `HOME_IN_USE`, and the errors of `openDocument`, such as `SEALED_WRONG_PASSPHRASE`
    */
   static async open(folder: string, lock: DocumentLock, ports = systemSealing): Promise<HomeStore> {
     await requireHome(folder);
@@ -98,8 +99,9 @@ export class HomeStore {
   }
 
   /**
-   * Opens a home for a backup without locking or changing it, so another process may be using it.
-   * @throws AppError `HOME_MISSING`, those of openDocument; `snapshot` throws `HOME_BUSY`
+   * Opens a home for a backup without locking or changing it, so another process may be using it. The returned `snapshot` function may
+   * throw `HOME_BUSY`.
+   * @throws AppError `HOME_MISSING`, and the errors of `openDocument`
    */
   static async openForBackup(folder: string, lock: DocumentLock, ports = systemSealing): Promise<Pick<HomeStore, 'folder' | 'snapshot'>> {
     await requireHome(folder);
@@ -127,8 +129,8 @@ export class HomeStore {
   }
 
   /**
-   * The document called `name`, checked by `schema`, or null when there is none.
-   * @throws AppError `SEALED_DAMAGED`, `SEALED_NEWER_VERSION`, `HOME_DOCUMENT_INVALID`.
+   * Reads a document and validates it with `schema`. Returns null if the document does not exist.
+   * @throws AppError `SEALED_DAMAGED`, `SEALED_NEWER_VERSION`, `HOME_DOCUMENT_INVALID`
    */
   async read<T>(name: string, schema: z.ZodType<T>): Promise<T | null> {
     this.#requireOpen(name);
@@ -156,7 +158,7 @@ export class HomeStore {
     });
   }
 
-  /** Names of all documents in alphabetical order. */
+  /** Returns the names of all documents in alphabetical order. */
   async list(): Promise<string[]> {
     await this.#writing;
     return documentNames(this.folder);
@@ -165,12 +167,12 @@ export class HomeStore {
   /** Reads all documents between two writes, for a consistent backup. */
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
-      assert(!this.#closed, 'the home is open');
+      assert(!this.#closed, 'the home must be open');
       return { key: this.#key.slice(), documents: await readDocuments(this.folder) };
     });
   }
 
-  /** When a document was saved last, in Unix milliseconds. */
+  /** Returns the time at which a document was last saved, in Unix milliseconds. */
   async savedAtMs(name: string): Promise<number> {
     this.#requireOpen(name);
     await this.#writing;
@@ -186,8 +188,11 @@ export class HomeStore {
   }
 
   #requireOpen(name: string): void {
-    assert(!this.#closed, 'the home is open');
-    assert(documentNamePattern.test(name) && name !== homeKeyName, 'a document name has small letters, digits and hyphens');
+    assert(!this.#closed, 'the home must be open');
+    assert(
+      documentNamePattern.test(name) && name !== homeKeyName,
+      'a document name must have only lower-case letters, digits and hyphens, and must not be reserved',
+    );
   }
 
   #inTurn<T>(step: () => Promise<T>): Promise<T> {
@@ -209,7 +214,7 @@ export function homeExists(folder: string): AppError<'HOME_EXISTS'> {
   );
 }
 
-/** Name of the file of a document in its home. */
+/** Returns the file name of a document. */
 export function documentFile(name: string): string {
   return name + suffix;
 }
@@ -306,11 +311,11 @@ async function writeHomeKey(folder: string, ports: SealingPorts, lock: DocumentL
 
 async function readHomeKey(folder: string, ports: SealingPorts, lock: DocumentLock): Promise<Uint8Array> {
   const sealed = await readOrNull(folder, homeKeyName);
-  assert(sealed !== null, 'the home key was there when the home was looked up');
+  assert(sealed !== null, 'the home key must still exist');
   return fromHex(parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key);
 }
 
-/** The paths of the invalid fields. Zod's own message may quote the value, which is secret. */
+/** Returns the paths of the invalid fields. Zod's own message is not used, because it may quote a secret value. */
 export function placesOf(error: z.ZodError): string {
   return error.issues.map((issue) => issue.path.join('.') || 'the whole').join(', ');
 }

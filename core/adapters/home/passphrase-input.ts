@@ -12,7 +12,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { wordsOf } from '../../base/typed-text.ts';
 import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 
-/** Line limit for a descriptor. A character has up to 4 bytes. */
+/** The maximum size of a line read from a file descriptor. A character has up to 4 bytes. */
 const lineBytesMax = 4 * passphraseLengthMax + 2;
 
 export interface PassphraseRequest {
@@ -28,9 +28,9 @@ interface Terminal {
 }
 
 /**
- * Reads one passphrase. Several may come from one descriptor, a line each.
- * @throws AppError `PASSPHRASE_UNAVAILABLE` when there is neither a readable descriptor nor a terminal,
- * `PASSPHRASE_EMPTY`, `PASSPHRASE_TOO_LONG`, `PASSPHRASE_CANCELLED` (Ctrl-C or Ctrl-D at the prompt).
+ * Reads one passphrase. A file descriptor may supply several passphrases, one per line.
+ * @throws AppError `PASSPHRASE_UNAVAILABLE` if there is neither a readable descriptor nor a terminal
+ * @throws AppError `PASSPHRASE_EMPTY`, `PASSPHRASE_TOO_LONG`, `PASSPHRASE_CANCELLED` (Ctrl-C or Ctrl-D at the prompt)
  */
 export async function readPassphrase(request: PassphraseRequest = {}): Promise<string> {
   const passphrase = await readSecretLine(request);
@@ -111,7 +111,7 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
     };
     const end = (settle: () => void): void => {
       isDone = true;
-      // The rest of the pasted text arrives before this runs.
+      // Defer the cleanup, so that the rest of a pasted text still reaches `typedAhead`.
       queueMicrotask(() => {
         input.off('keypress', onKey);
         input.setRawMode(wasRaw);

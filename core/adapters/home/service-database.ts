@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { AppError } from '../../base/app-error.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 
-/** Milliseconds that a statement waits for another process that holds the file. */
+/** A statement waits this long for another process to unlock the file. */
 const busyTimeoutMs = 2000;
 
 /** Opens or creates `fileName` in `home`. `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`. */

@@ -42,7 +42,7 @@ function rangeOf(field: string | undefined, size: number): ByteRange | null {
   const end = match?.[2] ? Math.min(Number(match[2]), size - 1) : size - 1;
   if (match === null || start > end)
     throw new AppError('REQUEST_RANGE_REFUSED', {
-      what: 'The range that was asked for lies outside the file, or is not one range of bytes.',
+      what: 'The requested range lies outside the file, or is not a single byte range.',
       consequence: 'Nothing was sent.',
       remedy: 'Ask for one range within the file.',
     });

@@ -10,14 +10,14 @@ import type { Readable } from 'node:stream';
 import type { Hex } from '../../base/bytes.ts';
 import { flushFolder, renameDurably } from '../system/atomic-file.ts';
 
-/** Bytes `start` to `end`, both included. */
+/** A range of bytes. Both `start` and `end` are inclusive. */
 export interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
 
 export interface BlobStore {
-  /** Size in bytes, or null if the blob does not exist. */
+  /** Returns the size in bytes, or null if the blob does not exist. */
   size(sha256: Hex): Promise<number | null>;
   /** The blob must exist. */
   read(sha256: Hex, range?: ByteRange): Promise<Readable>;
@@ -25,14 +25,17 @@ export interface BlobStore {
   adopt(sha256: Hex, path: string): Promise<void>;
   /** Removes the blob if it is there. */
   remove(sha256: Hex): Promise<void>;
-  /** Used to remove orphaned blobs. Buckets omit it, because they may hold files that are newer than a restored database. */
+  /**
+   * Lists all blobs, so that orphans can be removed. Buckets omit this method, because blobs newer than a restored database would look
+   * like orphans.
+   */
   list?(): Promise<Hex[]>;
   close?(): void;
 }
 
 const fileNamePattern = /^[0-9a-f]{64}$/;
 
-/** Blobs as files of one folder, named by the hexadecimal digits of their hash. */
+/** Stores blobs as files in one folder. Each file name is the blob's hash in hexadecimal. */
 export class DiskBlobStore implements BlobStore {
   readonly #folder: string;
 
@@ -40,7 +43,7 @@ export class DiskBlobStore implements BlobStore {
     this.#folder = folder;
   }
 
-  /** Makes the folder; call once before use. */
+  /** Creates the folder. Call this once before use. */
   async prepare(): Promise<void> {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
   }

@@ -1,7 +1,6 @@
 /**
- * Blobs as objects of a bucket at an S3-compatible service. Import this file only where a bucket is used: the SDK is large.
- *
- * Invariant: the SDK gets endpoint, region, credentials and modes from here, so it never looks for them at a metadata service.
+ * Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the SDK is large.
+ * Invariant: endpoint, region, credentials and modes are passed explicitly, so the SDK never queries a metadata service.
  */
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -42,7 +41,7 @@ export class BucketBlobStore implements BlobStore {
       endpoint,
       region,
       credentials: { accessKeyId, secretAccessKey },
-      // The environment could ask for the mode "auto", which asks the metadata service.
+      // Set the mode explicitly. Otherwise the environment could select "auto", which queries the metadata service.
       defaultsMode: 'standard',
       useFipsEndpoint: false,
       useDualstackEndpoint: false,

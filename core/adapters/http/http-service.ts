@@ -14,30 +14,30 @@ import { systemClock } from '../system/system-clock.ts';
 import { networkOf, type RateLimit, RateLimiter } from './rate-limiter.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from './service-certificate.ts';
 
-/** Where a service listens. An address that other machines reach needs a certificate. */
+/** The address that a service listens on. It needs a certificate if other machines can reach it. */
 export interface ListenAddress {
   /** For example `127.0.0.1`. */
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
   readonly tls?: ServiceCertificate;
-  /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first is the advertised one. */
+  /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first name is used in the public URL. */
   readonly publicHosts?: readonly string[];
 }
 
 export interface HttpLimits {
   readonly connectionsMax: number;
-  /** Per client address (see `networkOf`), so one client cannot lock out the others. */
+  /** The connection limit per client address (see `networkOf`). It keeps one client from locking out the others. */
   readonly addressConnectionsMax: number;
   /**
    * A request counts once its body is read, so slow senders occupy no slot. On routes that allow more than {@link smallBodyBytesMax},
    * it counts as soon as its headers arrive.
    */
   readonly requestsInFlightMax: number;
-  /** Per client address. */
+  /** The limit of requests in flight per client address. */
   readonly addressInFlightMax: number;
   readonly headerBytesMax: number;
-  /** Bytes of a body, unless a route allows more. */
+  /** The size limit of a body, unless a route allows more. */
   readonly bodyBytesMax: number;
   /** Time in which a client must have sent its header. */
   readonly headersTimeoutMs: number;
@@ -46,7 +46,7 @@ export interface HttpLimits {
   readonly keepAliveTimeoutMs: number;
   /** An idle connection is closed after this time. */
   readonly idleTimeoutMs: number;
-  /** Per client address, applied before the signature check. */
+  /** The request rate allowed per client address. It applies before the signature is checked. */
   readonly addressRate: RateLimit;
 }
 
@@ -92,7 +92,7 @@ interface HttpServiceOptions {
 export interface RunningService {
   /** Base address, without a slash at the end. */
   readonly url: string;
-  /** Stops the service after the requests in flight. Safe to call twice. */
+  /** Waits for the requests in flight, then stops the service. Safe to call twice. */
   stop(): Promise<void>;
 }
 
@@ -104,7 +104,7 @@ const droppedBodyBytesMax = 16 * 2 ** 20;
 
 export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
 
-/** The public base URL for a listen address. */
+/** Returns the public base URL for a listen address. */
 export function addressFor({
   host,
   port,
@@ -133,7 +133,7 @@ const commonStatuses: Readonly<Record<string, number>> = {
   NOT_FOUND: 404,
 };
 
-/** A server without routes. Add them, then {@link startHttpService}. */
+/** Creates a server without routes. Add the routes, then call {@link startHttpService}. */
 export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   const { limits, listen, name } = options;
   if (!loopbackHosts.includes(listen.host) && listen.tls === undefined)
@@ -222,7 +222,10 @@ export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: numb
   });
 }
 
-/** Counts a request until it is answered or its client disconnects. Throws `SERVICE_BUSY` if too many are in flight. */
+/**
+ * Returns a hook that counts a request until it is answered or its client disconnects. The hook throws `SERVICE_BUSY` if too many
+ * requests are in flight.
+ */
 function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
   let inFlight = 0;
   const inFlightOf = new Map<string, number>();
@@ -317,7 +320,7 @@ function asAppError(error: unknown, options: HttpServiceOptions): AppError | nul
   return null;
 }
 
-/** HTTP status and body of an error. Anything but an {@link AppError} is logged and reported as SERVICE_FAILED. */
+/** Returns the HTTP status and body for an error. An unexpected error is logged and reported as `SERVICE_FAILED`. */
 function errorAnswer(error: unknown, options: HttpServiceOptions): { status: number; body: ErrorBody; retryAfterSeconds: number | null } {
   const known = asAppError(error, options);
   if (known !== null) {
@@ -406,7 +409,7 @@ export function readJsonBody<Value>(body: Uint8Array, schema: z.ZodType<Value>):
   const result = schema.safeParse(parsed);
   if (result.success) return result.data;
   const issue = result.error.issues[0];
-  throw malformedBody(issue === undefined ? 'it has another form' : `${issue.path.join('.') || 'the document'}: ${issue.message}`);
+  throw malformedBody(issue === undefined ? 'it has an unexpected format' : `${issue.path.join('.') || 'the document'}: ${issue.message}`);
 }
 
 function malformedBody(reason: string): AppError {
@@ -417,7 +420,7 @@ function malformedBody(reason: string): AppError {
   });
 }
 
-/** Empty if the request has no body. */
+/** Returns the raw body, which is empty if the request has none. */
 export function bodyBytes(request: FastifyRequest): Uint8Array {
   return Buffer.isBuffer(request.body) ? request.body : new Uint8Array();
 }

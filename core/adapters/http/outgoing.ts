@@ -1,6 +1,6 @@
 /**
- * Opens all outgoing HTTP connections of a network: to services, for uploads and for JSON-RPC.
- * Invariant: a network's own authority is trusted only for that network's host and connections, never process-wide.
+ * Opens all outgoing HTTP connections: to services, for uploads and for JSON-RPC.
+ * Invariant: a network's own certificate authority is trusted only for that network's host, never process-wide.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
@@ -9,7 +9,7 @@ import { createSecureContext, getCACertificates, type SecureContext, setDefaultC
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { WebProxyAgent } from './web-proxy-agent.ts';
 
-/** An address, and the authority of the network that it belongs to. */
+/** A URL, and the certificate authority of its network. */
 export interface Destination {
   readonly url: string;
   readonly authority?: NetworkAuthority | undefined;
@@ -26,11 +26,11 @@ interface OutgoingRequest {
 /** The settings of Node's default agent. */
 const pooling = { keepAlive: true, timeout: 5_000 };
 const sharedAgents = new Map<string, HttpAgent>();
-/** Cached by the authority's certificate, because creating a context parses every trusted certificate. */
+/** TLS contexts by CA certificate. They are cached, because creating a context parses every trusted certificate. */
 const contexts = new Map<string, SecureContext>();
 let trustsSystem = false;
 
-/** A new pool of connections to one destination. The caller destroys it. */
+/** Creates a pool of connections to one destination. The caller must destroy the pool. */
 export function newAgent({ url, authority }: Destination): HttpAgent {
   const address = URL.parse(url);
   if (address?.protocol !== 'https:') return new HttpAgent(pooling);
@@ -42,7 +42,7 @@ export function newAgent({ url, authority }: Destination): HttpAgent {
   return new WebProxyAgent({ ...pooling, secureContext });
 }
 
-/** Sends a request over a shared pool, and resolves when the answer begins. It follows no redirect. */
+/** Sends a request over a shared pool, and resolves when the response headers arrive. Redirects are not followed. */
 export function send(destination: Destination, { method, headers, body, signal }: OutgoingRequest): Promise<IncomingMessage> {
   const url = new URL(destination.url);
   const pool = JSON.stringify([url.origin, destination.authority]);
@@ -58,7 +58,10 @@ export function send(destination: Destination, { method, headers, body, signal }
   });
 }
 
-/** Adds the authorities of the operating system, such as a company's. Reading them is slow, so it waits for the first HTTPS address. */
+/**
+ * Trusts the operating system's certificate authorities, such as a company's CA. Reading them is slow, so this is deferred until the
+ * first HTTPS connection.
+ */
 function trustSystem(): void {
   if (trustsSystem) return;
   trustsSystem = true;

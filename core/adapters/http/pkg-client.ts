@@ -89,13 +89,13 @@ export class PkgClient {
     );
   }
 
-  /** For the operator: every application with its real name. */
+  /** Lists all applications with the applicants' real names. Only the operator may call this. */
   async applications(operator: RequestSigner): Promise<ApplicationList['applications']> {
     const request = { method: 'GET', path: '/v1/applications', signer: operator, answerBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, applicationListSchema)).applications;
   }
 
-  /** For the operator. */
+  /** Sends the operator's decision on an application. */
   async decide(operator: RequestSigner, applicationId: Hex, decision: Omit<DecisionRequest, 'version'>): Promise<ApplicationStatus> {
     return this.#connection.requestJson(
       {
@@ -108,26 +108,26 @@ export class PkgClient {
     );
   }
 
-  /** For the operator: the pseudonyms of each member, by the id of its application. */
+  /** Lists each member's pseudonyms by application id. Only the operator may call this. */
   async pseudonyms(operator: RequestSigner): Promise<PseudonymList['pseudonyms']> {
     const request = { method: 'GET', path: '/v2/pseudonyms', signer: operator, answerBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, pseudonymListSchema)).pseudonyms;
   }
 
-  /** For the operator: signed revocations for all pseudonyms of revoked members, ready to submit to the chain. */
+  /** Returns signed revocations for all pseudonyms of revoked members, ready to submit to the chain. Only the operator may call this. */
   async revocations(operator: RequestSigner): Promise<RevocationList['revocations']> {
     const request = { method: 'GET', path: '/v1/revocations', signer: operator, answerBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, revocationListSchema)).revocations;
   }
 
-  /** For the operator: how much two datasets have in common, or null while they are being compared. */
+  /** Returns how much two datasets have in common, or null while the comparison runs. Only the operator may call this. */
   async comparison(operator: RequestSigner, datasets: readonly [Hex, Hex]): Promise<ComparisonAnswer['comparison']> {
     const value = { version: tradeMessagesVersion, datasets };
     const request = { method: 'POST', path: '/v2/comparisons', value, signer: operator };
     return (await this.#connection.requestJson(request, comparisonAnswerSchema)).comparison;
   }
 
-  /** For the operator: the judgement of an offer, or null while it is being made. */
+  /** Returns the judgement of an offer, or null while it is in progress. Only the operator may call this. */
   async judgement(operator: RequestSigner, offerId: bigint, decide: boolean): Promise<JudgementAnswer['judgement']> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString(), decide };
     const request = { method: 'POST', path: '/v2/judgements', value, signer: operator };
@@ -195,7 +195,7 @@ export class PkgClient {
   }
 
   /**
-   * The key of an identity that the pseudonym owns on chain, checked against the public parameters.
+   * Fetches the key of an identity that the pseudonym owns on chain, and checks the key against the public parameters.
    * @throws AppError `PKG_KEY_INVALID`, `PKG_IDENTITY_*`, `REQUEST_*`, `SERVICE_*`
    */
   async identityKey(
@@ -217,8 +217,8 @@ export class PkgClient {
   }
 
   /**
-   * Asks the PKG to open a sold offer's header, and returns the verified data-encryption key. @throws AppError `PKG_KEY_INVALID`,
-   * `PKG_*`
+   * Asks the PKG to open a sold offer's header, and returns the verified data-encryption key.
+   * @throws AppError `PKG_KEY_INVALID`, `PKG_*`
    */
   async opening(
     keys: PseudonymKeys,

@@ -27,11 +27,11 @@ import { uploadFile } from './resumable-upload.ts';
 import { ServiceConnection } from './service-connection.ts';
 
 interface ProxyClientOptions extends Destination {
-  /** The proxy's number in messages, from 1. */
+  /** The proxy's number in messages to the user, starting at 1. */
   readonly index: number;
   /** Ed25519 key that the network file pins. */
   readonly signingKey: Hex;
-  /** The pseudonym that signs; without one only {@link ProxyClient.info} and {@link ProxyClient.downloadArtifact} work. */
+  /** The pseudonym that signs requests. Without a signer, only `info`, `account` and `downloadArtifact` work. */
   readonly signer?: RequestSigner;
   readonly clock: Clock;
   readonly random: Random;
@@ -68,7 +68,7 @@ export class ProxyClient {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, proxyInfoSchema);
   }
 
-  /** The account that signs the proxy's receipts. @throws AppError `PROXY_SIGNATURE_INVALID` if another proxy answers */
+  /** Returns the account that signs the proxy's receipts. @throws AppError `PROXY_SIGNATURE_INVALID` if another proxy answers */
   async account(): Promise<Hex> {
     const { account, signingKey } = await this.#connection.requestJson({ method: 'GET', path: '/v2/info' }, tradeProxyInfoSchema);
     if (signingKey !== this.#options.signingKey) throw this.#unsigned(say`account`);
@@ -141,7 +141,7 @@ export class ProxyClient {
     });
   }
 
-  /** Encoded header and source context. The caller compares their hash with the chain: a proxy may lie. */
+  /** Returns the encoded header and source context. The caller must compare their hash with the chain, because a proxy may lie. */
   async getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const stored = await this.#connection.requestJson(
       { method: 'GET', path: `/v1/headers/${headerHash}`, signer: this.#signer(), signal },
@@ -161,7 +161,7 @@ export class ProxyClient {
     });
   }
 
-  /** Encoded grant and grant context. The caller compares their hash with the chain. */
+  /** Returns the encoded grant and grant context. The caller must compare their hash with the chain. */
   async getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
     const stored = await this.#connection.requestJson(
       { method: 'GET', path: `/v1/grants/${offerId}`, signer: this.#signer(), signal },
@@ -170,7 +170,10 @@ export class ProxyClient {
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
-  /** This proxy's fragment, signed by it. The proof inside is checked by `open`. @throws AppError `PROXY_SIGNATURE_INVALID`, … */
+  /**
+   * Fetches this proxy's re-encryption fragment and checks its signature. The proof inside is checked later, by `open`.
+   * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
+   */
   async fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
     const fragment = await this.#connection.requestJson(
       {
@@ -206,7 +209,7 @@ export class ProxyClient {
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
-  /** As {@link fragment}, for a sold offer of version 2. */
+  /** Works like {@link fragment}, but for a sold offer of version 2. */
   async saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString() };
     const fragment = await this.#connection.requestJson(
@@ -218,8 +221,8 @@ export class ProxyClient {
   }
 
   /**
-   * Asks the proxy to delete the share of an ended grant. Returns its signed receipt, which is the same on every call and must match
-   * `grantHash`.
+   * Asks the proxy to delete the share of an ended grant. Returns the proxy's signed receipt after checking it against `grantHash`.
+   * Repeated calls return the same receipt.
    */
   async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
     const receipt = await this.#connection.requestJson(

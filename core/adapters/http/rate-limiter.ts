@@ -10,7 +10,7 @@ const clientsMax = 10_000;
 export class RateLimiter {
   readonly #rate: RateLimit;
   readonly #clock: Clock;
-  /** In order of last use, the oldest first. */
+  /** The buckets by client, least recently used first. */
   readonly #buckets = new Map<string, TokenBucket>();
 
   constructor(rate: RateLimit, clock: Clock) {

@@ -16,11 +16,11 @@ const answerMs = 10_000;
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`, `HOST_NOT_REACHED`
  */
 export async function requireReachable(host: string, port: number, files?: CertificateFiles): Promise<void> {
-  // The network's own authority is made only after this check.
+  // Use a temporary certificate authority, because the network's own is created only after this check.
   const trial = makeAuthority();
-  const word = randomBytes(16).toString('hex');
+  const token = randomBytes(16).toString('hex');
   const server = createServer(readCertificate(files ?? issueCertificate(trial, host)), (_, response) =>
-    response.setHeader('etag', word).end(),
+    response.setHeader('etag', token).end(),
   );
   const url = `https://${host}:${port}/`;
   const refuse = (reason: Sentence, cause?: unknown): never => {
@@ -42,7 +42,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
     const authority = { host, certificate: trial.cert };
     const answer = await send({ url, authority }, { method: 'GET', signal: AbortSignal.timeout(answerMs) });
     answer.destroy();
-    if (answer.headers.etag !== word) refuse(say`another machine answers there`);
+    if (answer.headers.etag !== token) refuse(say`another machine answers there`);
   } catch (error) {
     if (error instanceof AppError) throw error;
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;

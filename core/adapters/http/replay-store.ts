@@ -2,7 +2,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hex } from '../../base/bytes.ts';
 
-/** The table; part of the database format of every service. */
+/** The nonce table. It is part of the database format of every service. */
 export const replayStoreSchema = `CREATE TABLE request_nonce (
   key_id TEXT NOT NULL,
   nonce TEXT NOT NULL,
@@ -12,11 +12,11 @@ export const replayStoreSchema = `CREATE TABLE request_nonce (
 CREATE INDEX request_nonce_expiry ON request_nonce (expires_ms)`;
 
 export interface ReplayStore {
-  /** Remembers the nonce durably until `expiresMs`; false when it was there already. */
+  /** Stores the nonce durably until `expiresMs`. Returns false if the nonce was already stored. */
   admit(keyId: Hex, nonce: string, expiresMs: number, nowMs: number): boolean;
 }
 
-/** A replay store in a service's database. */
+/** Creates a replay store in a service's database. */
 export function createReplayStore(database: DatabaseSync): ReplayStore {
   const forget = database.prepare('DELETE FROM request_nonce WHERE expires_ms < ?');
   const remember = database.prepare('INSERT INTO request_nonce (key_id, nonce, expires_ms) VALUES (?, ?, ?) ON CONFLICT DO NOTHING');

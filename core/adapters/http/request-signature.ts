@@ -13,7 +13,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
 
-/** How far `created` may be from the service's clock, either way. */
+/** The maximum difference between a signature's `created` time and the service's clock, in either direction. */
 export const signatureWindowMs = 5 * 60 * 1000;
 const nonceBytes = 16;
 const signatureTag = 'vouchsafe';
@@ -28,7 +28,7 @@ export interface RequestSigner {
   readonly key: RequestKey;
 }
 
-/** A pseudonym signs with its request key, named by its address. */
+/** Returns a signer that uses the pseudonym's request key. The key id is the pseudonym's address. */
 export function pseudonymSigner(keys: PseudonymKeys): RequestSigner {
   return { keyId: keys.account.address, key: keys.requestKey };
 }
@@ -41,7 +41,7 @@ export function keySigner(key: RequestKey): RequestSigner {
 /** The signed parts of a request. Header names are in lower case. */
 export interface SignableRequest {
   readonly method: string;
-  /** Absolute, without a query. */
+  /** An absolute URL without a query. */
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
@@ -62,7 +62,7 @@ function componentsOf(headers: Readonly<Record<string, string>>): string[] {
   return ['@method', '@authority', '@path', ...coveredFields.filter((field) => headers[field] !== undefined)];
 }
 
-/** The header fields of `request` with digest (when there is a body) and signature added. */
+/** Returns the request's headers with the signature added. If there is a body, its digest is added too. */
 export async function signRequest(
   request: SignableRequest,
   signer: RequestSigner,
@@ -93,8 +93,8 @@ function malformed(what: Sentence): AppError {
 }
 
 /**
- * Reads the claimed signer from the headers. Refuses a missing signature, wrong components, or a time outside the window. {@link
- * requireSignedDigest} checks the body.
+ * Reads the claimed signer from the headers. Refuses a missing signature, wrong components, or a time outside the window. The body is
+ * checked separately by {@link requireSignedDigest}.
  * @throws AppError `REQUEST_UNSIGNED`, `REQUEST_SIGNATURE_MALFORMED`, `REQUEST_STALE`
  */
 export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, clock: Clock): SignatureClaim {
@@ -132,12 +132,12 @@ export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, cl
   return { keyId, nonce, createdMs };
 }
 
-/** Refuses a body that does not have the digest that was signed: `REQUEST_DIGEST_MISMATCH`. */
+/** @throws AppError `REQUEST_DIGEST_MISMATCH` if the body does not match the signed digest */
 export function requireSignedDigest(request: Pick<SignableRequest, 'headers' | 'body'>): void {
   const digest = request.headers['content-digest'];
   if (request.body.length === 0 ? digest !== undefined : digest !== contentDigest(request.body))
     throw new AppError('REQUEST_DIGEST_MISMATCH', {
-      what: 'The body of the request is not the one whose digest was signed.',
+      what: 'The body of the request does not match its signed digest.',
       consequence: 'It was changed or cut on the way; the request was refused and changed nothing.',
       remedy: 'Send it again.',
     });
@@ -170,7 +170,7 @@ export async function isSignedBy(request: Omit<SignableRequest, 'body'>, publicK
   try {
     const verdict = await httpbis.verifyMessage(
       {
-        // The window was checked by the service's own clock in readSignatureClaim.
+        // Disable the library's time check. `readSignatureClaim` has already checked the time against the service's clock.
         notAfter: Number.MAX_SAFE_INTEGER,
         keyLookup: async () => ({ verify: async (base, signature) => verifyRequestSignature(fromHex(publicKey), base, signature) }),
       },

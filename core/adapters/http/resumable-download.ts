@@ -1,7 +1,7 @@
 /**
  * Downloads a file of known size and hash in ranges, and resumes earlier attempts. The file gets its final name only if its hash
  * matches.
- * Invariant: only one download runs in a folder at a time, across all processes. Otherwise one could append to a file that another has
+ * Invariant: only one download runs in a folder at a time, across all processes. Otherwise a process could append to a file that is
  * already verified.
  */
 
@@ -24,7 +24,7 @@ const rangeBytes = 4 * 2 ** 20;
 const lockRetryMs = 100;
 
 interface FileDownload {
-  /** Address of the file, from `/v1/`. */
+  /** The URL path of the file, beginning with `/v1/`. */
   readonly path: string;
   readonly sha256: Hex;
   /** The file's size, from a trusted source. */
@@ -36,7 +36,7 @@ interface FileDownload {
   readonly onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** @throws AppError `DOWNLOAD_HASH_MISMATCH` (names the service), `DISK_FULL`, `DISK_NOT_WRITABLE`, and those of {@link ServiceConnection} */
+/** @throws AppError `DOWNLOAD_HASH_MISMATCH`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and the errors of {@link ServiceConnection} */
 export async function downloadFile(connection: ServiceConnection, download: FileDownload): Promise<void> {
   const lock = await lockFolder(dirname(download.destination), download.signal);
   try {

@@ -26,7 +26,7 @@ interface FileUpload {
   readonly onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** @throws AppError `FILE_NOT_READABLE`, of the proxy, or of {@link ServiceConnection} */
+/** @throws AppError `FILE_NOT_READABLE`, the proxy's errors, and the errors of {@link ServiceConnection} */
 export async function uploadFile(connection: ServiceConnection, upload: FileUpload): Promise<void> {
   const handle = await openForReading(upload.file);
   try {
@@ -68,13 +68,13 @@ function run(connection: ServiceConnection, upload: FileUpload, handle: FileHand
   });
 }
 
-/** The error for a failure without a response, usually a file that shrank during the upload. */
+/** Returns the error for an upload that failed without a response. The usual cause is a file that shrank during the upload. */
 function uploadFailed(connection: ServiceConnection, cause: Error): AppError {
   return new AppError(
     'UPLOAD_FAILED',
     {
       what: say`The upload to ${connection.serviceName} stopped: ${cause.message}.`,
-      consequence: 'What was uploaded before is kept; the file is not complete there.',
+      consequence: 'The upload is incomplete. The part that was already uploaded is kept.',
       remedy: 'Check that the encrypted file is still whole, then repeat the step.',
     },
     { data: { service: english(connection.serviceName) }, cause },
@@ -106,7 +106,7 @@ function fileSource(handle: FileHandle, bytes: number) {
       };
     },
     close() {
-      // The handle belongs to uploadFile.
+      // `uploadFile` closes the handle.
     },
   };
 }
@@ -140,7 +140,7 @@ function signedRequest(
       onFailure(undefined);
       try {
         const path = new URL(url).pathname;
-        if (connection.addressOf(path) !== url) throw connection.malformed(say`it leads the upload to another address`);
+        if (connection.addressOf(path) !== url) throw connection.malformed(say`it redirects the upload to another address`);
         const answer = await connection.exchange({
           method,
           path,

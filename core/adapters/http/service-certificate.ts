@@ -13,7 +13,7 @@ export interface CertificateFiles {
   readonly privateKey: string;
 }
 
-/** A certificate of the network's own authority with its key, as PEM texts. */
+/** A certificate issued by the network's own authority, and its private key. Both are in PEM format. */
 export interface CertificatePair {
   readonly cert: string;
   readonly key: string;
@@ -25,7 +25,7 @@ const rereadMs = 3_600_000;
 
 /** Returns the options for a TLS server. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export function readCertificate(source: ServiceCertificate): CertificatePair & { readonly minVersion: 'TLSv1.3' } {
-  // Setting a new certificate resets the server's minimum TLS version.
+  // Always include the minimum TLS version, because setting a new certificate resets it.
   const minVersion = 'TLSv1.3';
   if ('cert' in source) return { ...source, minVersion };
   const { certificate, privateKey } = source;
@@ -39,7 +39,7 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
       {
         what: say`The certificate ${certificate} cannot be used with the key ${privateKey}: ${verbatim(cause instanceof Error ? cause.message : String(cause))}.`,
         consequence: 'No service was started with it. A running service keeps its current certificate.',
-        remedy: 'Put both there as PEM files that this user may read, or name others.',
+        remedy: 'Check that both are PEM files that this user may read, or choose other files.',
       },
       { cause },
     );

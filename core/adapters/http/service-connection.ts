@@ -41,7 +41,7 @@ interface ServiceRequest {
 
 export interface ServiceAnswer {
   readonly status: number;
-  /** By lower-case name. */
+  /** The header names are in lower case. */
   readonly headers: ReadonlyMap<string, string>;
   readonly body: Uint8Array;
 }
@@ -50,7 +50,7 @@ const defaultTimeoutMs = 60_000;
 /** The timeout for the start of a response, and the delay before a service is reported as slow. */
 const answerMsMax = 10_000;
 const slowMs = 5_000;
-/** A larger request body needs extra time to arrive. */
+/** A request with a larger body takes longer to send, so `answerMsMax` does not apply to it. */
 const quickBodyBytesMax = 1 << 16;
 const answerBytesMaxDefault = 1 << 20;
 const empty = new Uint8Array();
@@ -75,14 +75,14 @@ export class ServiceConnection {
     return this.#options.serviceName;
   }
 
-  /** The full address of a path. */
+  /** Returns the full URL of a path. */
   addressOf(path: string): string {
     return `${this.#base}${path}`;
   }
 
   /**
-   * Sends a request and returns the response, even for an error status. If the service closed a pooled connection, it signs again and
-   * retries once. All our requests are idempotent.
+   * Sends a request and returns the response, even for an error status. If the service closed a pooled connection, the request is
+   * signed again and retried once. This is safe, because all our requests are idempotent.
    * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
    */
   async exchange(request: ServiceRequest): Promise<ServiceAnswer> {
@@ -121,7 +121,7 @@ export class ServiceConnection {
       });
       const answer = await this.#readBounded(response, request.answerBytesMax ?? answerBytesMaxDefault);
       const status = response.statusCode ?? 0;
-      if (status >= 300 && status < 400) throw new Error(`status ${status} leads to another address`);
+      if (status >= 300 && status < 400) throw new Error(`status ${status} is a redirect`);
       const fields = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
       return { status, headers: new Map(fields), body: answer };
     } catch (error) {
@@ -136,7 +136,7 @@ export class ServiceConnection {
     throw this.refusalOf(answer);
   }
 
-  /** Sends `value` (if given) as JSON and reads a JSON answer of the form `schema`. */
+  /** Sends `value` as JSON if it is given, and validates the JSON response with `schema`. */
   async requestJson<Value>(
     request: Omit<ServiceRequest, 'body' | 'headers'> & { readonly value?: unknown },
     schema: z.ZodType<Value>,
@@ -144,7 +144,7 @@ export class ServiceConnection {
     return this.readJson(await this.request(this.#withJson(request)), schema);
   }
 
-  /** Sends `value` as JSON; the answer has no body. */
+  /** Sends `value` as JSON, and ignores the body of the response. */
   async sendJson(request: Omit<ServiceRequest, 'body' | 'headers'> & { readonly value: unknown }): Promise<void> {
     await this.request(this.#withJson(request));
   }
@@ -164,7 +164,7 @@ export class ServiceConnection {
       throw this.malformed(say`it is not JSON`);
     }
     const result = schema.safeParse(parsed);
-    if (!result.success) throw this.malformed(verbatim(result.error.issues[0]?.message ?? 'it has another form'));
+    if (!result.success) throw this.malformed(verbatim(result.error.issues[0]?.message ?? 'it has an unexpected format'));
     return result.data;
   }
 
@@ -174,7 +174,7 @@ export class ServiceConnection {
     // Our services always give a reason. A 5xx without one comes from a gateway whose service is down.
     if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
     if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
-    // Name the source of the message, because an untrusted service could ask the user to do anything.
+    // Attribute the message to the service, because an untrusted service could ask the user to do anything.
     const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;
     return new AppError(error.code, { ...error, what }, { data: { service: english(this.serviceName), status: answer.status } });
   }
@@ -239,6 +239,6 @@ function errorOf(body: Uint8Array): z.infer<typeof errorShape>['error'] | null {
   try {
     return errorShape.safeParse(JSON.parse(new TextDecoder().decode(body))).data?.error ?? null;
   } catch {
-    return null; // an answer that is not JSON names no reason
+    return null; // the body is not JSON
   }
 }

@@ -11,7 +11,7 @@ import type { Duplex } from 'node:stream';
 import { english, type Sentence, say } from '../../base/sentence.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
-/** Shorter than the callers' timeouts, so the error names the web proxy. */
+/** This timeout is shorter than the callers' timeouts, so that the error can point to the web proxy. */
 const tunnelMs = 8_000;
 
 /** A connection that failed at the web proxy. */
@@ -49,7 +49,7 @@ async function tunnel(address: string, target: string): Promise<Socket> {
     method: 'CONNECT',
     path: target,
     agent: false,
-    // Node would check the proxy's certificate against the header `host`.
+    // Without `servername`, Node would check the proxy's certificate against the `host` header, which holds the target.
     servername: /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname,
     headers: { host: target, ...(proxy.username !== '' && { 'proxy-authorization': `Basic ${login}` }) },
   });

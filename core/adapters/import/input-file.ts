@@ -19,7 +19,7 @@ export interface SourceFile extends KeyedPath {
 /** One file, or several files of one kind. A string is the path of an unencrypted file. */
 export type Inputs = string | InputFile | readonly (string | InputFile)[];
 
-/** Errors: AppError `DATASET_SOURCE_UNREADABLE`. */
+/** Checks that each input is a regular file. @throws AppError `DATASET_SOURCE_UNREADABLE` */
 export async function inputFiles(inputs: Inputs): Promise<readonly InputFile[]> {
   const files = [inputs].flat().map((input) => (typeof input === 'string' ? { path: input, key: null, name: basename(input) } : input));
   for (const { path } of files) {
@@ -39,9 +39,9 @@ export function originalOf(files: readonly InputFile[]): { readonly name: string
     name: `${first.name.replace(/\.[^.]+$/, '')} (${files.length} files).zip`,
     pieces: () => {
       const zip = new ZipFile();
-      for (const [place, file] of files.entries()) {
-        const isTaken = files.findIndex(({ name }) => name === file.name) < place;
-        zip.addReadStreamLazy(isTaken ? `${place + 1}/${file.name}` : file.name, (done) =>
+      for (const [index, file] of files.entries()) {
+        const isTaken = files.findIndex(({ name }) => name === file.name) < index;
+        zip.addReadStreamLazy(isTaken ? `${index + 1}/${file.name}` : file.name, (done) =>
           done(null, Readable.from(KeyedFile.pieces(file))),
         );
       }

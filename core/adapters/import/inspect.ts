@@ -18,7 +18,10 @@ import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
 import { workbookRows } from './workbook-file.ts';
 
-/** Several files are read as one. Errors: AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`. */
+/**
+ * Inspects the input files as a single table.
+ * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`
+ */
 export async function inspectTable(inputs: Inputs, options: TransferOptions = {}, answers: ReadingAnswers = {}): Promise<Reading> {
   const reading = await withSources(inputs, options, answers, (files) =>
     readFiles(files, answers, (work) => withScratchFile(work, options.signal)),
@@ -28,8 +31,8 @@ export async function inspectTable(inputs: Inputs, options: TransferOptions = {}
 }
 
 /**
- * Reads the column names that identify a preset. Presets are looked up before the user answers anything, so `answers` apply only if the
- * file is unreadable without them. Errors: see {@link inspectTable}.
+ * Reads the column names that identify a preset. A preset is looked up before the user describes the file's format. The user's
+ * `answers` therefore apply only if the file is unreadable without them. Throws like {@link inspectTable}.
  */
 export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Promise<readonly string[]> {
   const read = (said: ReadingAnswers) => withSources(inputs, {}, said, async ([{ source }]) => planOf(source, said).layout.names);
@@ -52,14 +55,14 @@ async function withSources<Result>(
     const sources: NamedSource[] = [];
     const files = await inputFiles(inputs);
     const shares = files.map(() => 0);
-    for (const [place, file] of files.entries()) {
+    for (const [index, file] of files.entries()) {
       path = file.path;
       const onRead = (done: number, total: number): void => {
         signal?.throwIfAborted();
         const share = total === 0 ? 1 : Math.min(1, done / total);
         // Progress restarts with each pass over the files.
-        if (share < (shares[place] as number)) shares.fill(0);
-        shares[place] = share;
+        if (share < (shares[index] as number)) shares.fill(0);
+        shares[index] = share;
         onProgress?.(
           shares.reduce((sum, each) => sum + each, 0),
           shares.length,
@@ -75,7 +78,7 @@ async function withSources<Result>(
   }
 }
 
-/** Refuses answers that do not apply to the file's format. */
+/** Refuses import settings that do not apply to the file's format, such as a sheet name for a CSV file. */
 function requireFit({ header, sheets }: RowSource, { sheet, delimiter, range, headerLine, unitsLine }: ReadingAnswers): void {
   const unfit = [sheets === undefined ? sheet : delimiter, header && (range ?? headerLine ?? unitsLine)];
   if (unfit.some((answer) => answer !== undefined)) throw notForFormat();

@@ -7,7 +7,7 @@ import type { RowSource } from '../../dataset/import/rows.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 
 const SAMPLE_ROWS = 1000;
-/** In characters. */
+/** The maximum length of one record, in characters. */
 const RECORD_LENGTH_MAX = 64_000_000;
 
 /** Whether a text starts like JSON. Leading comments and Markdown code fences are skipped. */
@@ -15,7 +15,7 @@ export function isJson(text: string): boolean {
   return /^(\s*(\/\/|#|```).*\n)*\s*(\{\s*"|\[\s*[[{])/.test(text);
 }
 
-/** Errors: AppError `DATASET_JSON_MALFORMED`, `DATASET_EMPTY`. */
+/** @throws AppError `DATASET_JSON_MALFORMED`, `DATASET_EMPTY` */
 export async function jsonRows(file: TextFile): Promise<RowSource> {
   const place = placeOf(file.beginning);
   if (place === null) return columnRows(file);
@@ -51,14 +51,15 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     return {
       delimiter: ',',
       decisions,
-      // A `unit` property beside the list applies only if the list has just a time and a value.
+      // A `unit` property beside the list applies only if the records have just two fields: a time and a value.
       header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) },
       first: sample.map(({ cells, line }) => ({ cells: rowOf(cells), line })),
       last: [],
       rows: (sink) => eachRecord((cells, line) => sink(rowOf(cells), line)),
     };
   }
-  // The first list may be the header. Row numbers replace line numbers, because the lists often share one line.
+  // Here each record is an array, and the first may be the header. Row numbers replace line numbers, because the arrays often share one
+  // line.
   return {
     delimiter: ',',
     decisions,

@@ -29,7 +29,7 @@ const compressors: Compressors = {
   BROTLI: (input) => brotliDecompressSync(input),
   ZSTD: (input) => zstdDecompressSync(input),
 };
-/** Times stay exact: nanoseconds since 1970. */
+/** These parsers convert timestamps to nanoseconds since 1970, so that no precision is lost. */
 const parsers = {
   timestampFromMilliseconds: (time: bigint) => time * 1_000_000n,
   timestampFromMicroseconds: (time: bigint) => time * 1000n,
@@ -37,7 +37,7 @@ const parsers = {
   dateFromDays: (days: number) => new Date(days * 86_400_000).toISOString().slice(0, 10),
 };
 
-/** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors. */
+/** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
 export async function parquetRows({ path, key, onRead }: SourceFile): Promise<RowSource> {
   const { size: byteLength } = await stat(path);
   const file: AsyncBuffer = {

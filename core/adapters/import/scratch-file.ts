@@ -7,12 +7,12 @@ import type { Scratch } from '../../dataset/import/scratch.ts';
 import { writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 
-/** Errors: AppError `DISK_FULL`, `DISK_NOT_WRITABLE`. */
+/** @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function withScratchFile(work: (scratch: Scratch) => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
   const path = join(tmpdir(), `vouchsafe-sort-${randomUUID()}`);
   const file = await writing(path, () => KeyedFile.create(path, randomBytes(32)));
   try {
-    // The open file stays usable, and the system frees it even if the process is killed.
+    // Delete the file at once. It stays usable while it is open, and the system frees it even if the process is killed.
     await rm(path);
     await work(cancellable(file, signal));
   } finally {
@@ -20,7 +20,7 @@ export async function withScratchFile(work: (scratch: Scratch) => Promise<void>,
   }
 }
 
-/** Checks for cancellation on each read. A merge does not read the input file, so nothing else would check. */
+/** Wraps a scratch file so that each read checks for cancellation. Otherwise the merge phase of a sort could not be cancelled. */
 export function cancellable(scratch: Scratch, signal: AbortSignal | undefined): Scratch {
   return {
     get size() {

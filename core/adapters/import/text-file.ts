@@ -53,26 +53,26 @@ export interface TextFile {
   readonly end: string;
 }
 
-/** Errors: AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, and file system errors. */
-export async function openTextFile(file: SourceFile, told?: Encoding): Promise<TextFile> {
+/** @throws AppError `DATASET_EMPTY`, `DATASET_NOT_TEXT`, and file system errors */
+export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise<TextFile> {
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
-  const encoding = told ?? encodingOf(withoutPadding(beginning), end, !isWhole);
+  const encoding = chosen ?? encodingOf(withoutPadding(beginning), end, !isWhole);
   const text = new TextDecoder(encoding).decode(beginning);
   // The tail starts in the middle of a line, so that line is dropped.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
   return {
     file,
     encoding,
-    isGuessed: told === undefined && encoding === 'utf-8',
+    isGuessed: chosen === undefined && encoding === 'utf-8',
     size,
     beginning: isWhole ? `${text}\n` : text,
     end: last,
   };
 }
 
-/** The whole text in pieces. */
+/** Yields the whole decoded text in chunks. */
 export async function* textOf({ file, size, encoding, isGuessed }: TextFile): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: isGuessed });
   const decode = (chunk?: Uint8Array): string => {
@@ -99,14 +99,14 @@ export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
 /** Matches `'on'` and `="007"`. Programs write the second form to keep a cell as text in spreadsheets. */
 const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
-/** The rows of a text with delimiters. Errors: AppError `DATASET_CSV_MALFORMED`. */
-export function delimitedRows(file: TextFile, { delimiter: told, range, headerLine, unitsLine }: ReadingAnswers): RowSource {
+/** Reads the rows of delimited text, such as CSV. @throws AppError `DATASET_CSV_MALFORMED` */
+export function delimitedRows(file: TextFile, { delimiter: chosen, range, headerLine, unitsLine }: ReadingAnswers): RowSource {
   const labview = labviewDelimiter(file.beginning);
-  const hasPoints = told === undefined && isLineProtocol(file.beginning);
-  // If the user names lines, the file is read as plain text.
+  const hasPoints = chosen === undefined && isLineProtocol(file.beginning);
+  // If the user specifies a range or line numbers, the special readers for Sea-Bird, LabVIEW and interval files are skipped.
   const hasLines = (range ?? headerLine ?? unitsLine) !== undefined;
-  const isSeabird = told === undefined && !hasLines && isSeabirdFile(file.beginning);
-  const delimiter = hasPoints || isSeabird ? WHOLE_LINES : (told ?? labview ?? delimiterOf(file.beginning));
+  const isSeabird = chosen === undefined && !hasLines && isSeabirdFile(file.beginning);
+  const delimiter = hasPoints || isSeabird ? WHOLE_LINES : (chosen ?? labview ?? delimiterOf(file.beginning));
   const first = rowsOf(file.beginning, delimiter);
   const isCut = file.size > BEGINNING_BYTES;
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
@@ -131,7 +131,7 @@ export function delimitedRows(file: TextFile, { delimiter: told, range, headerLi
   return isIntervalFile(source.first) ? intervalRows(source) : source;
 }
 
-/** Loggers that reserve space on a memory card leave zero bytes after the last line. */
+/** Strips the zero bytes after the last line. Data loggers leave them when they reserve space on a memory card. */
 function withoutPadding(bytes: Uint8Array): Uint8Array {
   const last = bytes.findLastIndex((byte) => byte !== 0);
   return bytes[last] === 0x0a ? bytes.subarray(0, last + 1) : bytes;
@@ -141,7 +141,7 @@ async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Arr
   const file = await KeyedFile.open(path, key && fromHex(key));
   try {
     const { size } = file;
-    // An even start keeps the two bytes of a UTF-16 character together.
+    // Read the tail from an even offset, to keep the two bytes of a UTF-16 character together.
     const last = Math.max(0, size - END_BYTES);
     return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES) };
   } finally {
@@ -149,7 +149,7 @@ async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Arr
   }
 }
 
-/** Errors: AppError `DATASET_NOT_TEXT`. */
+/** @throws AppError `DATASET_NOT_TEXT` */
 function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encoding {
   const head = String.fromCharCode(...bytes.subarray(0, 16));
   if (head.startsWith(OFFICE_DOCUMENT)) throw officeDocument(Buffer.concat([bytes, end]));
@@ -175,7 +175,7 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
       'The file is a web page or another XML document, not a table in text form.',
       'Save the data as CSV and import that file.',
     );
-  // The beginning may end within a character.
+  // The sample may end in the middle of a character, so check complete lines only.
   const whole = isCut ? bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1) : bytes;
   if (isUtf8(whole)) return 'utf-8';
   const controls = bytes.reduce((count, byte) => count + (byte < 0x20 && (byte < 0x07 || byte > 0x0d) ? 1 : 0), 0);
@@ -187,7 +187,7 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
   return 'windows-1252';
 }
 
-/** Old `.xls` files and encrypted workbooks use the same container format. */
+/** Returns the error for an old `.xls` file or an encrypted workbook. Both use the same container format. */
 function officeDocument(parts: Buffer): Error {
   const isEncrypted = parts.includes('EncryptedPackage', 0, 'utf16le');
   return isEncrypted

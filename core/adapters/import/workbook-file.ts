@@ -17,7 +17,7 @@ import type { RowSource } from '../../dataset/import/rows.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** The size limit for each part that is kept in memory. */
+/** The size limit for each XML file of the workbook whose content is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
 /** A higher compression ratio indicates a zip bomb. */
 const RATIO_MAX = 300;
@@ -31,7 +31,7 @@ const DAYS_TO_1904 = 1462;
 const DIGITS = 15;
 
 type TimeFormat = 'date' | 'clock';
-/** Built-in formats of dates and times by their number. */
+/** Excel's built-in date and time formats, by format id. */
 const builtIn = new Map<number, TimeFormat>([
   ...[14, 15, 16, 17, 22, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 55, 56, 57, 58].map((id) => [id, 'date'] as const),
   ...[18, 19, 20, 21, 32, 33, 34, 35].map((id) => [id, 'clock'] as const),
@@ -51,7 +51,7 @@ interface Workbook {
   readonly firstDay: number;
 }
 
-/** Errors: AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors. */
+/** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
 export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise<RowSource> {
   return withWorkbook(file, async (workbook) => {
     const sheet = sheetOf(workbook, answers.sheet);
@@ -100,15 +100,15 @@ async function withWorkbook<Result>(file: SourceFile, work: (workbook: Workbook)
   }
 }
 
-/** The sheet with this name or number, or the largest. */
-function sheetOf({ sheets }: Workbook, told: string | undefined): Sheet {
+/** Returns the sheet with the given name or number. The default is the largest sheet. */
+function sheetOf({ sheets }: Workbook, chosen: string | undefined): Sheet {
   const [largest] = sheets.toSorted((left, right) => right.entry.uncompressedSize - left.entry.uncompressedSize);
   if (largest === undefined) throw noRows();
-  if (told === undefined) return largest;
-  const sheet = sheets.find(({ name }) => name === told) ?? sheets[Number(told) - 1];
+  if (chosen === undefined) return largest;
+  const sheet = sheets.find(({ name }) => name === chosen) ?? sheets[Number(chosen) - 1];
   if (sheet === undefined)
     throw noSheet(
-      told,
+      chosen,
       sheets.map(({ name }) => name),
     );
   return sheet;

@@ -1,6 +1,6 @@
 /**
- * Checksums for the ledger's store, because classic-level does not verify those of LevelDB. Each value ends in the CRC-32 of its key and
- * content. Each batch also updates the total of all checksums, which reveals missing and outdated entries.
+ * Adds checksums to the ledger's store, because classic-level does not verify LevelDB's own checksums. Each value ends in the CRC-32 of
+ * its key and content. Each batch also updates the total of all checksums, which reveals missing and outdated entries.
  */
 import { crc32 } from 'node:zlib';
 import { concatBytes, equalBytes } from '../../base/bytes.ts';
@@ -9,9 +9,12 @@ import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-sto
 
 const checksumBytes = 4;
 const firstKey = Uint8Array.of(0);
-/** Sorts after all keys of a ledger. Its value is the first key without a checksum, or this key itself once the upgrade is complete. */
+/**
+ * Tracks the upgrade that adds checksums to an older store. This key sorts after all ledger keys. Its value is the first key that still
+ * lacks a checksum, or `progressKey` itself once the upgrade is complete.
+ */
 const progressKey = Uint8Array.of(255);
-/** Its value is the sum of the checksums of all ledger entries, modulo 2^32. */
+/** Stores the sum of the checksums of all ledger entries, modulo 2^32. */
 const totalKey = Uint8Array.of(255, 0);
 const batch = { limit: 10_000, bytesMax: 4_194_304 };
 
@@ -31,12 +34,12 @@ const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({
 const hasChecksum = (key: Uint8Array, stored: Uint8Array) =>
   equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, stored.subarray(0, -checksumBytes))));
 
-/** Verifies the whole store, and later each value that is read. On damage it throws the error from `damaged`. */
+/** Verifies the whole store, and returns a wrapper that verifies every read. Throws `damaged()` if a check fails. */
 export async function checkedStore(plain: LedgerStore, damaged: () => Error): Promise<LedgerStore> {
   const view = checkedView(plain, damaged);
   const put = (writes: readonly StoreWrite[]) => plain.write(writes.map(withChecksum));
   const [progress] = await view.scan({ from: progressKey, to: totalKey, limit: 1 });
-  // Damage can hide the progress key. A store that already has checksums must not pass as format 1.
+  // Damage can hide the progress key. A store that has checksums must not be mistaken for format 1, which has none.
   const [first] = await plain.scan({ from: firstKey, to: progressKey, limit: 1 });
   if (progress === undefined && first !== undefined && hasChecksum(...first)) throw damaged();
   const unchecked = progress?.[1] ?? firstKey;
@@ -86,7 +89,7 @@ function checkedView(plain: StoreView, damaged: () => Error): StoreView {
 async function totalOf(view: StoreView): Promise<number> {
   let total = 0;
   await inBatches(view, async (entries) => {
-    // Each entry is read again with `get`, which uses LevelDB's indexes and Bloom filters. A scan misses damage to those.
+    // Read each entry again with `get`, because a scan would miss damage to LevelDB's indexes and Bloom filters.
     for (const { key } of entries) total = (total + checksumOf(key, view.get(key))) >>> 0;
   });
   return total;

@@ -1,6 +1,7 @@
 /**
- * The Evm port on @ethereumjs/vm, with the Cancun rules. Gas is metered and limited, but all fees are set to zero. The state overlay,
- * signature recovery, Keccak and the BN254 precompiles are replaced. State roots must equal those of the stock EVM.
+ * Implements the `Evm` port with @ethereumjs/vm and the Cancun rules. Gas is metered and limited, but all fees are zero. We replace the
+ * library's state manager, signature recovery, Keccak and BN254 precompiles. The state roots must be the same as with the unmodified
+ * library.
  */
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { Common } from '@ethereumjs/common';
@@ -20,7 +21,7 @@ import { FlatState, StateOverlay } from './flat-state.ts';
 
 const zeroHash = new Uint8Array(32);
 
-/** An EVM over the state in `store`, whose root is `stateRoot`. `common` comes from `ledgerCommon`. */
+/** Creates an EVM over the state in `store`, whose root is `stateRoot`. `common` comes from `ledgerCommon`. */
 export async function createEthereumjsEvm(options: {
   common: Common;
   store: LedgerStore;
@@ -29,7 +30,7 @@ export async function createEthereumjsEvm(options: {
 }): Promise<Evm> {
   const common = options.common.copy();
   const keccak256 = common.customCrypto.keccak256;
-  assert(keccak256 !== undefined, 'the rules name their Keccak');
+  assert(keccak256 !== undefined, 'common.customCrypto must provide keccak256');
   const state = new FlatState(options.store, keccak256, options.stateRoot);
   const overlay = new StateOverlay(state);
   let context: BlockContext | null = null;
@@ -39,7 +40,7 @@ export async function createEthereumjsEvm(options: {
     shallowCopy: () => blockchain,
   };
   const evm = await createEVM({ common, stateManager: overlay, blockchain });
-  // createEVM overwrites its bn254 option with the stock implementation.
+  // Set the private field, because `createEVM` overwrites its `bn254` option with the default implementation.
   (evm as unknown as { _bn254: EVMBN254Interface })._bn254 = options.bn254;
   const vm = await createVM({ common, stateManager: overlay, evm });
   fixParameters(common);
@@ -123,7 +124,7 @@ async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction
   };
 }
 
-/** Why the transaction cannot be part of a block in this state. */
+/** Returns the reason why the transaction is invalid in the current state, or null if it is valid. */
 async function refusal(vm: VM, transaction: SignedTransaction): Promise<string | null> {
   const sender = createAddressFromString(transaction.sender);
   const account = (await vm.stateManager.getAccount(sender)) ?? new Account();

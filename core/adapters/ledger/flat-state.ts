@@ -40,7 +40,7 @@ export class FlatState {
   #cachedCount = 0;
   #cachedCodeBytes = 0;
 
-  /** The state in `store`, whose root is `stateRoot`. */
+  /** Opens the state in `store`, whose root is `stateRoot`. */
   constructor(store: LedgerStore, keccak256: Keccak256, stateRoot: Uint8Array) {
     this.#store = store;
     this.keccak256 = keccak256;
@@ -73,7 +73,7 @@ export class FlatState {
     const cached = this.#codes.get(key);
     if (cached !== undefined) return cached;
     const code = this.#store.get(codeKey(codeHash));
-    assert(code !== undefined, 'the code of every account is stored');
+    assert(code !== undefined, 'the code of every account must be stored');
     this.#keepCode(key, code);
     return code;
   }
@@ -90,8 +90,8 @@ export class FlatState {
   }
 
   /**
-   * Applies a change whose writes are durable. Other validators in the process may adopt the same change, so it is not modified. Its
-   * tries are forked to read from this store, because the other stores may be at another height.
+   * Applies a change whose writes are durable. The change is not modified, because other validators in the process may adopt it too.
+   * Its tries are forked to read from this store, because the other validators' stores may be at another height.
    */
   adopt(change: StateChange): void {
     const { accounts, slots, codes, accountTrie, storageTries } = change as FlatChange;
@@ -109,7 +109,7 @@ export class FlatState {
     this.trim();
   }
 
-  /** Clears the caches if they are too large. Calls fill them too, even while the chain is idle. */
+  /** Clears the caches if they are too large. Read-only contract calls also fill the caches, even while the chain is idle. */
   trim(): void {
     if (this.#cachedCount <= cachedEntriesMax && this.#cachedCodeBytes <= cachedCodeBytesMax) return;
     this.#accounts.clear();
@@ -144,14 +144,13 @@ export class FlatState {
   }
 }
 
-/** The changes of one block or call at a time. The EVM reads and writes through it. */
+/** Holds the uncommitted changes of one block or call. The EVM reads and writes all state through this overlay. */
 export class StateOverlay implements StateManagerInterface {
   readonly originalStorageCache: StateManagerInterface['originalStorageCache'];
   readonly #state: FlatState;
   #accounts = new Map<string, Account | null>();
   #slots = new Map<string, Slots>();
   #codes = new Map<string, Uint8Array>();
-  /** The undo log. */
   readonly #undo: (() => void)[] = [];
   readonly #checkpoints: number[] = [];
   readonly #originals = new Map<string, Uint8Array>();
@@ -183,7 +182,7 @@ export class StateOverlay implements StateManagerInterface {
 
   /** Marks where a transaction begins. */
   beginTransaction(): void {
-    assert(this.#checkpoints.length === 0, 'transactions do not nest');
+    assert(this.#checkpoints.length === 0, 'transactions must not nest');
     this.#undo.length = 0;
   }
 
@@ -266,11 +265,11 @@ export class StateOverlay implements StateManagerInterface {
 
   async revert(): Promise<void> {
     const start = this.#checkpoints.pop();
-    assert(start !== undefined, 'every revert has its checkpoint');
+    assert(start !== undefined, 'a revert must have a checkpoint');
     while (this.#undo.length > start) this.#undo.pop()?.();
   }
 
-  /** Hashes the changes: the state root after them, and the writes that make them durable. */
+  /** Hashes the changes. Returns the new state root and the writes that make the changes durable. */
   seal(): StateChange {
     const writes: StoreWrite[] = [];
     const storageTries = new Map<string, MerklePatriciaTrie>();
@@ -322,11 +321,11 @@ export class StateOverlay implements StateManagerInterface {
   }
 
   async getStateRoot(): Promise<Uint8Array> {
-    throw new Error('the state root of an overlay is known when it is sealed');
+    throw new Error('an overlay has no state root until it is sealed');
   }
 
   async setStateRoot(): Promise<void> {
-    throw new Error('an overlay stands on the committed state');
+    throw new Error('the state root of an overlay cannot be set');
   }
 
   async hasStateRoot(): Promise<boolean> {
@@ -371,7 +370,7 @@ export class StateOverlay implements StateManagerInterface {
    */
   #forgetSlots(address: string): void {
     const committed = this.#state.account(address);
-    assert(committed === null || equalBytes(committed.storageRoot, KECCAK256_RLP), 'an account with committed storage is never cleared');
+    assert(committed === null || equalBytes(committed.storageRoot, KECCAK256_RLP), 'an account with committed storage must not be cleared');
     const before = this.#slots.get(address);
     if (before === undefined) return;
     this.#slots.set(address, new Map());

@@ -1,4 +1,4 @@
-/** The genesis document as a file. */
+/** Reads the genesis document from a file. */
 
 import { say } from '../../base/sentence.ts';
 import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis.ts';
@@ -6,7 +6,7 @@ import { textFile } from '../system/text-file.ts';
 
 /** Reads and checks a genesis document. @throws AppError `FILE_NOT_READABLE`, `GENESIS_INVALID`, `GENESIS_VERSION` */
 export async function readGenesisFile(path: string): Promise<GenesisDocument> {
-  return parseGenesisDocument(jsonOf(await textFile(path, say`the beginning of the chain`)));
+  return parseGenesisDocument(jsonOf(await textFile(path, say`the genesis document`)));
 }
 
 function jsonOf(text: string): unknown {

@@ -6,9 +6,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { TokenBucket } from '../../base/token-bucket.ts';
 import type { RpcGuest } from '../../ledger/json-rpc.ts';
 
-/** Milliseconds of processor time that one network may use. */
+/** The processor time that one IP network may use, in milliseconds. */
 const rate = { burst: 2_000, perSecond: 200 };
-/** Queued requests per network, and the number of networks tracked. */
+/** The limits on queued requests per IP network, and on the number of IP networks tracked. */
 const waitingMax = 128;
 const networksMax = 10_000;
 
@@ -37,10 +37,10 @@ class Guest implements RpcGuest {
 }
 
 export class Guests {
-  /** By network, least recently used first. */
+  /** The guests by IP network, least recently used first. */
   readonly #guests = new Map<string, Guest>();
 
-  /** Queues a request behind those of its network. Returns false at once if the queue is full. */
+  /** Queues a request behind earlier requests from the same IP network. Returns false at once if the queue is full. */
   async serve(network: string, answer: (guest: RpcGuest) => Promise<void>): Promise<boolean> {
     const guest = this.#guestAt(network);
     if (guest.waiting >= waitingMax) return false;

@@ -1,7 +1,7 @@
 /**
- * JSON-RPC over HTTP POST and WebSocket on one port. Web pages can reach a loopback server, so any Origin header must be loopback. The
- * Host header must be loopback or a configured public name, which prevents DNS rebinding. With a certificate, the server also accepts
- * rate-limited POST requests from other machines.
+ * Serves JSON-RPC over HTTP POST and WebSocket on one port. Web pages can reach a loopback server, so any Origin header must be
+ * loopback. The Host header must be loopback or a configured public name, which prevents DNS rebinding. With a certificate, the server
+ * accepts only rate-limited POST requests, and its clients ("guests") may be on other machines.
  */
 import { once } from 'node:events';
 import websocket from '@fastify/websocket';
@@ -17,9 +17,8 @@ import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
 
-/** A running server. */
 export interface JsonRpcServer {
-  /** For example `http://127.0.0.1:8545`; WebSocket clients use the same with `ws:`. */
+  /** For example `http://127.0.0.1:8545`. WebSocket clients use the same URL with the scheme `ws:`. */
   readonly url: string;
   close(): Promise<void>;
 }
@@ -30,21 +29,24 @@ const connectionsPerNetwork = 128;
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
 /** Maximum size of a remote request. It fits the largest transaction in hexadecimal. */
 const guestRequestBytesMax = 524_288;
-/** After a longer response, the guest's next request waits until the client has read it. */
+/** If a response is longer than this, the client must read it before its next request is served. */
 const answerAheadMax = 65_536;
 
-/** Shared by all servers in the process, because they share its processor time. */
+/** All servers in the process share these limits, because they share the same processor time. */
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
 interface ServerOptions {
   readonly listen: ListenAddress;
   readonly handler: RpcHandler;
-  /** If given, every request gets this with status 503, and clients ask another node. */
+  /** If set, every request is refused with this message and status 503. Clients then ask another node. */
   readonly refusal?: string | undefined;
 }
 
-/** Starts the server. Port 0 picks a free port. Errors: LEDGER_PORT_TAKEN, LEDGER_HOST_REFUSED, SERVICE_CERTIFICATE_UNUSABLE. */
+/**
+ * Starts the server. Port 0 picks a free port.
+ * @throws AppError `LEDGER_PORT_TAKEN`, `LEDGER_HOST_REFUSED`, `SERVICE_CERTIFICATE_UNUSABLE`
+ */
 export async function startJsonRpcServer({ listen, handler, refusal }: ServerOptions): Promise<JsonRpcServer> {
   const { host, port, tls, publicHosts = [] } = listen;
   if (!loopbackNames.has(host) && tls === undefined) {
@@ -96,7 +98,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       const answer = await answerRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (answer === null) reply.code(204).send();
       else reply.type('application/json').send(answer);
-      // A slow reader can keep only one long response in memory.
+      // Wait until the response is sent, so that a slow client ties up memory for only one long response.
       if (guest !== null && (answer?.length ?? 0) > answerAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
     if (tls === undefined) await answerFor(null);

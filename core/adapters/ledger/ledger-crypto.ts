@@ -1,4 +1,7 @@
-/** Native libsecp256k1 for signature recovery, and Keccak-256 in WASM. Both match the stock results and are about ten times faster. */
+/**
+ * Loads native libsecp256k1 for signature recovery, and Keccak-256 in WebAssembly. Both give the same results as the defaults of
+ * ethereumjs, about ten times faster.
+ */
 import { createKeccak } from 'hash-wasm';
 import secp256k1 from 'secp256k1';
 import type { TransactionCrypto } from '../../ledger/transaction.ts';

@@ -20,7 +20,10 @@ const freeBytesMin = 536_870_912;
 const unfinished = (folder: string): string => `${folder}-copy`;
 const whole = (folder: string): string => `${folder}-next`;
 
-/** Opens the store in a folder, which is made if it does not exist. Errors: LEDGER_FOLDER_LOCKED, LEDGER_FOLDER_UNUSABLE, LEDGER_STORE_CORRUPT. */
+/**
+ * Opens the store in a folder, and creates the folder if needed.
+ * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_CORRUPT`
+ */
 export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
   if (existsSync(whole(folder))) {
     await rm(folder, { recursive: true, force: true });
@@ -31,8 +34,8 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
 }
 
 /**
- * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. Further damage is an error while the
- * renamed folder exists, because the operator must check the disk.
+ * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. Throws if a renamed folder already
+ * exists, because the operator must check the disk after repeated damage.
  */
 export async function replacingDamaged<Started>(
   folder: string,
@@ -61,11 +64,11 @@ export async function copyLedger(ledger: StoreView, folder: string): Promise<voi
 }
 
 interface CopyFolderOptions extends Omit<LedgerCopyOptions, 'store'> {
-  /** For tests: {@link freeBytesMin}. */
+  /** Overrides {@link freeBytesMin} in tests. */
   readonly freeBytesMin?: number;
 }
 
-/** A copy of a ledger beside its folder. */
+/** Builds a snapshot copy in a folder next to the ledger's folder. */
 export class CopyFolder {
   readonly #folder: string;
   readonly #options: CopyFolderOptions;
@@ -104,11 +107,11 @@ export class CopyFolder {
     await rm(unfinished(this.#folder), { recursive: true, force: true });
   }
 
-  /** Adds the pending transactions and marks the copy as complete. It replaces the ledger at the next start. */
+  /** Adds the pending transactions and marks the copy as complete. The copy replaces the ledger at the next start. */
   async finish(present: LedgerStore): Promise<void> {
     if (this.#begun === null || this.#begun.copy === null) return;
     const { store, copy } = this.#begun;
-    // The last write is small, and the old ledger is deleted next.
+    // Skip the check for free space, because the last write is small and the old ledger is deleted next.
     this.#freeBytesMin = 0;
     const waiting = await present.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
     await copy.finish(waiting.map(([key, value]) => ({ key, value })));

@@ -13,7 +13,10 @@ type Snapshot = ReturnType<ClassicLevel['snapshot']>;
 const cacheBytes = 67_108_864;
 const writeBufferBytes = 16_777_216;
 
-/** Opens the store in a folder, which is made if it does not exist. Errors: LEDGER_FOLDER_LOCKED, LEDGER_FOLDER_UNUSABLE, LEDGER_STORE_CORRUPT. */
+/**
+ * Opens the store in a folder, and creates the folder if needed.
+ * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_CORRUPT`
+ */
 export async function openLevelLedgerStore(folder: string): Promise<LedgerStore> {
   const plain = await openLevel(folder);
   return checkedStore(plain, () => damaged(folder)).catch(async (error: unknown) => {

@@ -1,5 +1,5 @@
 /**
- * The BN254 precompiles (EIP-196, EIP-197) on mcl-wasm. They match the stock implementation and are ten times faster. mcl stores its
+ * Implements the BN254 precompiles (EIP-196, EIP-197) with mcl-wasm, ten times faster than the default of ethereumjs. mcl stores its
  * curve globally, so this file loads a private copy of the module. Other code can then use another curve.
  */
 import { createRequire } from 'node:module';

@@ -23,7 +23,7 @@ export function defaultArtifactFolder(): string {
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'vouchsafe', 'artifacts');
 }
 
-/** SHA-256 of a file, in constant memory. */
+/** Computes the SHA-256 of a file in constant memory. */
 export async function sha256OfFile(path: string): Promise<Hex> {
   const hash = createHash('sha256');
   await pipeline(createReadStream(path, { highWaterMark: 1 << 20 }), hash);
@@ -43,8 +43,8 @@ export class ArtifactStore {
   }
 
   /**
-   * With `compare`, checks the hashes of cached files and downloads damaged ones again. @throws AppError `NETWORK_CIRCUIT_UNKNOWN`,
-   * `DISK_FULL`, `DISK_NOT_WRITABLE`, and download errors
+   * Returns a circuit's files. If `compare` is set, checks the hashes of cached files and downloads damaged files again.
+   * @throws AppError `NETWORK_CIRCUIT_UNKNOWN`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and download errors
    */
   async filesOf(circuit: string, options: TransferOptions & { readonly compare?: boolean }): Promise<ProvingFiles> {
     const entry = this.#network.circuits[circuit];

@@ -1,6 +1,6 @@
 /**
- * Locates the prebuilt contracts, circuits and keys. A checkout has them in build/. A package has them beside its code archive, which
- * holds a manifest with their SHA-256.
+ * Locates the prebuilt contracts, circuits and keys. In a source checkout they are in build/. In a packaged app they are next to
+ * app.asar, which holds a manifest with their SHA-256 hashes.
  * Invariant: a packaged file is used only if it matches the manifest.
  */
 import { createHash } from 'node:crypto';
@@ -58,14 +58,14 @@ class BuiltArtifacts {
     return this.#manifest !== null && Object.hasOwn(this.#manifest.files, name);
   }
 
-  /** The bytes of a small artifact. @throws AppError `RESOURCES_MISSING`, `RESOURCES_CHANGED` */
+  /** Reads and verifies a small artifact. @throws AppError `RESOURCES_MISSING`, `RESOURCES_CHANGED` */
   read(name: string): Uint8Array {
     const bytes = this.#present(name, () => readFileSync(join(this.#folder, name)));
     this.#check(name, `0x${createHash('sha256').update(bytes).digest('hex')}`);
     return bytes;
   }
 
-  /** A large artifact, which stays on disk. @throws AppError `RESOURCES_MISSING`, `RESOURCES_CHANGED` */
+  /** Verifies a large artifact on disk, and returns its path, hash and size. @throws AppError `RESOURCES_MISSING`, `RESOURCES_CHANGED` */
   async file(name: string): Promise<ArtifactFile> {
     const path = join(this.#folder, name);
     const [sha256, { size }] = await Promise.all([sha256OfFile(path), stat(path)]).catch((cause: unknown) => {

@@ -1,6 +1,6 @@
 /** The part of circomlibjs that the project uses. The package has no types. */
 declare module 'circomlibjs' {
-  /** A field element in Montgomery form inside WASM's layout. */
+  /** A field element in Montgomery form, as the WebAssembly module stores it. */
   type FieldElement = Uint8Array;
 
   interface Poseidon {
@@ -8,6 +8,6 @@ declare module 'circomlibjs' {
     readonly F: { toObject(element: FieldElement): bigint };
   }
 
-  /** Compiles the WASM module; about 0.3 s. */
+  /** Compiles the WebAssembly module, which takes about 0.3 s. */
   export function buildPoseidon(): Promise<Poseidon>;
 }

@@ -11,14 +11,14 @@ import { parseVerifyingKey, type VerifyingKey } from '../../proofs/verifying-key
 import { sha256OfFile } from './artifact-store.ts';
 import { type ArtifactFile, builtArtifacts } from './built-artifacts.ts';
 
-/** A circuit, ready to be offered by a network. */
+/** The files and the verifying key that a network needs to support a circuit. */
 interface CircuitArtifacts {
   readonly witnessCalculator: ArtifactFile;
   readonly provingKey: ArtifactFile;
   readonly verifyingKey: VerifyingKey;
 }
 
-/** Names of a circuit's files below the folder of the artifacts. */
+/** Returns the paths of a circuit's files, relative to the artifacts folder. */
 export const circuitArtifactNames = (circuit: string) => ({
   witnessCalculator: `circuits/${circuit}/circuit.wasm`,
   provingKey: `keys/${circuit}.zkey`,
@@ -29,8 +29,9 @@ export const circuitArtifactNames = (circuit: string) => ({
 const keysSchema = z.object({ verifyingKey: z.unknown() });
 
 /**
- * Builds missing circuits in a checkout, or waits for another process that is building them. Does nothing in a package. Cancelling
- * stops the wait, but a started circuit is still finished for later use. @throws AppError `CIRCUIT_NOT_MADE`; the signal's reason
+ * Builds missing circuits in a source checkout, or waits for another process that is building them. Does nothing in a packaged app. If
+ * cancelled, throws `signal.reason`, but a build that has started continues.
+ * @throws AppError `CIRCUIT_NOT_MADE`
  */
 export async function makeMissingCircuits(
   circuits: readonly string[],
@@ -42,7 +43,7 @@ export async function makeMissingCircuits(
   const done = new Map<string, number>();
   const making = twoAtATime(circuits, async (circuit) => {
     await madeHere(circuit, (text) => {
-      // Steps are reported when they begin. Their number is unknown, but the first ones take longest.
+      // The number of steps is unknown, but the first steps take longest. So each finished step counts as 70% of the remaining work.
       const before = done.get(circuit);
       done.set(circuit, before === undefined ? 0 : before + 0.7 * (1 - before));
       onProgress(text, [...done.values()].reduce((sum, part) => sum + part, 0) / circuits.length);
@@ -85,7 +86,7 @@ export async function circuitArtifacts(circuit: string): Promise<CircuitArtifact
 }
 
 async function madeHere(circuit: string, report?: (text: string) => void): Promise<DevelopmentKeys> {
-  // A package has neither the compiler nor the code that drives it.
+  // Import lazily, because a packaged app contains neither the compiler nor this module.
   const { preparedKeys } = await import('../../../circuits/prepared-keys.ts');
   try {
     return await preparedKeys(circuit, report);

@@ -1,6 +1,6 @@
 /** The part of ffjavascript that the project uses: the BN254 engine under snarkjs. */
 declare module 'ffjavascript' {
-  /** x, y and z. In G2, each is a pair. */
+  /** A point's coordinates x, y and z. In G2, each coordinate is a pair of values. */
   export type Coordinates<Value> = readonly (Value | Value[])[];
 
   export interface Group {

@@ -30,7 +30,10 @@ export function aligned(address: number): number {
   return Math.ceil(address / 64) * 64;
 }
 
-/** Loads the key at `address` and returns its end. @throws DamagedFileError; Error if the file is intact but not a usable key */
+/**
+ * Loads the key into memory at `address`, and returns the address where it ends.
+ * @throws DamagedFileError, or a plain Error if the file is intact but not a usable key
+ */
 export function loadKey(file: ArtifactFile, key: KeyFunctions, range: MemoryRange, address: number): number {
   const reader = new HashingReader(file);
   try {
@@ -78,7 +81,7 @@ function readSections(reader: HashingReader, key: KeyFunctions, range: MemoryRan
 
 /** Reads a file from start to end and hashes it. Every failure is a DamagedFileError. */
 class HashingReader {
-  /** The bytes that are still expected. */
+  /** The number of bytes left to read. */
   left: number;
   readonly #file: ArtifactFile;
   readonly #hash = createHash('sha256');

@@ -1,6 +1,6 @@
 /**
- * The field hash, using circomlibjs' WebAssembly. It hashes 16 inputs in 0.6 ms, where plain JavaScript takes 6.6 ms. Converting the
- * integers takes only a twelfth of the time, so callers pass plain bigints.
+ * Implements the Poseidon hash with circomlibjs' WebAssembly. It hashes 16 inputs in 0.6 ms, where plain JavaScript takes 6.6 ms.
+ * Callers pass plain bigints, because converting them takes only a twelfth of the hashing time.
  */
 import { assert } from '../../base/assert.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
@@ -8,23 +8,23 @@ import type { FieldHash } from '../../dataset/field.ts';
 
 let loading: Promise<FieldHash> | undefined;
 
-/** circomlib's Poseidon over BN254. The WebAssembly module is compiled once per process. */
+/** Loads circomlib's Poseidon over BN254. The WebAssembly module is compiled once per process. */
 export function loadPoseidon(): Promise<FieldHash> {
   loading ??= compilePoseidon();
   return loading;
 }
 
 async function compilePoseidon(): Promise<FieldHash> {
-  // The package's entry point also loads ethers 5 and the other hashes, which takes four times as long.
+  // Import this file directly. The package's entry point also loads ethers 5 and other hashes, which takes four times as long.
   const file = new URL('src/poseidon_wasm.js', import.meta.resolve('circomlibjs'));
   const { buildPoseidon } = (await import(file.href)) as typeof import('circomlibjs');
   const poseidon = await buildPoseidon();
   return {
     hash(inputs) {
-      // The library would reduce a larger integer silently, and two inputs would then have one hash.
+      // The library would silently reduce a larger integer, so two different inputs would have the same hash.
       assert(
         inputs.every((input) => input >= 0n && input < FIELD_ORDER),
-        'inputs of Poseidon are field elements',
+        'inputs of Poseidon must be field elements',
       );
       return poseidon.F.toObject(poseidon(inputs));
     },

@@ -11,7 +11,7 @@ export interface ProofEngine {
   readonly ended: unknown;
   /** Loads a proving key and checks its hash, unless that key is already loaded. @throws DamagedFileError */
   load(provingKey: ArtifactFile): Promise<void>;
-  /** Returns the proof in snarkjs' JSON. `witness` is a file in snarkjs' format "wtns". @throws the signal's reason */
+  /** Returns the proof in snarkjs' JSON format. `witness` is a file in snarkjs' format "wtns". If cancelled, throws `signal.reason`. */
   prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown>;
   close(): Promise<void>;
 }

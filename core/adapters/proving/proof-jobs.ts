@@ -34,7 +34,7 @@ export type ProofJob =
 export type ProofAnswer =
   | { readonly kind: 'proof'; readonly proof: unknown }
   | { readonly kind: 'verdict'; readonly holds: boolean }
-  /** The prover that made the last proof, or will make the first. */
+  /** Identifies the engine that made the last proof. Before the first proof, it identifies the engine that will be tried. */
   | { readonly kind: 'engine'; readonly name: ProofEngineName }
   /** The statement is false. */
   | { readonly kind: 'refused'; readonly reason: string }
@@ -58,7 +58,7 @@ export class ProofJobs {
     keepHeapSmall();
   }
 
-  /** @throws the signal's reason */
+  /** Runs a job. Failures are returned as answers. If cancelled, throws `signal.reason`. */
   async perform(job: ProofJob, signal: AbortSignal): Promise<ProofAnswer> {
     try {
       signal.throwIfAborted();
@@ -74,7 +74,7 @@ export class ProofJobs {
     }
   }
 
-  /** The prover that made the last proof, or will make the first. */
+  /** Identifies the engine that made the last proof. Before the first proof, it identifies the engine that will be tried. */
   engine(): ProofEngineName {
     return this.#lastEngine ?? this.#engine().name;
   }
@@ -92,7 +92,7 @@ export class ProofJobs {
       endWitness();
       try {
         if (publicSignalsOf(witness, job.publicSignals.length).join() !== job.publicSignals.join())
-          throw new Error('the circuit has other public signals than the statement');
+          throw new Error('the public signals of the witness differ from the statement');
         return await this.#proofOf(job, witness, signal);
       } finally {
         witness.fill(0);
@@ -129,7 +129,7 @@ export class ProofJobs {
       const key = this.#verifyingKey.key as VerifyingKey;
       const made = (await engine.prove(witness, AbortSignal.any([signal, limit.signal]))) as Groth16Proof;
       const curve = await singleThreadedCurve();
-      // snarkjs blinds A with a point of the key that verification does not check.
+      // Re-randomise a proof from snarkjs. It blinds A with a point of the proving key that verification does not check.
       const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
       if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
       if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
@@ -178,7 +178,7 @@ class AwakeLimit {
   }
 }
 
-/** The public signals of a witness in snarkjs' format "wtns": they follow the constant 1. */
+/** Reads the public signals from a witness in snarkjs' format "wtns". They follow the first value, which is the constant 1. */
 function publicSignalsOf(witness: Uint8Array, count: number): string[] {
   return Array.from({ length: count }, (_, index) => {
     const start = WITNESS_HEADER_BYTES + (index + 1) * 32;

@@ -1,7 +1,7 @@
 /** Proves a statement that a workflow has stored. */
 import { contractProof, type ProvedStatement, type Prover, type Statement } from '../../proofs/proof.ts';
 
-/** Integers are decimal strings. @throws the errors of `Prover.prove` */
+/** Returns the proof and its public signals, with all integers as decimal strings. @throws the errors of `Prover.prove` */
 export async function proveStatement(
   prover: Prover,
   circuit: string,

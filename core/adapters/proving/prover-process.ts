@@ -18,7 +18,7 @@ async function perform(id: number, job: ProofJob): Promise<void> {
     const answer = await jobs.perform(job, controller.signal);
     process.send?.({ id, answer } satisfies ProverResponse);
   } catch (error) {
-    // Nobody waits for a cancelled job.
+    // A cancelled job needs no response, so its error is ignored.
     if (!controller.signal.aborted) throw error;
   } finally {
     running.delete(id);

@@ -26,7 +26,7 @@ export interface ProvingFiles {
 export type FilesOfCircuit = (circuit: string, options?: TransferOptions & { readonly compare?: boolean }) => Promise<ProvingFiles>;
 
 export interface JobRunner {
-  /** @throws AppError `PROOF_PROVER_CRASHED`, `PROOF_QUEUE_FULL`; the signal's reason */
+  /** If cancelled, throws `signal.reason`. @throws AppError `PROOF_PROVER_CRASHED`, `PROOF_QUEUE_FULL` */
   run(job: ProofJob, signal?: AbortSignal): Promise<ProofAnswer>;
   close(): Promise<void>;
 }
@@ -45,7 +45,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
     async verify(verifyingKey, publicSignals, proof) {
       if (!proofShape.safeParse(proof).success) return false;
       const answer = await runner.run({ kind: 'verify', verifyingKey, publicSignals: publicSignals.map(String), proof });
-      // snarkjs throws on points that are not on the curve.
+      // A failed job counts as an invalid proof, because snarkjs throws on points that are not on the curve.
       return answer.kind === 'verdict' && answer.holds;
     },
     async engine() {
@@ -165,7 +165,7 @@ function witnessRefused(circuit: string, reason: string): AppError<'PROOF_WITNES
   );
 }
 
-/** The error for a job whose prover exited or returned no proof. */
+/** Returns the error for a job whose prover exited or returned no proof. */
 export function crashed(reason: Sentence, cause?: unknown): AppError<'PROOF_PROVER_CRASHED'> {
   return new AppError(
     'PROOF_PROVER_CRASHED',

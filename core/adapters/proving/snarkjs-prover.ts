@@ -26,7 +26,7 @@ export class SnarkjsProver implements ProofEngine {
   async prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const prove = await snarkjsFunction<typeof groth16.prove>('groth16_prove');
     signal.throwIfAborted();
-    // Verifying leaves an engine without threads, which would prove slowly and could not be cancelled.
+    // Clear the cache. Verification leaves a single-threaded engine there, which would prove slowly and could not be cancelled.
     shared.curve_bn128 = null;
     const engine = await buildBn128();
     const ended = Promise.withResolvers<never>();
@@ -53,19 +53,19 @@ export async function verifyProof(verifyingKey: unknown, publicSignals: readonly
   return (await snarkjsFunction<typeof groth16.verify>('groth16_verify'))(verifyingKey, publicSignals, proof);
 }
 
-/** The verifying key that belongs to a proving key. */
+/** Extracts the verifying key from the proving key at the given path. */
 export async function verifyingKeyOf(provingKey: string): Promise<unknown> {
   await singleThreadedCurve();
   return (await snarkjsFunction<typeof zKey.exportVerificationKey>('zkey_export_verificationkey'))(provingKey);
 }
 
-/** Verifying needs no threads, which take memory and time to start. */
+/** Returns the curve engine for verification. It is created without threads, because they cost memory and start-up time. */
 export async function singleThreadedCurve(): Promise<Curve> {
   shared.curve_bn128 ??= await buildBn128(true);
   return shared.curve_bn128;
 }
 
-/** Loads one function. The package's entry point would load all proof systems and ceremonies into memory. */
+/** Imports a single function of snarkjs. The package's entry point would load all proof systems and ceremonies into memory. */
 async function snarkjsFunction<Signature>(file: string): Promise<Signature> {
   return (await import(new URL(`src/${file}.js`, import.meta.resolve('snarkjs')).href)).default;
 }

@@ -17,7 +17,7 @@ const moduleFile = new URL('../../../circuits/groth16/prover.wasm', import.meta.
 const PAGE_BYTES = 65_536;
 /** 4 GiB, the module's whole address space. */
 const PAGES_MAX = 65_536;
-/** As in circuits/groth16/build.ts. */
+/** Must match the stack size in circuits/groth16/build.ts. */
 const STACK_BYTES = 262_144;
 const THREADS_MAX = 16;
 /** Two blinding numbers, 64 bytes each. */
@@ -154,7 +154,7 @@ class WasmProver implements ProofEngine {
       signal.removeEventListener('abort', cancel);
       this.#proof = undefined;
       this.#view(layout.random, layout.end - layout.random).fill(0);
-      // start() used the main thread's stack.
+      // Wipe the main thread's stack too, because `start()` used it.
       this.#view(this.#exports.__stack_pointer.value - STACK_BYTES, STACK_BYTES).fill(0);
     }
   }
@@ -164,8 +164,8 @@ class WasmProver implements ProofEngine {
   }
 
   /**
-   * Stops all threads, because they would wait forever for a lost one. Rejects the proof afterwards, so no thread writes to wiped
-   * memory.
+   * Stops all threads, because the others would wait forever for a thread that has died. The proof is rejected only afterwards, so that
+   * no thread writes to memory that is already wiped.
    */
   async #end(reason: unknown): Promise<void> {
     if (this.ended !== undefined) return;

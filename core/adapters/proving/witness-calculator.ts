@@ -19,7 +19,7 @@ export class StatementFalseError extends Error {}
 interface LoadedProgram {
   readonly sha256: string;
   readonly calculator: Awaited<ReturnType<typeof WitnessCalculatorBuilder>>;
-  /** The program's own error, which the calculator replaces with another one. */
+  /** Returns the program's original error, because circom_runtime replaces it with a generic `Error`. */
   readonly failure: () => Error | undefined;
 }
 
@@ -55,7 +55,7 @@ function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
     freeAtOnce(program);
     return module;
   } finally {
-    // V8's default, for modules that are compiled later.
+    // Restore V8's default for modules that are compiled later.
     setFlagsFromString('--wasm-tiering-budget=13000000');
   }
 }

@@ -54,7 +54,7 @@ export class AtomicFile {
 
   /** Makes the file appear under its name, durably. */
   async commit(): Promise<void> {
-    assert(!this.#ended, 'a file ends once');
+    assert(!this.#ended, 'the file must not be committed or discarded already');
     await writing(this.path, async () => {
       await this.#handle.sync();
       await this.#handle.close();
@@ -151,15 +151,15 @@ export async function retryWhileHeld<T>(step: () => Promise<T>, platform = proce
   }
 }
 
-/** Makes new and removed names in `folder` durable. On macOS it also empties the cache of the drive. */
+/** Makes the creation, renaming and removal of files in `folder` durable. On macOS this also flushes the drive's cache. */
 export async function flushFolder(folder: string): Promise<void> {
   const isWindows = process.platform === 'win32';
   try {
-    // Windows flushes only through a handle that may write.
+    // Windows needs a writable handle to flush.
     const handle = await open(folder, isWindows ? 'r+' : 'r');
     await handle.sync().finally(() => handle.close());
   } catch (error) {
-    // Some shares and folders on Windows refuse this, and offer no other way.
+    // Some network shares and folders on Windows cannot be flushed at all, so these errors are ignored.
     if (!isWindows || !['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? ''))
       throw error;
   }
@@ -171,7 +171,7 @@ export async function clearAbandoned(path: string): Promise<void> {
   // An unreadable folder is reported later, when the file is created.
   const names = await readdir(folder).catch(() => []);
   for (const name of names.filter((other) => other.startsWith(`.${basename(path)}.`) && other.endsWith(partialSuffix))) {
-    const written = await stat(join(folder, name)).catch(() => null); // null: its writer has just finished
+    const written = await stat(join(folder, name)).catch(() => null); // null if the file was just renamed or removed
     if (written !== null && systemClock.nowMs() - written.mtimeMs > abandonedMs) await rm(join(folder, name), { force: true });
   }
 }

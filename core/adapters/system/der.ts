@@ -5,7 +5,7 @@ export function sequence(...parts: readonly Uint8Array[]): Uint8Array {
   return element(0x30, ...parts);
 }
 
-/** A DER element of less than 64 KiB. */
+/** Encodes a DER element. Its content must be smaller than 64 KiB. */
 export function element(tag: number, ...parts: readonly Uint8Array[]): Uint8Array {
   const content = concatBytes(...parts);
   const { length } = content;

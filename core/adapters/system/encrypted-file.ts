@@ -61,14 +61,14 @@ interface DecryptToFileOptions extends Supervision {
 interface EncryptedFileReport {
   readonly plaintextBytes: number;
   readonly ciphertextBytes: number;
-  /** 32 bytes, computed in the same pass. */
+  /** The 32-byte hash, computed during encryption. */
   readonly ciphertextSha256: Uint8Array;
 }
 
 /**
- * Encrypts a source to `outputPath`.
- * @throws AppError `FILE_SOURCE_CHANGED` when the source is not what the label and digest announced,
- * `FILE_CANCELLED`, `DISK_FULL`, `DISK_NOT_WRITABLE`. In every case no output remains.
+ * Encrypts a source to `outputPath`. A failure leaves no output.
+ * @throws AppError `FILE_SOURCE_CHANGED` if the source does not match the size in `label` or `plaintextSha256`
+ * @throws AppError `FILE_CANCELLED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function encryptToFile(options: EncryptToFileOptions): Promise<EncryptedFileReport> {
   const { chunkBytes, plaintextBytes, context } = options.label;
@@ -309,7 +309,7 @@ class BlockWriter {
     this.#spare = new Uint8Array(size);
   }
 
-  /** Space for the next `length` bytes of the file, to be filled before the next call. */
+  /** Returns a buffer for the next `length` bytes of the file. The caller must fill it before the next call. */
   async room(length: number): Promise<Uint8Array> {
     if (this.#length + length > this.#filling.length) await this.#pass();
     this.#length += length;
@@ -334,7 +334,7 @@ class BlockWriter {
     [this.#filling, this.#spare] = [this.#spare, this.#filling];
     this.#length = 0;
     this.#writing = quietly(this.#file.write(block));
-    this.#hash?.update(block); // while the block is on its way to the disk
+    this.#hash?.update(block); // hashing overlaps with the write
     this.#unflushed += block.length;
     if (this.#unflushed < flushBytes) return;
     await this.#flushing;

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:net';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
-/** This range is below the ephemeral ports, where any outgoing connection could take the port of a stopped service. */
+/** This range avoids the ephemeral ports. Otherwise an outgoing connection could take the port of a stopped service. */
 const portsFrom = 20_000;
 const portsTo = 32_000;
 
@@ -44,7 +44,7 @@ export async function requireFreePorts(host: string, first: number, count: numbe
   }
 }
 
-/** Listens on a port. Null if it is unavailable. */
+/** Listens on a port. Returns null if the port is unavailable. */
 function heldAt(port: number, host = '127.0.0.1'): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer().once('error', () => resolve(null));

@@ -1,6 +1,6 @@
 /**
- * Encrypted files with random access, using AES-256 in counter mode. The key is only in memory, so a file left by a crash is
- * unreadable. The bytes are not authenticated.
+ * Encrypts files with AES-256 in counter mode, which allows random access. The caller holds the key, so a file left by a crash is
+ * unreadable unless its key was saved. The bytes are not authenticated.
  */
 import { type Cipheriv, createCipheriv } from 'node:crypto';
 import { writeSync } from 'node:fs';
@@ -33,7 +33,7 @@ export class KeyedFile {
     this.#writing = key && cipherAt(key, size);
   }
 
-  /** Creates a file. Never use a 32-byte key for a second file. Without a key, the file is plaintext. */
+  /** Creates a file. The key has 32 bytes and must never be reused for another file. Without a key, the file is plaintext. */
   static async create(path: string, key: Uint8Array | null): Promise<KeyedFile> {
     return new KeyedFile(path, await open(path, 'wx+', FILE_MODE), key, 0);
   }
@@ -44,7 +44,7 @@ export class KeyedFile {
     return new KeyedFile(path, file, key, (await file.stat()).size);
   }
 
-  /** All bytes of a file in pieces. */
+  /** Yields all bytes of a file in pieces. */
   static async *pieces({ path, key }: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
     const file = await KeyedFile.open(path, key === null ? null : fromHex(key));
     try {
@@ -58,7 +58,7 @@ export class KeyedFile {
     return this.#size;
   }
 
-  /** Adds bytes at the end, and returns when they are written. Errors: AppError `DISK_FULL`, `DISK_NOT_WRITABLE`. */
+  /** Adds bytes at the end, and returns when they are written. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
   append(bytes: Uint8Array): void {
     const sealed = this.#writing?.update(bytes) ?? bytes;
     try {
@@ -97,7 +97,7 @@ export class KeyedFile {
   }
 }
 
-/** A cipher that starts at a byte offset. In counter mode it both encrypts and decrypts. */
+/** Creates a cipher that starts at a byte offset. In counter mode it both encrypts and decrypts. */
 function cipherAt(key: Uint8Array, position: number): Cipheriv {
   const counter = Buffer.alloc(BLOCK_BYTES);
   counter.writeBigUInt64BE(BigInt(Math.floor(position / BLOCK_BYTES)), BLOCK_BYTES / 2);

@@ -1,4 +1,4 @@
-/** AES-256-GCM of node:crypto behind the {@link Aead} port. */
+/** Implements the {@link Aead} port with AES-256-GCM from node:crypto. */
 import { type CipherGCM, createCipheriv, createDecipheriv, createSecretKey, type DecipherGCM } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
 import { type Aead, type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypto/aead.ts';
@@ -23,11 +23,11 @@ function run(cipher: CipherGCM | DecipherGCM, input: Uint8Array, target: Uint8Ar
 
 export const nodeAead: Aead = {
   key(bytes: Uint8Array): AeadKey {
-    assert(bytes.length === aeadKeyBytes, 'an AES-256 key has 32 bytes');
+    assert(bytes.length === aeadKeyBytes, 'an AES-256 key must have 32 bytes');
     const key = createSecretKey(bytes);
     return {
       sealInto(sealed, nonce, associatedData, plaintext) {
-        assert(sealed.length === plaintext.length + aeadTagBytes, 'the sealed bytes are the plaintext and a tag');
+        assert(sealed.length === plaintext.length + aeadTagBytes, 'the sealed bytes must be as long as the plaintext plus a tag');
         const cipher = createCipheriv(algorithm, key, nonce, options);
         cipher.setAAD(associatedData);
         run(cipher, plaintext, sealed);
@@ -35,7 +35,7 @@ export const nodeAead: Aead = {
         sealed.set(cipher.getAuthTag(), plaintext.length);
       },
       openInto(plaintext, nonce, associatedData, sealed) {
-        assert(sealed.length === plaintext.length + aeadTagBytes, 'the sealed bytes are the plaintext and a tag');
+        assert(sealed.length === plaintext.length + aeadTagBytes, 'the sealed bytes must be as long as the plaintext plus a tag');
         const decipher = createDecipheriv(algorithm, key, nonce, options);
         decipher.setAAD(associatedData);
         decipher.setAuthTag(sealed.subarray(plaintext.length));
@@ -44,7 +44,7 @@ export const nodeAead: Aead = {
           decipher.final();
         } catch {
           plaintext.fill(0);
-          return false; // final throws for exactly one reason: the tag does not fit
+          return false; // `final` throws only if the tag does not match
         }
         return true;
       },

@@ -1,4 +1,4 @@
-/** Ed25519 (RFC 8032) of node:crypto behind the ports of the consensus. */
+/** Signs and verifies consensus messages with Ed25519 (RFC 8032) from node:crypto. */
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { concatBytes, equalBytes, fromHex, toHex } from '../../base/bytes.ts';
 import type { Sign, Verify } from '../../consensus/signing.ts';
@@ -16,16 +16,16 @@ export function signerOf(privateKey: KeyObject): Sign {
 }
 
 /**
- * A verifier that caches valid signatures. The same vote appears in group votes, certificates and retransmissions. Validators in one
- * process share a verifier.
+ * Creates a verifier that caches valid signatures, because the same vote appears in group votes, certificates and retransmissions.
+ * Validators in one process share a verifier.
  */
 export function rememberingVerifier(): Verify {
   const keys = new Map<string, KeyObject>();
   const held = new Map<string, Uint8Array>();
   return (publicKey, message, signature) => {
     const name = toHex(publicKey);
-    const place = `${name}${toHex(signature)}`;
-    const known = held.get(place);
+    const cacheKey = `${name}${toHex(signature)}`;
+    const known = held.get(cacheKey);
     if (known !== undefined && equalBytes(known, message)) return true;
     let key = keys.get(name);
     if (key === undefined) {
@@ -33,7 +33,7 @@ export function rememberingVerifier(): Verify {
       keep(keys, keysMax, name, key);
     }
     if (!verify(null, message, key, signature)) return false;
-    keep(held, signaturesMax, place, message);
+    keep(held, signaturesMax, cacheKey, message);
     return true;
   };
 }

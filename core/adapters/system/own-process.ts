@@ -1,6 +1,7 @@
 /**
- * Starts this program as a child process. On Electron's Node it runs a source file. A packaged app cannot act as Node, because the
- * RunAsNode fuse is off. It starts itself without windows instead, and arguments select the program.
+ * Starts the command line or the prover as a child process. When Electron runs as Node, the child runs a source file. A packaged app
+ * cannot run as Node, because the RunAsNode fuse is off. The app therefore starts itself without windows, and arguments select the
+ * program.
  */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -18,22 +19,21 @@ export const proverWord = 'prover-process';
 
 /** Electron's additions to Node's `process`. */
 interface ElectronProcess {
-  /** `browser` in the app itself; absent on Electron's Node. */
+  /** `browser` in the app's main process. Absent when Electron runs as Node. */
   readonly type?: string;
-  /** Whether Electron was told which app to run. */
+  /** Whether Electron got the app's path as an argument, as it does in a source checkout. */
   readonly defaultApp?: boolean;
 }
 
-/** `words` are the program's command-line arguments. */
-export function startOwnProcess(program: OwnProgram, words: readonly string[], stdio: StdioOptions): ChildProcess {
+export function startOwnProcess(program: OwnProgram, args: readonly string[], stdio: StdioOptions): ChildProcess {
   const { type, defaultApp } = process as unknown as ElectronProcess;
   if (type !== 'browser') {
     const file = fileURLToPath(new URL(programs[program], import.meta.url));
-    return spawn(process.execPath, [file, ...words], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio });
+    return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio });
   }
   const app = defaultApp ? [fileURLToPath(new URL('../../..', import.meta.url))] : [];
   // If this process runs without Chromium's sandbox, the child needs the same switch.
-  const inherited = process.argv.filter((word) => word === '--no-sandbox');
-  const own = program === 'prover' ? [proverWord] : words;
+  const inherited = process.argv.filter((arg) => arg === '--no-sandbox');
+  const own = program === 'prover' ? [proverWord] : args;
   return spawn(process.execPath, [...inherited, ...app, headlessSwitch, ...own], { stdio });
 }

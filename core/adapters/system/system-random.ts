@@ -1,4 +1,4 @@
-/** The operating system's randomness behind the {@link Random} port. */
+/** Implements the {@link Random} port with the operating system's random generator. */
 import { randomBytes } from 'node:crypto';
 import type { Random } from '../../base/ports.ts';
 

@@ -36,7 +36,7 @@ interface ConsensusLedgerOptions {
 
 interface Execution {
   readonly executed: ExecutedBlock;
-  /** Whether its time was compared with the clock. */
+  /** Whether the block's timestamp was checked against the local clock. */
   readonly isTimely: boolean;
 }
 
@@ -96,7 +96,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
       for (let height = fromHeight; found.length < catchUpBlocksMax && bytes <= catchUpBytesMax; height++) {
         const final = ledger.certifiedAt(height);
         if (final?.block.header.epoch !== epoch) break;
-        assert(final.certificate.kind === rbftCertificate, 'a block that was ordered by RBFT has a certificate of it');
+        assert(final.certificate.kind === rbftCertificate, 'a block ordered by RBFT must have an RBFT certificate');
         const block = proposedBlockOf(final.block, blockHash(final.block.header, keccak256));
         bytes += block.bytes.length;
         found.push({ block, certificate: decodeAs(certificateFormat, final.certificate.votes) });
@@ -154,7 +154,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   async #verify(proposed: ProposedBlock, checkClock: boolean): Promise<BlockVerdict> {
     const { ledger, blocks } = this.#options;
     const block = blocks.read(proposed);
-    assert(block !== null, 'a block is decoded before it is executed or committed');
+    assert(block !== null, 'a block must be decoded before it is executed or committed');
     const known = blocks.executionOf(proposed, block);
     const verdict = await ledger.verify(block, { checkClock, known });
     if (verdict.ok && known === undefined) blocks.keepExecution(proposed, verdict.executed);
@@ -188,8 +188,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 }
 
 /**
- * Returns the records that bring a vote log up to a copied ledger: the current epoch and the last final block. The list is empty unless
- * the ledger is ahead of the log.
+ * Returns the records that a vote log lacks after a snapshot was installed: the current epoch and the last final block. The list is
+ * empty unless the ledger is ahead of the log.
  */
 export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableRecord[]): DurableRecord[] {
   const { height } = ledger.head().header;
@@ -198,12 +198,12 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
   if (height <= loggedHeight) return [];
   const votesAt = (at: number): Certificate => {
     const final = ledger.certifiedAt(at);
-    assert(final !== undefined, 'a ledger holds all of its blocks');
+    assert(final !== undefined, 'a ledger must hold all blocks up to its head');
     return decodeAs(certificateFormat, final.certificate.votes);
   };
   const { number, startHeight, validators } = ledger.epoch;
   const records: DurableRecord[] = [];
-  // Add an epoch record only for a new epoch, because it discards all earlier votes.
+  // Add an epoch record only for a new epoch, because such a record discards all earlier votes.
   if (number > (log.findLast((record) => record.kind === 'epoch')?.epoch ?? 0)) {
     const start = { height: startHeight, blockHash: votesAt(startHeight).blockHash };
     records.push({ kind: 'epoch', epoch: number, start, members: membersOf(validators) });
@@ -211,7 +211,10 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
   return height > startHeight ? [...records, { kind: 'final', certificate: votesAt(height) }] : records;
 }
 
-/** The highest final block whose body is missing from the vote log. The log cannot refill a ledger that is below this height. */
+/**
+ * Returns the height of the last final block whose body is not in the vote log. A ledger below this height cannot catch up from the
+ * log.
+ */
 export function heightBeforeLog(log: readonly DurableRecord[]): number {
   const bodies = new Set(log.flatMap((record) => (record.kind === 'body' ? record.block.hash : [])));
   const finals = log.flatMap((record) => (record.kind === 'final' ? record.certificate : record.kind === 'epoch' ? record.start : []));

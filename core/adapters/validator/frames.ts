@@ -22,8 +22,8 @@ export class FrameReader {
   #isLength = true;
 
   /**
-   * Passes each complete frame to `onFrame`, until that returns false. `bytesMax` is called before each frame. Errors: DecodeError for
-   * an oversized frame, before it is buffered.
+   * Passes each complete frame to `onFrame`, and stops if `onFrame` returns false. `bytesMax` is called before each frame.
+   * @throws DecodeError for an oversized frame, before it is buffered
    */
   push(chunk: Uint8Array, bytesMax: () => number, onFrame: (frame: Uint8Array) => boolean): void {
     for (let offset = 0; ; ) {
@@ -85,7 +85,7 @@ export class FrameQueue {
 
   /** Adds a frame. Returns the number of dropped frames. */
   push(frame: Uint8Array): number {
-    assert(costOf(frame) <= this.#bytesMax, 'a queue holds the largest frame');
+    assert(costOf(frame) <= this.#bytesMax, 'a frame must fit into an empty queue');
     this.#frames.push(frame);
     this.#bytes += costOf(frame);
     let dropped = 0;

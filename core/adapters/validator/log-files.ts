@@ -15,7 +15,7 @@ export interface LogFile {
   close(): Promise<void>;
 }
 
-/** The files of a folder. Names become durable with {@link LogFiles.sync}. */
+/** The files of a folder. Creating, renaming or removing a file is durable after {@link LogFiles.sync}. */
 export interface LogFiles {
   /** The path, for error messages. */
   readonly folder: string;

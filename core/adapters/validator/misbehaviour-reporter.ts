@@ -11,7 +11,7 @@ import type { OrderedLedger } from '../../ledger/ordering.ts';
 
 interface ReporterOptions {
   readonly ledger: OrderedLedger;
-  /** Signs the transactions: a secp256k1 key. */
+  /** The secp256k1 key that signs the transactions. */
   readonly key: Uint8Array;
   /** Called on a ledger error. Reporting then stops. */
   readonly onFailure: (error: unknown) => void;
@@ -62,7 +62,7 @@ export class MisbehaviourReporter {
   async #send(): Promise<void> {
     for (let next = this.#found.shift(); next !== undefined; next = this.#found.shift()) {
       const data = this.#ledger.recordCall(next);
-      if (data === null) continue; // another validator was quicker
+      if (data === null) continue; // another validator has already reported this
       const { nonce } = this.#ledger.account(this.#wallet.address.toLowerCase() as Hex);
       const raw = await this.#wallet.signTransaction({
         type: 0,

@@ -18,11 +18,11 @@ const greetingBytes = 4 + greetingTag.length + 2 + 32;
 /** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
 
-/** Size of one peer's send queue. Dropping the oldest frames is safe, because the consensus retransmits and polls. */
+/** The size limit of one peer's send queue. Dropping the oldest frames is safe, because the consensus retransmits and polls. */
 export const queueBytesMax = 16_777_216;
 /**
- * A peer's inbound limit in bytes. Each signed part costs extra bytes for its verification. This allows about 1,000 parts per second,
- * ten times the traffic of a view change in a large network.
+ * Limits the bytes that a peer may send. Each signed part of a message is charged `partCostBytes` extra, because it must be verified.
+ * This allows about 1,000 parts per second, ten times the traffic of a view change in a large network.
  */
 export const inboundRate: RateLimit = { burst: 134_217_728, perSecond: 33_554_432 };
 export const partCostBytes = 32_768;
@@ -31,13 +31,13 @@ export const observerRate: RateLimit = { burst: 8_388_608, perSecond: 1_048_576 
 export const observerPartCostBytes = 4_096;
 export const observerQueueBytesMax = 7_340_032;
 
-/** A peer's traffic, counted in envelopes unless the name says bytes. */
+/** A peer's traffic. Fields that end in `Bytes` count bytes, and the other fields count envelopes. */
 export interface PeerCounters {
   sent: number;
   sentBytes: number;
   received: number;
   receivedBytes: number;
-  /** Not sent, because the queue was full or there was no connection. */
+  /** Envelopes that were not sent, because the queue was full or there was no connection. */
   dropped: number;
   /** Malformed envelopes, and messages that failed verification. */
   refused: number;
@@ -55,7 +55,7 @@ interface PeerConnectionOptions {
   readonly genesisHash: Hex;
   readonly counters: PeerCounters;
   readonly queueBytesMax: number;
-  /** Monotonic milliseconds. */
+  /** Reads a monotonic clock, in milliseconds. */
   readonly nowMs: () => number;
   readonly allowance: Allowance;
   readonly onGreeted: () => void;
@@ -200,7 +200,7 @@ export function encodeGreeting(genesisHash: Hex, version = peerProtocolVersion):
   return new Encoder().text(greetingTag).uint(version, 2).fixed(fromHex(genesisHash), 32).finish();
 }
 
-/** Reads a greeting. Errors: DecodeError. */
+/** Reads a greeting. @throws DecodeError */
 export function decodeGreeting(bytes: Uint8Array): { readonly version: number; readonly genesisHash: Hex } {
   const decoder = new Decoder(bytes);
   if (decoder.text(greetingTag.length) !== greetingTag) throw new DecodeError('not a validator greeting');

@@ -10,7 +10,7 @@ import { networkOf, type RateLimit, RateLimiter } from '../http/rate-limiter.ts'
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 
 export interface ListenerLimits {
-  /** Unfinished handshakes. At the limit the oldest is dropped, preferably one from the new caller's network. */
+  /** The limit of unfinished handshakes. At the limit, the oldest handshake is dropped, preferably from the new client's IP network. */
   readonly strangersMax: number;
   /** The handshake timeout. */
   readonly handshakeMs: number;
@@ -53,7 +53,7 @@ export class PeerListener {
     });
   }
 
-  /** Errors: TRANSPORT_PORT_TAKEN, TRANSPORT_NOT_LISTENING. */
+  /** @throws AppError `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING` */
   listen(host: string, port: number): Promise<void> {
     return listen(this.#server, host, port);
   }

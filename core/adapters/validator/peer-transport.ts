@@ -1,7 +1,7 @@
 /**
- * Connects validators over TLS 1.3 with pinned Ed25519 keys. The validator with the smaller name dials, so each pair has one
- * connection. A few non-members may connect as observers, with lower rate limits. Delivery is best effort: messages for slow or offline
- * peers are dropped and counted.
+ * Connects validators over TLS 1.3 with pinned Ed25519 keys. The validator with the smaller public key (`name`) dials, so each pair has
+ * one connection. A few other nodes may connect as observers, with lower rate limits. Delivery is best effort: messages for slow or
+ * offline peers are dropped and counted.
  */
 import { constants, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -29,7 +29,7 @@ import { certifiedKey, publicKeyName, transportIdentity } from './transport-cert
 export interface PeerAddress {
   /** The peer's public consensus key. */
   readonly name: Hex;
-  /** The Ed25519 key that its certificate must show. */
+  /** The Ed25519 key that the peer's certificate must contain. */
   readonly transportKey: Hex;
   readonly host: string;
   readonly port: number;
@@ -48,9 +48,15 @@ export interface TransportLimits extends ListenerLimits {
   readonly retryMaxMs: number;
   /** How long a misbehaving peer is banned. */
   readonly cutOffMs: number;
-  /** Connected observers. At the limit a new one evicts the oldest, preferably from its own IP network, so none is locked out. */
+  /**
+   * The limit of connected observers. At the limit, a new observer evicts the oldest, preferably from its own IP network. This way no
+   * observer is locked out.
+   */
   readonly observersMax: number;
-  /** If a peer that should dial has not done so for this long, this node dials. The peer may have removed it from the members. */
+  /**
+   * This node dials a peer that should have dialled but has not done so for this long. That peer may have removed this node from its
+   * validator list.
+   */
   readonly orphanMs: number;
   /** The rate of invalid messages above which a peer is banned. */
   readonly lies: RateLimit;
@@ -81,7 +87,7 @@ interface TransportOptions {
   readonly host: string;
   readonly port: number;
   readonly onEnvelope: (from: Hex, envelope: Envelope) => void;
-  /** A number from 0 to 1. */
+  /** Returns a random number from 0 to 1, for the jitter of the reconnect delay. */
   readonly random: () => number;
   readonly limits?: Partial<TransportLimits>;
 }
@@ -123,9 +129,9 @@ export class PeerTransport {
   readonly #listener: PeerListener;
   readonly #security: SecureContextOptions;
   readonly #peers = new Map<Hex, Peer>();
-  /** By transport key, oldest first. */
+  /** The observers by transport key, oldest first. */
   readonly #observers = new Map<Hex, Peer>();
-  /** A node that is not a member dials every peer. */
+  /** Whether this node is in the validator list. If it is not, it dials every peer. */
   #isMember = true;
   readonly #lies: RateLimiter;
   readonly #ownKey: Hex;
@@ -148,7 +154,7 @@ export class PeerTransport {
     this.#listener = new PeerListener(this.#security, this.#limits, (socket) => this.#onCaller(socket));
   }
 
-  /** Listens. Errors: TRANSPORT_PORT_TAKEN, TRANSPORT_NOT_LISTENING. */
+  /** Creates a transport and starts listening. @throws AppError `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING` */
   static async start(options: TransportOptions): Promise<PeerTransport> {
     const transport = new PeerTransport(options);
     await transport.#listener.listen(options.host, options.port);
@@ -191,7 +197,7 @@ export class PeerTransport {
   /** Sends an envelope. It is dropped if the peer is offline or too slow. */
   send(to: Hex, envelope: Envelope): void {
     const peer = this.#peers.get(to) ?? this.#observers.get(to);
-    if (peer === undefined) return; // no longer a member
+    if (peer === undefined) return; // the peer was removed
     if (peer.connection?.isGreeted) peer.connection.send(envelope);
     else peer.counters.dropped++;
   }
@@ -230,7 +236,7 @@ export class PeerTransport {
       if (isIdle(peer) && nowMs() - peer.aloneSinceMs >= this.#limits.orphanMs && nowMs() >= peer.cutOffUntilMs) this.#call(peer);
   }
 
-  /** Whether this node is the one that dials. */
+  /** Whether this node must dial the peer, rather than wait for the peer to dial. */
   #calls(peer: Peer): boolean {
     if (this.#peers.get(peer.address.name) !== peer) return false; // observers dial this node
     return !this.#isMember || this.#options.name < peer.address.name;
@@ -291,11 +297,11 @@ export class PeerTransport {
     else this.#connect(peer, socket);
   }
 
-  /** Admits a non-member as an observer, named by its transport key. Returns null if it is refused. */
+  /** Admits an unknown node as an observer. Its transport key serves as its name. Returns null if the node is refused. */
   #admit(key: Hex, socket: TLSSocket): Peer | null {
     const known = this.#observers.get(key);
     if (known !== undefined) return known;
-    // An observer must not take the name of a member or of this node.
+    // An observer must not take the name of a validator or of this node.
     if (this.#limits.observersMax === 0 || this.#peers.has(key) || key === this.#options.name || key === this.#ownKey) return null;
     if (this.#observers.size >= this.#limits.observersMax) {
       const network = networkOf(socket.remoteAddress ?? '');

@@ -18,13 +18,13 @@ export function proposedBlockOf(block: Block, hash: Hex): ProposedBlock {
   return { hash, height, parentHash, view, nextMembers: nextMembersOf(block), bytes: encodeBlock(block) };
 }
 
-/** The next epoch's members, if the block changes them. The ledger validates the change later. */
+/** Returns the next epoch's validators, or null if the block does not change them. The ledger validates the change later. */
 function nextMembersOf({ transactions }: Block): Members | null {
   const order = membershipOrderIn(transactions);
   return order === null ? null : membersOf(order.validators);
 }
 
-/** Size of the block cache. A block under vote arrives in several messages. */
+/** The size of the block cache. Caching helps because the same block arrives in several messages during a vote. */
 const recentBlocksMax = 8;
 
 interface Remembered {
@@ -34,8 +34,8 @@ interface Remembered {
 }
 
 /**
- * Decodes blocks from peers, and caches each while the consensus holds it. Validators that share an instance also share execution
- * results.
+ * Decodes blocks from peers, and caches each block while the consensus refers to it. Validators that share an instance also share
+ * execution results.
  */
 export class ProposedBlocks {
   readonly #keccak256: Keccak256;
@@ -58,7 +58,7 @@ export class ProposedBlocks {
     return block;
   }
 
-  /** The cached execution result of a recent block. */
+  /** Returns the cached execution result of a recent block. */
   executionOf({ hash }: ProposedBlock, block: Block): ExecutedBlock | undefined {
     const recent = this.#recent.get(hash);
     return recent?.block === block ? recent.executed : undefined;

@@ -32,9 +32,9 @@ import { FileVoteLog } from './vote-log.ts';
 export interface ValidatorKeys {
   /** Signs votes. */
   readonly consensus: KeyObject;
-  /** Shown to the other validators in TLS. */
+  /** Authenticates TLS connections to the other validators. */
   readonly transport: KeyObject;
-  /** Names the vote log that belongs to the consensus key. */
+  /** The id of the vote log that belongs to the consensus key. */
   readonly logId: Uint8Array;
   /** The secp256k1 key that signs reports of misbehaviour. */
   readonly account: Uint8Array;
@@ -53,7 +53,7 @@ interface RbftOptions {
   readonly keys: ValidatorKeys;
   /** The validators in the genesis document. */
   readonly validators: ValidatorList;
-  /** Where to listen for the others. */
+  /** The address on which the other validators connect. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly keccak256: Keccak256;
   /** Decodes blocks. Validators in one process share its cache. */
@@ -84,7 +84,7 @@ export interface OrderingStatus {
   readonly epoch: number;
   readonly groups: readonly (readonly Hex[])[];
   readonly height: number;
-  /** Blocks that another validator claims to have beyond this ledger. */
+  /** The number of blocks that this ledger is behind the highest height that a peer claims. */
   readonly lag: number;
   readonly view: number;
   readonly isViewEntered: boolean;
@@ -97,13 +97,14 @@ export interface OrderingStatus {
   readonly supervisor: Hex | null;
   readonly peers: readonly PeerStatus[];
   readonly strangers: StrangerStatus;
-  /** Its clock, in Unix milliseconds. */
+  /** The validator's clock, in Unix milliseconds. */
   readonly nowMs: number;
 }
 
 /**
- * Starts or resumes the consensus. Errors: VOTE_LOG_MISSING, VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED, VOTE_LOG_UNUSABLE,
- * TRANSPORT_PORT_TAKEN, TRANSPORT_NOT_LISTENING.
+ * Starts or resumes the consensus.
+ * @throws AppError `VOTE_LOG_MISSING`, `VOTE_LOG_OTHER`, `VOTE_LOG_VERSION`, `VOTE_LOG_DAMAGED`, `VOTE_LOG_UNUSABLE`,
+ * `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING`
  */
 export async function startRbftOrdering(options: RbftOptions): Promise<Ordering> {
   const { ledger, keys, validators, keccak256, blocks, verify, onEvent } = options;
@@ -121,7 +122,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     blocks,
     keccak256,
     onCommitted: () => {
-      peers.meet();
+      peers.update();
       reporter.advance();
       if (port.height === refillTo) options.copyPlace.install();
     },
@@ -169,9 +170,9 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
       reporter.report({ epoch, evidence });
     },
   });
-  // Clients are served once the ledger has the blocks of the log.
+  // Before serving clients, wait until the ledger has replayed the blocks in the vote log.
   await port.settled();
-  peers.meet();
+  peers.update();
   transport.announce();
   spreadTransactions(ledger, runtime);
   const ticking = startTicking(runtime, port, () => isOver);
@@ -205,8 +206,8 @@ export async function openVoteLog(
     onEvent({ kind: 'ledger-refilling', from: settledHeight(), to: refillTo });
     return { log, refillTo, voter: { ...observer, restored: recordsOfLedger(ledger, []) } };
   }
-  // A truncated log goes through recovery first, because the ledger holds no votes. An empty log from a backup takes the ledger's
-  // height, because all peers may have been restored too.
+  // A truncated log must run recovery first, because the ledger cannot supply the lost votes. The exception is an empty log after a
+  // restore from backup. It starts at the ledger's height, because all peers may have been restored too.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -222,13 +223,13 @@ export async function openVoteLog(
 const observer = {
   key: '0x' as Hex,
   sign: (): never => {
-    throw new TypeError('an observer signs nothing');
+    throw new TypeError('an observer must not sign');
   },
   log: { append: (_: unknown, done: () => void) => queueMicrotask(done) },
   needsRecovery: false,
 };
 
-/** Gives other nodes copies of the ledger, and asks them for one when this validator is far behind. */
+/** Serves ledger snapshots to other nodes, and downloads a snapshot when this validator is far behind. */
 function exchangeSnapshots(
   { ledger, store, copyPlace, farBehindBlocks, onEvent }: RbftOptions,
   send: (to: Hex, message: SnapshotMessage) => void,
@@ -268,7 +269,7 @@ function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
   runtime.notifyExecutable();
 }
 
-/** The key of the accused member. Member ids are valid only within the proof's epoch. */
+/** Returns the key of the accused validator. The evidence holds only an index, which is valid within its epoch. */
 function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): Hex {
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
@@ -280,7 +281,7 @@ class LedgerPeers {
   readonly #transport: PeerTransport;
   /** The last height that each peer claimed. It is used only for the status. */
   readonly #heights = new Map<Hex, number>();
-  #met: string | null = null;
+  #version: string | null = null;
   #names: ReadonlySet<Hex> = new Set();
 
   constructor(ledger: OrderedLedger, ownKey: Hex, transport: PeerTransport) {
@@ -307,19 +308,19 @@ class LedgerPeers {
   }
 
   /** Updates the transport if the validator list has changed. */
-  meet(): void {
-    const { name, peers } = peersOf(this.#ledger);
-    if (name === this.#met) return;
-    this.#met = name;
+  update(): void {
+    const { version, peers } = peersOf(this.#ledger);
+    if (version === this.#version) return;
+    this.#version = version;
     this.#names = new Set(peers.keys());
     this.#transport.setPeers([...peers.values()], peers.has(this.#ownKey));
   }
 }
 
-/** The current peers. `name` changes whenever the set may have changed. */
-function peersOf(ledger: OrderedLedger): { readonly name: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
+/** Returns the current peers. The returned `version` changes whenever the set of peers may have changed. */
+function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
   const { number, validators: present } = ledger.epoch;
-  // Removed validators stay connected until the new epoch has a final block. A node that missed the change may know only them.
+  // Removed validators stay connected until the new epoch has a final block. A node that missed the change may know no other peers.
   const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
   const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
@@ -327,10 +328,10 @@ function peersOf(ledger: OrderedLedger): { readonly name: string; readonly peers
     const name = peer.key as Hex;
     return [name, { ...peer, name, transportKey: peer.transportKey as Hex }];
   });
-  return { name: `${number} ${leaving === undefined}`, peers: new Map(peers) };
+  return { version: `${number} ${leaving === undefined}`, peers: new Map(peers) };
 }
 
-/** How many validators may lie about a ledger while consensus is safe. */
+/** Returns the largest number of validators that may lie about their ledger while the consensus is still safe. */
 function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
   return unsafeGroupsOf(groups.length) * Math.max(...groups.map(({ length }) => length));
 }

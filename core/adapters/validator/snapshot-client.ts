@@ -10,7 +10,7 @@ import type { LedgerCopy } from '../../ledger/ledger-copy.ts';
 
 /** Errors that mean the disk cannot hold a second ledger. */
 const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
-/** How long a node may take to answer. */
+/** The timeout for a peer's reply. */
 const answerMs = 10_000;
 
 /** The destination of a snapshot. */
@@ -25,7 +25,7 @@ export interface CopyPlace {
 interface SnapshotClientOptions {
   /** The ledger's height. */
   readonly height: () => number;
-  /** The number of members in F groups, which may all be Byzantine. */
+  /** Returns the largest number of validators that may be Byzantine. */
   readonly liarsMax: () => number;
   readonly place: CopyPlace;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
@@ -35,9 +35,9 @@ interface SnapshotClientOptions {
   readonly onGivenUp: (error: AppError) => void;
   /** Called on any other error. */
   readonly onFailure: (error: unknown) => void;
-  /** For tests: {@link farBehindBlocks}. */
+  /** Overrides {@link farBehindBlocks} in tests. */
   readonly farBehindBlocks?: number | undefined;
-  /** For tests: {@link answerMs}. */
+  /** Overrides {@link answerMs} in tests. */
   readonly answerMs?: number;
 }
 

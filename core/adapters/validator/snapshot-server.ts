@@ -15,22 +15,22 @@ import { RateLimiter } from '../http/rate-limiter.ts';
 const restShare = 9;
 /** Caps the pause, because a stall of the machine would count as work. */
 const restMsMax = 1_000;
-/** Clients with a queued request or a frozen state. This exceeds the observer limit. The oldest are evicted. */
+/** The limit of clients with a queued request or a frozen state. It is higher than the observer limit. The oldest clients are evicted. */
 const nodesMax = 64;
-/** Idle timeout and maximum age of a frozen state. It keeps overwritten values on disk. */
+/** The idle timeout and maximum age of a frozen state. A frozen state must expire, because it keeps overwritten values on disk. */
 const idleMs = 60_000;
 const keptMsMax = 3_600_000;
-/** How often a node is offered a snapshot. */
+/** Limits how often a node is offered a snapshot. */
 const offerLimit = { burst: 1, perSecond: 0.5 };
 
 interface SnapshotServerOptions {
   readonly store: LedgerStore;
-  /** The last final block. */
+  /** Returns the height of the last final block. */
   readonly height: () => number;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
   /** Called on a disk error. */
   readonly onFailure: (error: unknown) => void;
-  /** For tests: {@link farBehindBlocks}. */
+  /** Overrides {@link farBehindBlocks} in tests. */
   readonly farBehindBlocks?: number | undefined;
 }
 
@@ -121,7 +121,7 @@ export class SnapshotServer {
   }
 }
 
-/** The oldest nodes beyond the limit. */
+/** Returns the oldest nodes that must be evicted to stay within `nodesMax`. */
 function beyond(nodes: ReadonlyMap<Hex, unknown>): Hex[] {
   return [...nodes.keys()].slice(0, Math.max(0, nodes.size - nodesMax));
 }

@@ -14,14 +14,14 @@ const keyInfoPrefix = bytesOf('302a300506032b6570032100');
 
 /** A private Ed25519 key and its certificate, for node:tls. */
 interface TransportIdentity {
-  /** PKCS #8 in PEM. */
+  /** The private key as PKCS #8, in PEM format. */
   readonly key: string;
-  /** PEM. */
+  /** The certificate in PEM format. */
   readonly cert: string;
 }
 
 export function transportIdentity(privateKey: KeyObject): TransportIdentity {
-  assert(privateKey.type === 'private' && privateKey.asymmetricKeyType === 'ed25519', 'a node has a private Ed25519 key');
+  assert(privateKey.type === 'private' && privateKey.asymmetricKeyType === 'ed25519', 'the transport key must be a private Ed25519 key');
   const algorithm = sequence(bytesOf('06032b6570')); // id-Ed25519
   const attribute = sequence(bytesOf('0603550403'), element(0x0c, utf8(commonName)));
   const name = sequence(element(0x31, attribute));
@@ -37,16 +37,16 @@ export function transportIdentity(privateKey: KeyObject): TransportIdentity {
   };
 }
 
-/** The Ed25519 key of a certificate; null if there is no certificate, or a key of another kind. */
+/** Returns a certificate's Ed25519 key. Returns null if there is no certificate or its key has another type. */
 export function certifiedKey(certificate: X509Certificate | undefined): Hex | null {
   const key = certificate?.publicKey;
   return key?.asymmetricKeyType === 'ed25519' ? publicKeyName(key) : null;
 }
 
-/** The 32-byte public key of a private or public Ed25519 key object. */
+/** Returns the 32-byte public key of a private or public Ed25519 key object. */
 export function publicKeyName(key: KeyObject): Hex {
   const publicKey = key.type === 'private' ? createPublicKey(key) : key;
   const info = new Uint8Array(publicKey.export({ format: 'der', type: 'spki' }));
-  assert(info.length === keyInfoPrefix.length + publicKeyBytes, 'an Ed25519 key has 32 bytes');
+  assert(info.length === keyInfoPrefix.length + publicKeyBytes, 'an Ed25519 key must have 32 bytes');
   return toHex(info.subarray(keyInfoPrefix.length));
 }

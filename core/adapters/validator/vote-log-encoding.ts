@@ -22,7 +22,7 @@ const checksumBytes = 4;
 interface LogHeader {
   /** Must match the id in the key file. */
   readonly logId: Uint8Array;
-  /** Random per file. A crash can expose disk blocks of an older file, which must not pass as batches. */
+  /** Random bytes that begin every batch of this file. A crash can expose disk blocks of an older file, and the marker tells them apart. */
   readonly marker: Uint8Array;
 }
 
@@ -40,7 +40,7 @@ export function encodeHeader({ logId, marker }: LogHeader, version = formatVersi
   return concatBytes(body, checksum(body));
 }
 
-/** A batch of encoded records. */
+/** Builds a batch from encoded records. */
 export function encodeBatch(marker: Uint8Array, number: number, records: readonly Uint8Array[]): Uint8Array {
   const lengths = records.map((record) => new Encoder().uint(record.length, 4).finish());
   const payload = concatBytes(...records.flatMap((record, index) => [lengths[index] ?? new Uint8Array(0), record]));
@@ -48,7 +48,10 @@ export function encodeBatch(marker: Uint8Array, number: number, records: readonl
   return concatBytes(head, checksum(head), payload, checksum(payload));
 }
 
-/** Parses a log and checks its id. An incomplete last batch is ignored. Errors: VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED. */
+/**
+ * Parses a log and checks its id. An incomplete last batch is ignored.
+ * @throws AppError `VOTE_LOG_OTHER`, `VOTE_LOG_VERSION`, `VOTE_LOG_DAMAGED`
+ */
 export function readLog(file: Uint8Array, logId: Uint8Array, path: string): ReadLog {
   const header = readHeader(file, path);
   if (!equalBytes(header.logId, logId)) throw otherLog(path);
@@ -90,7 +93,7 @@ function readHeader(file: Uint8Array, path: string): LogHeader {
   }
 }
 
-/** The payload of the batch at an offset, or null if the batch is incomplete or invalid. */
+/** Returns the payload of the batch at an offset, or null if the batch is incomplete or invalid. */
 function batchAt(file: Uint8Array, offset: number, marker: Uint8Array, number: number): Uint8Array | null {
   const head = headAt(file, offset, marker);
   if (head === null || head.number !== number) return null;
@@ -144,7 +147,7 @@ export function missingLog(path: string): AppError {
 }
 
 function otherLog(path: string): AppError {
-  const what = say`The vote log ${path} is not the one that the validator's key belongs to.`;
+  const what = say`The vote log ${path} does not belong to this validator's key.`;
   return new AppError('VOTE_LOG_OTHER', { what, ...lostVotes }, { data: { path } });
 }
 

@@ -26,13 +26,13 @@ const compactionBytes = 67_108_864;
 
 interface VoteLogOptions {
   readonly files: LogFiles;
-  /** The id that the key file names. */
+  /** The log id that is stored in the key file. */
   readonly logId: Uint8Array;
   /** The height up to which blocks are durable in the ledger. */
   readonly settledHeight: () => number;
   /** Called once on a disk error. No append is acknowledged after that. */
   readonly onFailure: (error: AppError) => void;
-  /** For tests: {@link compactionBytes}. */
+  /** Overrides {@link compactionBytes} in tests. */
   readonly compactionBytes?: number;
   readonly random?: Random;
 }
@@ -42,8 +42,8 @@ export interface OpenedVoteLog {
   /** The stored records that are still needed, in order. */
   readonly records: readonly DurableRecord[];
   /**
-   * Whether a torn last batch was truncated. Damage looks the same, so the member must run recovery before it signs. The flag survives
-   * restarts until {@link FileVoteLog.confirmCut}.
+   * Whether a torn last batch was truncated. Disk damage looks like a torn write, so the validator must run recovery before it signs.
+   * The flag survives restarts until {@link FileVoteLog.confirmCut} is called.
    */
   readonly isCut: boolean;
 }
@@ -95,8 +95,8 @@ export class FileVoteLog implements VoteLog {
   }
 
   /**
-   * Creates an empty log and returns its id for the key file. Set `isCut` if the key has signed before. Errors: VOTE_LOG_EXISTS,
-   * VOTE_LOG_UNUSABLE.
+   * Creates an empty log and returns its id for the key file. Set `isCut` if the key has signed before.
+   * @throws AppError `VOTE_LOG_EXISTS`, `VOTE_LOG_UNUSABLE`
    */
   static async create(files: LogFiles, random = systemRandom, { isCut = false } = {}): Promise<Uint8Array> {
     return using(files, async () => {
@@ -108,7 +108,10 @@ export class FileVoteLog implements VoteLog {
     });
   }
 
-  /** Opens the log of a key. Errors: VOTE_LOG_MISSING, VOTE_LOG_OTHER, VOTE_LOG_VERSION, VOTE_LOG_DAMAGED, VOTE_LOG_UNUSABLE. */
+  /**
+   * Opens the log of a key.
+   * @throws AppError `VOTE_LOG_MISSING`, `VOTE_LOG_OTHER`, `VOTE_LOG_VERSION`, `VOTE_LOG_DAMAGED`, `VOTE_LOG_UNUSABLE`
+   */
   static async open(options: VoteLogOptions): Promise<OpenedVoteLog> {
     const { files, logId } = options;
     const path = `${files.folder}/${voteLogName}`;
@@ -144,7 +147,7 @@ export class FileVoteLog implements VoteLog {
     this.#writing = this.#write();
   }
 
-  /** Removes the truncation marker after recovery. Errors: VOTE_LOG_UNUSABLE. */
+  /** Removes the truncation marker after recovery. @throws AppError `VOTE_LOG_UNUSABLE` */
   async confirmCut(): Promise<void> {
     const { files } = this.#options;
     await using(files, async () => {
@@ -153,7 +156,7 @@ export class FileVoteLog implements VoteLog {
     });
   }
 
-  /** Flushes and closes the log. It appends an empty batch, so damage to the last records cannot pass as a torn write. */
+  /** Flushes and closes the log. It appends an empty batch, so damage to the last records cannot be mistaken for a torn write. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#writing;
@@ -202,7 +205,7 @@ export class FileVoteLog implements VoteLog {
     if (records.some(({ kind }) => kind === 'final')) this.#needed = neededRecords(this.#needed, this.#options.settledHeight());
   }
 
-  /** Replaces the file by one with the needed records. */
+  /** Rewrites the file with only the records that are still needed. */
   async #compact(): Promise<void> {
     const { files, logId } = this.#options;
     this.#needed = neededRecords(this.#needed, this.#options.settledHeight());

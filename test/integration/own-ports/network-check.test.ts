@@ -67,12 +67,12 @@ describe('checking a network file against its chain', () => {
   const changes: [string, (network: Network) => Network][] = [
     ['another chain id', (n) => ({ ...n, chain: { ...n.chain, chainId: 1 } })],
     ['another genesis block', (n) => ({ ...n, chain: { ...n.chain, genesisHash: other(n.chain.genesisHash as Hex) } })],
-    ['other public parameters', (n) => ({ ...n, pkg: { ...n.pkg, parametersHash: other(n.pkg.parametersHash) } })],
+    ['different public parameters', (n) => ({ ...n, pkg: { ...n.pkg, parametersHash: other(n.pkg.parametersHash) } })],
     ['another enrolment account', (n) => ({ ...n, pkg: { ...n.pkg, enrolmentAddress: other(n.pkg.enrolmentAddress) } })],
     ['development network', (n) => ({ ...n, development: false })],
     ['no contract', (n) => withMarket(n, ({ address }) => ({ address: other(address) }))],
-    ['another verifier', (n) => withMarket(n, ({ verifier }) => ({ verifier: other(verifier) }))],
-    ['another number of storage nodes', (n) => withMarket(n, ({ threshold }) => ({ threshold: threshold + 1 }))],
+    ['different verifier', (n) => withMarket(n, ({ verifier }) => ({ verifier: other(verifier) }))],
+    ['different number of storage nodes', (n) => withMarket(n, ({ threshold }) => ({ threshold: threshold + 1 }))],
     [
       'receipts of other storage nodes',
       (n) => withMarket(n, (m) => ({ proxies: m.proxies.map((p) => ({ ...p, account: other(p.account) })) })),
