@@ -16,13 +16,13 @@ export function argumentInvalid(what: string): AppError {
   });
 }
 
-/** A non-negative whole number of an option. */
+/** Parses the value of an option as a non-negative integer. */
 export function wholeNumber(text: string, option: string): number {
   if (!/^\d{1,15}$/.test(text)) throw argumentInvalid(`${option} takes a whole number, not "${text}"`);
   return Number(text);
 }
 
-/** Coins in decimal (at most 18 places) as wei. */
+/** Parses an amount of coins with at most 18 decimals, and returns it in wei. */
 export function parseCoins(text: string): bigint {
   const wei = weiOf(text);
   if (wei === null) throw argumentInvalid(`"${text}" is not an amount of coins, such as 5 or 0.25`);
@@ -36,24 +36,23 @@ export function hexArgument(text: string, byteLength: number, what: string): Hex
   return hex;
 }
 
-/** The id of a dataset or request. */
+/** Parses the id of a dataset or request. */
 export function id32(text: string, kind: 'dataset' | 'request'): Hex {
   return hexArgument(text, 32, `the id of a ${kind}`);
 }
 
-/** A chain address. */
 export function addressArgument(text: string): Hex {
   return hexArgument(text, 20, 'an address');
 }
 
-/** The id of an offer: a decimal number. */
+/** Parses an offer id, which is a decimal number. */
 export function offerIdArgument(text: string): bigint {
   const digits = typedValue(text);
   if (!/^(0|[1-9]\d{0,77})$/.test(digits)) throw argumentInvalid(`"${text}" is not the id of an offer`);
   return BigInt(digits);
 }
 
-/** A JSON file that the user named. @throws AppError `FILE_NOT_READABLE`, `ARGUMENT_INVALID` */
+/** Reads and parses a JSON file. `what` describes the file in errors. @throws AppError `FILE_NOT_READABLE`, `ARGUMENT_INVALID` */
 export async function jsonFile(path: string, what: string): Promise<unknown> {
   const text = await textFile(path, verbatim(what));
   try {

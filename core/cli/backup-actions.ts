@@ -22,19 +22,19 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
     next: (home) =>
       basename(resolve(home)) === 'operator'
         ? `Use it with: vouchsafe pkg list --network-home ${shellWord(dirname(home))}`
-        : "The operator's commands need it under the name `operator` in the folder of the network: move it there.",
+        : "Move the restored home into the network's folder and name it `operator`. The operator's commands expect it there.",
   },
   pkg: {
     holds: 'everything of the PKG: its master secret, who has applied, and which keys it issued',
-    next: (home) => `Run it with: ${commandLine('pkg', home)}\nNever run the one that was saved beside it.`,
+    next: (home) => `Run it with: ${commandLine('pkg', home)}\nNever run the original PKG at the same time.`,
   },
   proxy: {
     holds: 'everything of the proxy: its keys and its shares; ciphertexts and proving keys unless they were left out',
-    next: (home) => `Run it with: ${commandLine('proxy', home)}\nNever run the one that was saved beside it.`,
+    next: (home) => `Run it with: ${commandLine('proxy', home)}\nNever run the original proxy at the same time.`,
   },
   network: {
     holds: 'everything of the network: the homes of operator, PKG, proxies and validators, and the chain',
-    next: (home) => `Run it with: ${commandLine('network start', home)}\nNever run the one that was saved beside it.`,
+    next: (home) => `Run it with: ${commandLine('network start', home)}\nNever run the original network at the same time.`,
   },
 };
 

@@ -29,7 +29,6 @@ export function backupCommand(): Command {
   return backup;
 }
 
-/** `vouchsafe identity restore`. */
 export function identityRestoreCommand(): Command {
   return new Command('restore')
     .description('fetch your datasets and trades from the network, after joining with your recovery phrase')

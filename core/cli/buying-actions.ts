@@ -138,7 +138,7 @@ function stepOf(decimals: number): string {
   return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
 }
 
-/** Advances a purchase as far as the buyer has decided. */
+/** Advances a purchase. It buys or confirms only if `decided` allows that step. */
 export async function goOn(
   participant: Participant,
   offer: string,
@@ -180,7 +180,7 @@ async function nextStep({ trade }: Participant, work: BoughtWork, home: string):
   return work.state === 'fetched' && offer?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
-/** Names the state of a purchase as version 1 does, because scripts match these words. */
+/** Returns the version 1 name of a purchase's state, because scripts depend on these names. */
 function listedState(work: BoughtWork): string {
   if (work.state === 'fetched') return 'keyed';
   if (work.state === 'bought') return 'accepted';

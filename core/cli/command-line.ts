@@ -21,7 +21,7 @@ export function commandLine(): Command {
       'Vouch for data, share it safely: prove that data meets a request without showing it, and deliver it encrypted to the buyer.',
     )
     .version('0.1.0')
-    // An option belongs to the command that it follows: `pkg` and `pkg list` both have a passphrase.
+    // Bind each option to the command that it follows, because both `pkg` and `pkg list` define `--passphrase-fd`.
     .enablePositionalOptions()
     .showHelpAfterError();
 
@@ -51,26 +51,27 @@ function addSharedRules(command: Command): void {
 }
 
 /** Runs the command for these arguments, and sets `process.exitCode` on failure. */
-export async function runCommandLine(words: readonly string[]): Promise<void> {
+export async function runCommandLine(args: readonly string[]): Promise<void> {
   watchOutput();
   try {
-    await commandLine().parseAsync(words, { from: 'user' });
+    await commandLine().parseAsync(args, { from: 'user' });
   } catch (error) {
-    if (error instanceof CommanderError) await endUnparsed(error, words);
+    if (error instanceof CommanderError) await endUnparsed(error, args);
     else fail(error);
   }
   finishOutput();
 }
 
 /** Finishes after commander has printed help, the version or a usage error. */
-async function endUnparsed({ exitCode, code, message }: CommanderError, words: readonly string[]): Promise<void> {
+async function endUnparsed({ exitCode, code, message }: CommanderError, args: readonly string[]): Promise<void> {
   process.exitCode = exitCode;
-  if (exitCode === 0 || !words.includes('--json')) return;
+  if (exitCode === 0 || !args.includes('--json')) return;
   const { argumentInvalid } = await import('./arguments.ts');
   const what = code === 'commander.help' ? 'a command is missing' : message.replace(/^error: |\.$|\n.*/gs, '');
   chooseJson();
   addResult({ error: errorView(argumentInvalid(what)) });
 }
 
-// For electron/headless.ts. A direct import there would configure the bundle's own copy of the module.
+// Loads the web proxy settings for electron/headless.ts. If that file imported the module directly, it would configure a separate,
+// bundled copy.
 export const webProxySettings = () => import('../adapters/http/web-proxy-settings.ts');

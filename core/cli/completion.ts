@@ -5,8 +5,8 @@
 import { Argument, Command } from 'commander';
 import { addResult, print } from './output.ts';
 
-/** The completions after the command `path`. Each list is joined by spaces. */
-interface Place {
+/** The completions for the command `path`. `words` holds its subcommands and argument choices. Both lists are separated by spaces. */
+interface Completions {
   readonly path: string;
   readonly words: string;
   readonly options: string;
@@ -19,13 +19,13 @@ export function completionCommand(program: Command): Command {
     .description('print a shell completion script')
     .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(scripts)))
     .action((shell: keyof typeof scripts) => {
-      const script = scripts[shell](placesOf(program, program.name()));
+      const script = scripts[shell](completionsOf(program, program.name()));
       addResult({ shell, script });
       print(script);
     });
 }
 
-function placesOf(command: Command, path: string): Place[] {
+function completionsOf(command: Command, path: string): Completions[] {
   const words = [...command.commands.map((child) => child.name()), ...(command.registeredArguments[0]?.argChoices ?? [])];
   const options = command
     .createHelp()
@@ -33,26 +33,29 @@ function placesOf(command: Command, path: string): Place[] {
     .map(({ long }) => long);
   return [
     { path, words: words.join(' '), options: options.join(' ') },
-    ...command.commands.flatMap((child) => placesOf(child, `${path} ${child.name()}`)),
+    ...command.commands.flatMap((child) => completionsOf(child, `${path} ${child.name()}`)),
   ];
 }
 
-/** For bash and zsh: sets `names` and `flags` from the words in `typed`. After an option or an argument, no command follows. */
-function lookUp(places: readonly Place[], typed: string): string {
+/**
+ * Returns bash and zsh code that sets `names` and `flags` to the completions for the arguments in `typed`. After an option or a
+ * positional argument, the code suggests no subcommands.
+ */
+function lookUp(commands: readonly Completions[], typed: string): string {
   return `  local word place names flags
   for word in vouchsafe ${typed}; do
     [[ $word == --json ]] && continue
     place="\${place:+$place }$word"
     case $place in
-${places.map(({ path, words, options }) => `      '${path}') names='${words}' flags='${options}' ;;`).join('\n')}
+${commands.map(({ path, words, options }) => `      '${path}') names='${words}' flags='${options}' ;;`).join('\n')}
       *) names= ;;
     esac
   done`;
 }
 
-function bash(places: readonly Place[]): string {
+function bash(commands: readonly Completions[]): string {
   return `_vouchsafe() {
-${lookUp(places, `"\${COMP_WORDS[@]:1:COMP_CWORD-1}"`)}
+${lookUp(commands, `"\${COMP_WORDS[@]:1:COMP_CWORD-1}"`)}
   word=\${COMP_WORDS[COMP_CWORD]}
   [[ $word == -* ]] && names=$flags
   COMPREPLY=($(compgen -W "$names" -- "$word"))
@@ -60,24 +63,24 @@ ${lookUp(places, `"\${COMP_WORDS[@]:1:COMP_CWORD-1}"`)}
 complete -o default -F _vouchsafe vouchsafe`;
 }
 
-function zsh(places: readonly Place[]): string {
+function zsh(commands: readonly Completions[]): string {
   return `#compdef vouchsafe
 _vouchsafe() {
-${lookUp(places, `\${words[2,CURRENT-1]}`)}
+${lookUp(commands, `\${words[2,CURRENT-1]}`)}
   [[ $PREFIX == -* ]] && names=$flags
   if [[ -n $names ]]; then compadd -- \${=names}; else _files; fi
 }
 if [[ $funcstack[1] == _vouchsafe ]]; then _vouchsafe; else compdef _vouchsafe vouchsafe; fi`;
 }
 
-function fish(places: readonly Place[]): string {
+function fish(commands: readonly Completions[]): string {
   return `function __vouchsafe_words
   set -l place; set -l names; set -l flags
   for word in vouchsafe (commandline -opc)[2..]
     test "$word" = --json; and continue
     set -a place $word
     switch "$place"
-${places.map(({ path, words, options }) => `      case '${path}'; set names ${words}; set flags ${options}`).join('\n')}
+${commands.map(({ path, words, options }) => `      case '${path}'; set names ${words}; set flags ${options}`).join('\n')}
       case '*'; set names
     end
   end
@@ -87,7 +90,7 @@ end
 complete -c vouchsafe -n '__vouchsafe_words >/dev/null' -f -a '(__vouchsafe_words)'`;
 }
 
-function powershell(places: readonly Place[]): string {
+function powershell(commands: readonly Completions[]): string {
   return `Register-ArgumentCompleter -Native -CommandName vouchsafe -ScriptBlock {
   param($current, $line, $cursor)
   $place = ''
@@ -96,7 +99,7 @@ function powershell(places: readonly Place[]): string {
     if ("$word" -eq '--json') { continue }
     $place = "$place $word".Trim()
     switch ($place) {
-${places.map(({ path, words, options }) => `      '${path}' { $names = '${words}'; $flags = '${options}' }`).join('\n')}
+${commands.map(({ path, words, options }) => `      '${path}' { $names = '${words}'; $flags = '${options}' }`).join('\n')}
       default { $names = '' }
     }
   }

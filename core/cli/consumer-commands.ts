@@ -15,39 +15,39 @@ function requirementCommand(): Command {
     .option('--file <file>', 'the conditions as JSON (docs/formats.md), for up to four columns')
     .option('--title <title>', 'title of the request')
     .option('--column <name>', 'name of the column')
-    .option('--unit <unit>', 'its unit', '')
+    .option('--unit <unit>', 'unit of the column', '')
     .option('--scale <places>', 'has no effect: every decimal place counts')
     .option('--width <bits>', 'has no effect')
-    .option('--between <bounds...>', 'every value lies between these two, such as -1 3.5')
-    .option('--mean <bounds...>', 'the mean lies between these two')
+    .option('--between <bounds...>', 'lower and upper bound for every value, such as -1 3.5')
+    .option('--mean <bounds...>', 'lower and upper bound for the mean')
     .option('--min-rows <number>', 'minimum number of rows', '1')
-    .option('--time-from <time>', 'no row before this time (ISO 8601)')
-    .option('--time-to <time>', 'no row after this time')
+    .option('--time-from <time>', 'earliest allowed time of a row (ISO 8601)')
+    .option('--time-to <time>', 'latest allowed time of a row')
     .option('--min-days <number>', 'minimum number of days from the first row to the last', '0')
     .option('--keyword <words...>', 'keywords that describe the request; they are not checked', [])
     .requiredOption('--price <coins>', 'the price that you pay for one offer')
     .option('--offers <number>', 'has no effect: the price is locked when you buy')
     .option('--bond <coins>', "has no effect: the owner's deposit is a tenth of the price")
     .option('--days <number>', 'days until the deadline', '7')
-    .option('--exclusive-until <date>', 'the data is sold to nobody else until then')
+    .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until this date')
     .option('--grant-hours <number>', 'has no effect')
     .option('--deliver-hours <number>', 'has no effect')
     .option('--confirm-hours <number>', 'has no effect')
-    .option('--pseudonym <index>', 'which pseudonym publishes', '0')
+    .option('--pseudonym <index>', 'index of the pseudonym that publishes the request', '0')
     .action(async (options) => (await requirementActions()).publish(options));
   homeCommand(requirement, 'continue', 'resume publishing a request after an interruption')
     .argument('<requirement>', 'id of the request')
     .action(async (requestId, options) => (await requirementActions()).goOn(requestId, options));
-  homeCommand(requirement, 'list', 'your requests').action(async (options) => (await requirementActions()).list(options));
-  homeCommand(requirement, 'open', 'all open requests, for owners').action(async (options) =>
+  homeCommand(requirement, 'list', 'list your requests').action(async (options) => (await requirementActions()).list(options));
+  homeCommand(requirement, 'open', 'list the open requests of all buyers').action(async (options) =>
     (await requirementActions()).listOpen(options),
   );
-  homeCommand(requirement, 'offers', 'the offers made for a request')
+  homeCommand(requirement, 'offers', 'list the offers made for a request')
     .argument('<requirement>', 'id of the request')
     .action(async (requestId, options) => (await requirementActions()).listOffers(requestId, options));
   homeCommand(requirement, 'fund', 'has no effect: the price is locked when you buy')
     .argument('<requirement>', 'id of the request')
-    .argument('<coins>', 'how many, such as 5')
+    .argument('<coins>', 'amount, such as 5')
     .action(async (_, __, options) => (await requirementActions()).fund(options));
   homeCommand(requirement, 'reclaim', 'version 1 only: take back unused locked money after the deadline')
     .argument('<requirement>', 'id of the request')
@@ -73,14 +73,16 @@ function purchaseCommand(): Command {
   step('confirm', 'receive, then release the price to the owner', { accept: false, confirm: true });
   homeCommand(purchase, 'save', 'copy the received original file')
     .argument('<offer>', 'id of the offer')
-    .argument('<file>', 'where to')
+    .argument('<file>', 'the file to write')
     .action(async (offerId, file, options) => (await purchaseActions()).save(offerId, file, options));
   homeCommand(purchase, 'export', 'write the received data as a table: .csv, .xlsx or .parquet, with a datapackage.json beside it')
     .argument('<offer>', 'id of the offer')
-    .argument('<file>', 'where to')
+    .argument('<file>', 'the file to write')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
     .action(async (offerId, file, options) => (await purchaseActions()).exportTo(offerId, file, options));
-  homeCommand(purchase, 'list', 'your purchases and whose turn it is').action(async (options) => (await purchaseActions()).list(options));
+  homeCommand(purchase, 'list', 'list your purchases and their next steps').action(async (options) =>
+    (await purchaseActions()).list(options),
+  );
   const steps = {
     acknowledge: 'version 1 only: report that the data has arrived, before checking it',
     notDelivered: 'version 1 only: report that nothing arrived, pay a deposit, and ask the owner to deliver on chain',

@@ -13,7 +13,7 @@ import type { TableOptions } from './selling-actions.ts';
 import { trading } from './trade-words.ts';
 import { type HomeOptions, withDocuments, withParticipant } from './unlock.ts';
 
-const second = () => import('./selling-actions.ts');
+const version2 = () => import('./selling-actions.ts');
 
 interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'> {
   readonly home?: string;
@@ -51,16 +51,16 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
   if (suggested !== undefined) print(presetHint(suggested));
 }
 
-/** Imports a file, or several as one. */
+/** Imports one or more files into a single dataset. */
 export async function importFile(paths: readonly string[], options: TableOptions): Promise<void> {
   await withParticipant(options, (participant) =>
-    withFiles(paths, async (files, signal) => (await second()).importFiles(participant, files, options, signal)),
+    withFiles(paths, async (files, signal) => (await version2()).importFiles(participant, files, options, signal)),
   );
 }
 
 /** Encrypts, uploads and records a dataset, and proves its readings. */
 export async function publish(datasetId: string, options: HomeOptions): Promise<void> {
-  await trading(options, async (participant) => (await second()).publish(participant, datasetId, options.home));
+  await trading(options, async (participant) => (await version2()).publish(participant, datasetId, options.home));
 }
 
 /** Deletes a dataset that is not recorded. */

@@ -6,7 +6,7 @@ export function demoCommand(): Command {
     .description('run a whole trade: a real file goes from an owner to a buyer in ten stages')
     .option('--data <file>', 'CSV file (default: the sample of 22,695 machine temperatures)')
     .option('--column <name>', 'the column that the request asks for')
-    .option('--between <bounds...>', 'every value lies between these two', ['0', '110'])
+    .option('--between <bounds...>', 'lower and upper bound for every value', ['0', '110'])
     .option('--rows <number>', 'take only the first rows of the file')
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC')
     .option('--keep <folder>', 'keep everything in this new folder')

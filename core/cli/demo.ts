@@ -48,7 +48,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   if (low === undefined || high === undefined || more.length > 0) throw argumentInvalid('--between takes two numbers');
   const folder = options.keep ?? (await mkdtemp(join(tmpdir(), 'vouchsafe-demo-')));
   await writing(folder, () => mkdir(folder, { recursive: true }));
-  // Used for this run only. With --keep it is printed, so the homes can be opened later.
+  // This passphrase is for this run only. With --keep it is printed, so the homes can be opened later.
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
@@ -60,7 +60,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   };
   let isInterrupted = false;
   const interrupted = (signal: NodeJS.Signals) => {
-    // A terminal and npm may both pass on the same signal.
+    // Ignore a repeated signal, because the terminal and npm may both forward the same one.
     if (isInterrupted) return;
     isInterrupted = true;
     tell(`\nStopped by ${signal}.`);
@@ -115,7 +115,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   }
 }
 
-/** The file to share: as given, or its first rows. */
+/** Returns the path of the file to sell. With --rows, that file is a copy that has only the first rows. */
 async function dataOf(options: DemoOptions, folder: string): Promise<string> {
   const source = options.data ?? fileURLToPath(SAMPLE);
   await access(source, constants.R_OK).catch(() => {
@@ -126,7 +126,7 @@ async function dataOf(options: DemoOptions, folder: string): Promise<string> {
   if (rows < 1) throw argumentInvalid('--rows takes at least 1');
   const target = join(folder, 'data.csv');
   const output = createWriteStream(target);
-  let left = rows + 1; // Copies the header and the first lines. Cells with line breaks result in fewer rows.
+  let left = rows + 1; // Copy the header and the first `rows` lines. If cells contain line breaks, the copy has fewer rows than requested.
   for await (const line of createInterface({ input: createReadStream(source), crlfDelay: Number.POSITIVE_INFINITY })) {
     if (left-- === 0) break;
     output.write(`${line}\n`);
@@ -143,7 +143,7 @@ async function startServices(services: ChildProcess[], networkHome: string, pass
     services.push(service);
     await ready(service, kind, homes.length);
   };
-  // One process per group, so its validators share a signature cache.
+  // Run each group in one process, so that its validators share a signature cache.
   await Promise.all(folders.validators.map((group) => start('validator', group)));
   await Promise.all([start('pkg', [folders.pkg]), ...folders.proxies.map((proxy) => start('proxy', [proxy]))]);
   const validators = folders.validators.flat().length;
@@ -151,7 +151,7 @@ async function startServices(services: ChildProcess[], networkHome: string, pass
   report.done(`${services.length} services run: ${chain}PKG, ${folders.proxies.length} proxies`);
 }
 
-/** Prints the story with the time of each stage. */
+/** Prints the demo's progress and the duration of each stage. */
 class Report implements StoryListener {
   readonly #begun = performance.now();
   #stageBegun = performance.now();
@@ -173,7 +173,7 @@ class Report implements StoryListener {
     if (!holds)
       throw new AppError('DEMO_CHECK_FAILED', {
         what: `Check failed: ${what}.`,
-        consequence: 'The story was stopped here.',
+        consequence: 'The demo was stopped here.',
         remedy: 'This is a fault of the program: please report it with the output above.',
       });
     this.#checks.push(what);

@@ -1,6 +1,6 @@
 /**
- * Implements `offer revoke|expire|claim` and `purchase refund` in a network of version 2.
- * Scripts rely on the exit status: a command succeeds only if the offer has ended in the way that its name says.
+ * Implements `offer revoke|expire|claim` and `purchase refund` in a version 2 network. Scripts rely on the exit status, so a command
+ * succeeds only if the offer has the matching outcome. For example, `claim` fails unless the owner was paid.
  */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
@@ -16,7 +16,7 @@ import { stateSentences } from './trade-words.ts';
 
 type Step = 'revoke' | 'expire' | 'claim' | 'refund';
 
-/** A step succeeds in the states `done`, and is too early in the state `early`. */
+/** For each command, `done` lists the offer states that count as success. In the state `early`, the user is told to retry later. */
 const steps: Record<Step, { readonly done: readonly SaleState[]; readonly early?: SaleState; readonly failure: string }> = {
   revoke: { done: ['unsold'], failure: 'The offer was not taken back.' },
   expire: { done: ['unsold'], early: 'open', failure: 'The offer did not expire.' },
@@ -29,7 +29,7 @@ export async function endSale(participant: Participant, step: Exclude<Step, 'ref
   const offerId = offerIdArgument(text);
   const work = await saleNamed(participant, String(offerId));
   const before = await recordedOffer(participant, offerId);
-  // Advancing a new draft of an unsold offer would offer the data again.
+  // Do not advance a new draft of an unsold offer, because that would offer the data again.
   if (before.state !== 'unsold' || work.state === 'offered') await advanceSale(participant, work.offerId);
   if (step === 'revoke' && (await recordedOffer(participant, offerId)).state === 'open') await takeBack(participant, work.offerId);
   const offer = await recordedOffer(participant, offerId);
@@ -54,7 +54,7 @@ export function requireDone(step: Step, { state, dueAt }: Pick<TradeOffer, 'stat
   if (done.includes(state)) return;
   if (state === early)
     throw new AppError('OFFER_TOO_EARLY', {
-      what: `The trade still has time until ${formatSeconds(dueAt)}.`,
+      what: `The trade does not time out until ${formatSeconds(dueAt)}.`,
       consequence: failure,
       remedy: 'Repeat the step after that time.',
     });
@@ -68,7 +68,7 @@ export function requireDone(step: Step, { state, dueAt }: Pick<TradeOffer, 'stat
 async function printEnd({ trade }: Participant, step: Step, offer: TradeOffer): Promise<void> {
   requireDone(step, offer);
   const end = (await trade.timeline(offer)).findLast(({ event }) => event === 'Ended');
-  assert(end !== undefined, 'the market records the end of every offer');
+  assert(end !== undefined, 'an ended offer must have an Ended event');
   addResult({ block: end.blockNumber });
   print(`${step}: final in block ${end.blockNumber}`);
 }

@@ -16,7 +16,7 @@ import { requestNamed, sendSale } from '../services/selling.ts';
 import type { DataNotFitting } from './sale-story.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 
-/** Tries both and checks that both are refused. */
+/** Checks that the circuit refuses the false statement, and that the contract refuses a proof of a weaker statement. */
 export async function forceRefusals(
   plan: StoryPlan,
   { requestId, datasetId, trial }: DataNotFitting,

@@ -42,7 +42,7 @@ export async function withFiles<Result>(
     for (const signal of stopSignals) process.off(signal, stop);
     if (received !== undefined) {
       process.kill(process.pid, received);
-      // Libraries with exit handlers catch the signal first and raise it again.
+      // Wait for the process to terminate. Libraries with exit handlers catch the signal first and then raise it again.
       await wait(SIGNAL_MS);
     }
   }

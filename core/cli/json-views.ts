@@ -1,4 +1,7 @@
-/** Values that several commands print with `--json` (docs/scripting.md). Fields are picked one by one, because stored work holds keys. */
+/**
+ * Builds the `--json` values that several commands share (docs/scripting.md). Fields are picked explicitly, because the stored records
+ * contain secret keys.
+ */
 import { AppError } from '../base/app-error.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
@@ -9,19 +12,19 @@ import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 /** The largest time that a Date can hold. */
 const secondsMax = 8_640_000_000_000;
 
-/** Formats a chain time in ISO 8601. Other members choose some times, which may be outside the range of Date. */
+/** Formats a chain time in ISO 8601. The value is capped, because another member can choose a deadline beyond the range of Date. */
 export function isoTime(seconds: bigint | number): string {
   return new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString();
 }
 
-/** An error with its code and its three sentences. */
+/** Converts an error to its JSON form. */
 export function errorView(error: unknown) {
   if (error instanceof AppError) return { code: error.code, ...error.text };
   return {
     code: 'UNEXPECTED',
     what: error instanceof Error ? error.message : String(error),
-    consequence: 'The command stopped before its end.',
-    remedy: 'This is a fault of the program. Please report it with what standard error shows.',
+    consequence: 'The command did not finish.',
+    remedy: 'This is a bug in the program. Please report it and include the error output.',
   };
 }
 
@@ -45,7 +48,7 @@ export function purchaseView(work: BoughtWork | PurchaseWork) {
   };
 }
 
-/** The result of a dry run. Columns count from 1, as in `--columns`. */
+/** Converts the result of a dry run to its JSON form. Columns are numbered from 1, as in `--columns`. */
 export function trialView(tried: readonly TriedSlot[]) {
   return tried.map(({ slot, position, fits, claims }) => ({
     asks: slot.asks,

@@ -10,16 +10,16 @@ export function membersCommand(): Command {
       .description(description)
       .requiredOption('--home <folder>', 'folder of the network')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
-  members.addCommand(command('list', 'validators by group').action(async (options) => (await actions()).list(options)));
+  members.addCommand(command('list', 'list the validators by group').action(async (options) => (await actions()).list(options)));
   members.addCommand(
     command('add', 'add a validator that `validator init` created; start it first, so that it has all blocks')
-      .argument('<file>', 'its validator.json')
-      .requiredOption('--group <number>', 'the group that it joins, from 1')
+      .argument('<file>', 'the validator.json of the new validator')
+      .requiredOption('--group <number>', 'number of the group to join, starting at 1')
       .action(async (file, options) => (await actions()).add(file, options)),
   );
   members.addCommand(
     command('remove', 'remove a validator')
-      .argument('<key>', 'its key')
+      .argument('<key>', 'the key of the validator')
       .action(async (text, options) => (await actions()).remove(text, options)),
   );
   members.addCommand(

@@ -1,4 +1,4 @@
-/** The option `--metrics` of the commands that run services. */
+/** Defines the `--metrics` option for the commands that run services. */
 import { InvalidArgumentError, Option } from 'commander';
 
 export interface MetricsOptions {

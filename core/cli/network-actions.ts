@@ -105,7 +105,7 @@ async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
   await upgradeNetwork({ home, lock, onStep: (step) => tell(`made: ${english(step)}`), onProvingKeys: tell });
 }
 
-/** Sends coins of the treasury. */
+/** Sends coins from the treasury. */
 export async function fund(account: string, coins: string, options: HomeOptions): Promise<void> {
   const address = addressArgument(account);
   const wei = parseCoins(coins);
@@ -117,7 +117,7 @@ export async function fund(account: string, coins: string, options: HomeOptions)
 /** Shows the misbehaviour that the chain has recorded. */
 export async function showMisbehaviour(options: { readonly home?: string; readonly network?: string }): Promise<void> {
   if ((options.home === undefined) === (options.network === undefined))
-    throw argumentInvalid('either --home or --network names the network');
+    throw argumentInvalid('specify the network with either --home or --network');
   const file = options.network ?? join(options.home as string, 'network.json');
   const { network } = readNetworkFile(await textFile(file, say`the network file`));
   const provider = providerOf(network);

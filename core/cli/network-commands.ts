@@ -22,11 +22,11 @@ export function networkCommand(): Command {
     .option('--groups <number>', 'number of validator groups of the new chain, at least 4', '4')
     .option('--members <number>', 'validators in each group, at least 3', '3')
     .option('--proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', '4')
-    .option('--threshold <number>', 'how many of them must answer', '2')
+    .option('--threshold <number>', 'number of storage nodes needed to deliver data', '2')
     .option('--templates <names...>', 'has no effect: every network supports all conditions')
-    .option('--host <name>', 'name or address under which other machines reach this one; without it the network serves this machine only')
-    .option('--certificate <file>', 'certificate chain for that name (PEM); without it the network creates its own authority')
-    .option('--private-key <file>', 'its key (PEM)')
+    .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
+    .option('--certificate <file>', 'certificate chain for --host (PEM); by default the network creates its own certificate authority')
+    .option('--private-key <file>', 'private key of the certificate (PEM)')
     .option(
       '--first-port <number>',
       'PKG, storage nodes and validators listen on this port and the next ones; 0 picks free ports',
@@ -47,14 +47,14 @@ export function networkCommand(): Command {
     .requiredOption('--home <folder>', 'folder of the network; its validators must be running')
     .option('--proxy <files...>', 'add running storage nodes, using the files that `proxy init` wrote')
     .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
-    .option('--threshold <number>', 'how many storage nodes must answer in new trades (default: unchanged)')
+    .option('--threshold <number>', 'number of storage nodes needed to deliver data in new trades (default: unchanged)')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).upgrade(options));
   network
     .command('fund')
-    .description('send coins of the treasury to an account')
+    .description('send coins from the treasury to an account')
     .argument('<account>', 'address')
-    .argument('<coins>', 'how many, such as 100')
+    .argument('<coins>', 'amount, such as 100')
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
@@ -78,9 +78,9 @@ function settlementCommand(): Command {
     .description('show what each member bought, sold and is owed, month by month')
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--month <month>', 'only this month, such as 2026-03')
-    .option('--paid <application>', 'mark that month of this member as paid outside the network')
-    .option('--note <text>', 'a note for the mark, such as an invoice number', '')
-    .option('--unpaid <application>', 'remove the mark')
+    .option('--paid <application>', "mark this member's total for --month as paid outside the network")
+    .option('--note <text>', 'a note for --paid, such as an invoice number', '')
+    .option('--unpaid <application>', 'undo --paid for this member and --month')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
 }

@@ -35,11 +35,11 @@ export interface ReachOptions {
   readonly privateKey?: string;
 }
 
-/** The public host and certificate from the options. Undefined for a service that is local only. */
+/** Returns the public host and certificate from the options, or undefined if the service is local only. */
 export function reachOf(options: ReachOptions) {
   const { host, certificate, privateKey } = options;
   const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;
   if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
-    throw argumentInvalid('--host, --certificate and --private-key go together');
+    throw argumentInvalid('--certificate and --private-key must be used together, and need --host');
   return host === undefined ? undefined : { host, ...(tls && { tls }) };
 }

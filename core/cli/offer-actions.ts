@@ -11,21 +11,21 @@ import { byVersion, notNeeded, trading, unanswered } from './trade-words.ts';
 import { turnOf } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
-const second = () => import('./selling-actions.ts');
+const version2 = () => import('./selling-actions.ts');
 
-/** Tries a requirement on a dataset. */
+/** Checks locally whether a dataset meets a request. */
 export async function check(requestId: string, datasetId: string, options: HomeOptions & { readonly columns?: string }): Promise<void> {
-  await trading(options, async (participant) => (await second()).check(participant, requestId, datasetId, options.columns));
+  await trading(options, async (participant) => (await version2()).check(participant, requestId, datasetId, options.columns));
 }
 
-/** Offers a dataset and proves it. */
+/** Proves that a dataset meets a request, and offers the dataset. */
 export async function make(
   requestId: string,
   datasetId: string,
   options: HomeOptions & { readonly columns?: string; readonly shortWindows?: boolean },
 ): Promise<void> {
   warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
-  await trading(options, async (participant) => (await second()).make(participant, requestId, datasetId, options));
+  await trading(options, async (participant) => (await version2()).make(participant, requestId, datasetId, options));
 }
 
 /** Resumes an offer. */
@@ -33,7 +33,7 @@ export async function goOn(offerId: string, options: HomeOptions): Promise<void>
   await byVersion(
     options,
     (participant) => advance(participant, offerId, options.home),
-    async (participant) => (await second()).goOn(participant, offerId, options.home),
+    async (participant) => (await version2()).goOn(participant, offerId, options.home),
     { kind: 'offer', id: offerId },
   );
 }
@@ -59,10 +59,10 @@ export async function list(options: HomeOptions): Promise<void> {
       }
     });
   };
-  await byVersion(options, first, async (participant) => (await second()).list(participant, options.home), 'all');
+  await byVersion(options, first, async (participant) => (await version2()).list(participant, options.home), 'all');
 }
 
-/** Takes one of the steps that end an offer. */
+/** Runs `offer revoke`, `claim`, `expire` or `post`. */
 export async function step(name: 'revoke' | 'claim' | 'expire' | 'post', offerId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await trade(participant, name, String(offerIdArgument(offerId)));

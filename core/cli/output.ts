@@ -1,6 +1,6 @@
 /**
  * Prints results to standard output and errors to standard error. With `--json`, standard output is one JSON value (docs/scripting.md).
- * So a command passes its result both to `print`, and to `addResult` or `addEntries`.
+ * A command must therefore report its result twice: as text with `print`, and as data with `addResult` or `addEntries`.
  */
 import { AppError } from '../base/app-error.ts';
 import { errorView, isoTime } from './json-views.ts';
@@ -21,7 +21,7 @@ export function printLog(): void {
 /** Handles write errors on the output, such as a full disk, a closed terminal or a broken pipe. */
 export function watchOutput(): void {
   let isTold = false;
-  // Standard error may be closed too. The exit status still reports a failure.
+  // Ignore write errors on standard error, because there is nowhere left to report them.
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (isLog || isTold) return;

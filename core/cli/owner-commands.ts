@@ -17,20 +17,20 @@ export function homeCommand(parent: Command, name: string, description: string):
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
 }
 
-/** Adds the options that say how a file is read. */
+/** Adds the options that control how a file is parsed. */
 function readAs(command: Command): Command {
   return command
     .option('--encoding <name>', 'encoding of a text file, such as utf-8, utf-16le or windows-1252')
-    .option('--delimiter <character>', 'the character between cells, or tab, or space for aligned columns')
+    .option('--delimiter <character>', 'the character between cells; use "tab" for tabs, or "space" for aligned columns')
     .option('--sheet <name>', 'name or number of a sheet (default: the largest)')
     .option('--range <cells>', 'read only these cells or lines, with the header: B3:F200, B3:F or 3:200')
-    .option('--table <number>', 'number of the table, if several follow each other (default: the largest)')
+    .option('--table <number>', 'number of the table, if the file contains several tables (default: the largest)')
     .option('--header-line <line>', 'the line with the names of the columns, or none')
     .option('--units-line <line>', 'the line with the units, or none')
-    .option('--time <columns...>', 'names or numbers of the columns that make the time of a row, or none')
+    .option('--time <columns...>', 'names or numbers of the date and time columns, or "none"')
     .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
-    .option('--sensor <columns...>', 'the columns that name the sensor of a row, or none to keep the rows as they are')
-    .option('--value <column>', 'the column with the values of these sensors')
+    .option('--sensor <columns...>', 'the columns that identify the sensor of each row, or "none" to keep the rows as they are')
+    .option('--value <column>', 'the column with the readings, when using --sensor')
     .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
     .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
     .option('--decimal-mark <mark>', 'a point or a comma, if the file is ambiguous')
@@ -43,23 +43,23 @@ function readAs(command: Command): Command {
 function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
-    .argument('<files...>', 'CSV and other text, Excel, Parquet or JSON; several of one kind are read as one; - is standard input')
+    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
     .option('--home <folder>', 'your home, to find a preset for the file')
     .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
-    .option('--preset <name>', 'read the file as this preset says')
+    .option('--preset <name>', 'read the file with the settings of this preset')
     .action(async (files, options) => (await datasetActions()).inspect(files, options));
-  readAs(homeCommand(dataset, 'import', 'import files; without --for it needs no network'))
-    .argument('<files...>', 'CSV and other text, Excel, Parquet or JSON; several of one kind are read as one; - is standard input')
+  readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
+    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
     .option('--columns <names...>', 'record only these columns, and the times')
-    .option('--preset <name>', 'take answers, units and columns from a preset; other options override it')
-    .option('--save-preset <name>', 'keep the answers, units and columns for files with the same header')
+    .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
+    .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <requirement>', 'take the units from this request')
     .option('--unit <column=unit...>', 'unit of a column', [])
     .option('--scale <column=places...>', 'has no effect: every decimal place is kept')
     .option('--width <column=bits...>', 'has no effect')
     .option('--keyword <words...>', 'has no effect')
     .option('--name <name>', 'name of the dataset (default: the file name)')
-    .option('--pseudonym <index>', 'which pseudonym owns it', '0')
+    .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
     .action(async (files, options) => (await datasetActions()).importFile(files, options));
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
@@ -67,11 +67,11 @@ function datasetCommand(): Command {
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
-  homeCommand(dataset, 'list', 'your datasets and their states').action(async (options) =>
+  homeCommand(dataset, 'list', 'list your datasets and their states').action(async (options) =>
     (await import('./dataset-list-action.ts')).listDatasets(options),
   );
   const preset = dataset.command('preset').description('saved import choices for files with the same header');
-  homeCommand(preset, 'list', 'your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));
+  homeCommand(preset, 'list', 'list your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));
   homeCommand(preset, 'remove', 'delete a preset; datasets that were imported with it are kept')
     .argument('<name>', 'name of the preset')
     .action(async (name, options) => (await import('./preset-actions.ts')).removeNamed(name, options));
@@ -94,7 +94,7 @@ function offerCommand(): Command {
   homeCommand(offer, 'continue', 'resume an interrupted offer, or see how it ended')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await offerActions()).goOn(offerId, options));
-  homeCommand(offer, 'list', 'your offers and whose turn it is').action(async (options) => (await offerActions()).list(options));
+  homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
   const steps = {
     revoke: 'take back an offer',
     claim: 'settle a sold offer; fails unless you were paid',

@@ -32,7 +32,7 @@ interface JoinOptions extends HomeOptions, ApplicantOptions {
   readonly phraseFd?: string;
 }
 
-/** Makes a home and applies at the PKG. */
+/** Creates a home and applies for membership. */
 export async function join(options: JoinOptions): Promise<void> {
   const applicant = applicantOf(options);
   const networkFile = await textFile(options.network, say`the network file`);
@@ -57,7 +57,7 @@ export async function applyAgain(options: HomeOptions & ApplicantOptions): Promi
   await withParticipant(options, (participant) => apply(participant, applicant, options.home));
 }
 
-/** Shows the 24 words. */
+/** Shows the recovery phrase. */
 export async function showPhrase(options: HomeOptions): Promise<void> {
   await withParticipant(options, async ({ phrase }) => {
     addResult({ phrase });
@@ -135,7 +135,7 @@ function printTimeline(timeline: readonly TimelineEntry[]): void {
 /** Prints the person's identity, with its status from the PKG and the chain. */
 async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
   const { applied, chain, market, pseudonyms } = participant;
-  // If the home has not applied, let this call throw instead of printing a list.
+  // If the user has not applied yet, bypass `ask`, so that the error ends the command.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
   if (status instanceof AppError) {
     addResult({
@@ -192,7 +192,7 @@ async function apply(participant: Participant, applicant: Applicant, home: strin
   else print(`When the operator has approved it: ${commandLine('identity enrol', home)}`);
 }
 
-/** Index of an enrolled pseudonym of the home. */
+/** Parses `--pseudonym`, and checks that the index belongs to an enrolled pseudonym. */
 export function ownPseudonym({ pseudonyms }: Participant, text: string): number {
   const index = wholeNumber(text, '--pseudonym');
   if (pseudonyms.some((pseudonym) => pseudonym.index === index)) return index;
@@ -205,6 +205,6 @@ export function ownPseudonym({ pseudonyms }: Participant, text: string): number 
 
 function rolesOf(names: readonly string[]): number {
   const unknown = names.find((name) => !roleNames.some((role) => role === name));
-  if (unknown !== undefined) throw argumentInvalid(`"${unknown}" is not a role of a person; there are ${roleNames.join(' and ')}`);
+  if (unknown !== undefined) throw argumentInvalid(`"${unknown}" is not a role of a person; the roles are ${roleNames.join(' and ')}`);
   return names.reduce((roles, name) => roles | entityRoles[name as (typeof roleNames)[number]], 0);
 }

@@ -11,7 +11,7 @@ export function personCommands(): Command[] {
     .requiredOption('--name <name>', "your real name: only the PKG's operator sees it")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--roles <names...>', 'owner, consumer', ['owner', 'consumer'])
-    .option('--restore', 'ask for an existing phrase instead of making one')
+    .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
     .option('--phrase-fd <number>', 'read the existing phrase from this file descriptor')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).join(options));
@@ -28,17 +28,17 @@ export function personCommands(): Command[] {
   home(identity.command('phrase').description('show your recovery phrase of 24 words')).action(async (options) =>
     (await actions()).showPhrase(options),
   );
-  home(identity.command('show').description('application, pseudonyms and their coins')).action(async (options) =>
+  home(identity.command('show').description('show your application, your pseudonyms and their coins')).action(async (options) =>
     (await actions()).show(options),
   );
   home(identity.command('enrol').description('enrol and record new pseudonyms'))
-    .option('--count <number>', 'how many', '4')
+    .option('--count <number>', 'number of pseudonyms', '4')
     .action(async (options) => (await actions()).enrol(options));
   home(identity.command('withdraw').description('pay out the balance of a pseudonym to any address'))
-    .requiredOption('--to <address>', 'where the coins go')
-    .option('--pseudonym <index>', 'whose coins', '0')
+    .requiredOption('--to <address>', 'the address that receives the coins')
+    .option('--pseudonym <index>', 'index of the pseudonym', '0')
     .action(async (options) => (await actions()).withdraw(options));
-  const activity = home(new Command('activity').description('all recorded events of an offer, in order'))
+  const activity = home(new Command('activity').description('list all recorded events of an offer, in order'))
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await actions()).showActivity(offerId, options));
   return [join, identity, activity];

@@ -39,5 +39,5 @@ export async function findPreset(
 }
 
 export function presetHint(name: string): string {
-  return `A preset is for files with this header. Use it with: --preset ${shellWord(name)}`;
+  return `A preset matches the header of this file. Use it with: --preset ${shellWord(name)}`;
 }

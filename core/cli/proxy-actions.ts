@@ -33,7 +33,7 @@ export interface ChangeOptions extends HomeOptions {
   readonly threshold?: string;
 }
 
-/** Gives the network a market with other proxies. */
+/** Deploys a new market with the changed set of proxies. */
 export async function change(options: ChangeOptions): Promise<void> {
   const wanted = {
     join: await Promise.all((options.proxy ?? []).map(proxyFileAt)),
@@ -44,16 +44,17 @@ export async function change(options: ChangeOptions): Promise<void> {
   const { contracts, proxies, threshold } = network;
   const retired = retiredProxies(network).map(({ url }) => url);
   addResult({ upgraded: isNew, market: contracts.tradeMarket, threshold, proxies, retired });
-  if (isNew) print(`New requests go to the market ${contracts.tradeMarket}. Earlier ones end where they were published.`);
+  if (isNew) print(`New requests go to the market ${contracts.tradeMarket}. Earlier requests stay on their original market.`);
   else print('The network has these storage nodes already.');
   for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);
-  print(`An offer needs ${2 * threshold - 1} of them, a delivery ${threshold}.`);
+  print(`An offer needs ${2 * threshold - 1} of these storage nodes, and a delivery needs ${threshold}.`);
   for (const url of retired) print(`Retired, but needed until its trades have ended: ${url}`);
   tell('Waiting until the services have the new network file.');
   const behind = await servicesBehind(network);
   addResult({ behind });
-  for (const url of behind) tell(`${url} has not confirmed the file. It fetches it when it runs and reaches the others.`);
-  if (behind.length === 0) print('All services have it. The programs of members fetch it by themselves.');
+  for (const url of behind)
+    tell(`${url} has not confirmed the new file. It will fetch the file once it is running and can reach the other services.`);
+  if (behind.length === 0) print('All services have the new file. Members receive it automatically.');
 }
 
 async function proxyFileAt(path: string): Promise<ProxyFile> {

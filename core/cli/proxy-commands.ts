@@ -13,7 +13,7 @@ export function proxyCommand(): Command {
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => {
-      // With `requiredOption`, commander would also demand it before the subcommands.
+      // Check `--home` by hand. With `requiredOption`, commander would also demand it in front of every subcommand.
       if (options.home === undefined) proxy.error("error: required option '--home <folder>' not specified");
       await (await import('./service-actions.ts')).runProxy(options);
     });
@@ -23,21 +23,21 @@ export function proxyCommand(): Command {
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
   inHome(proxy.command('init'))
     .description('create a storage node, and the file that the operator needs to add it to the network')
-    .requiredOption('--network <file>', 'the network file; the network must run')
-    .requiredOption('--port <number>', 'the port for members')
-    .option('--host <name>', 'name or address under which other machines reach it; without it, it serves this machine only')
-    .option('--certificate <file>', 'certificate chain for that name (PEM); without it the node creates its own authority')
-    .option('--private-key <file>', 'its key (PEM)')
+    .requiredOption('--network <file>', 'the network file; the network must be running')
+    .requiredOption('--port <number>', 'the port to which members connect')
+    .option('--host <name>', 'public host name or IP address of the storage node (default: serve only this machine)')
+    .option('--certificate <file>', 'certificate chain for --host (PEM); by default the node creates its own certificate authority')
+    .option('--private-key <file>', 'private key of the certificate (PEM)')
     .action(async (options) => (await actions()).init(options));
-  const storage = proxy.command('storage').description('where a storage node keeps encrypted files; stop the node first');
+  const storage = proxy.command('storage').description('show or change where a storage node keeps encrypted files; stop the node first');
   inHome(storage.command('show'))
     .description('show where the files are')
     .action(async (options) => (await storageActions()).show(options));
   inHome(storage.command('s3'))
     .description('move the files to a bucket of an S3-compatible service, or change its credentials')
     .requiredOption('--endpoint <url>', 'address of the service')
-    .requiredOption('--region <name>', 'region of the bucket; us-east-1 where the service has none')
-    .requiredOption('--bucket <name>', 'a bucket that exists')
+    .requiredOption('--region <name>', 'region of the bucket; use us-east-1 if the service has no regions')
+    .requiredOption('--bucket <name>', 'name of an existing bucket')
     .option('--virtual-hosted', "put the bucket's name into the host instead of the path")
     .option('--credentials-fd <number>', 'read access key and secret key from this file descriptor, one per line')
     .action(async (options) => (await storageActions()).toBucket(options));

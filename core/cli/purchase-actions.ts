@@ -15,9 +15,9 @@ import { byVersion, notNeeded, reportFaultyProxy, unanswered } from './trade-wor
 import { command, turnOf } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
-const second = () => import('./buying-actions.ts');
+const version2 = () => import('./buying-actions.ts');
 
-/** Advances a purchase as far as the buyer has decided. */
+/** Advances a purchase. It buys or confirms only if `decided` allows that step. */
 export async function goOn(
   offerId: string,
   decided: { readonly accept: boolean; readonly confirm: boolean },
@@ -30,7 +30,7 @@ export async function goOn(
     print(await nextStep(participant, work, options.home));
   };
   const choice = { buy: decided.accept, confirm: decided.confirm };
-  await byVersion(options, first, async (participant) => (await second()).goOn(participant, offerId, choice, options), {
+  await byVersion(options, first, async (participant) => (await version2()).goOn(participant, offerId, choice, options), {
     kind: 'offer',
     id: offerId,
   });
@@ -43,7 +43,10 @@ export async function save(offerId: string, file: string, options: HomeOptions):
     addResult({ file, name, bytes, sha256: sha256.slice(2) });
     print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
   };
-  await byVersion(options, first, async (participant) => (await second()).save(participant, offerId, file), { kind: 'offer', id: offerId });
+  await byVersion(options, first, async (participant) => (await version2()).save(participant, offerId, file), {
+    kind: 'offer',
+    id: offerId,
+  });
 }
 
 /** Writes the received data as a table. */
@@ -58,7 +61,7 @@ export async function exportTo(offerId: string, file: string, options: HomeOptio
     addResult({ file, bytes, description });
     print(`${bytes} bytes, saved as ${file}`);
     if (description !== null) print(`Its columns are described in ${description}`);
-    await (await second()).saveNote(participant, offerId, file);
+    await (await version2()).saveNote(participant, offerId, file);
   });
 }
 
@@ -77,10 +80,10 @@ export async function list(options: HomeOptions): Promise<void> {
       }
     });
   };
-  await byVersion(options, first, async (participant) => (await second()).listBought(participant, options.home), 'all');
+  await byVersion(options, first, async (participant) => (await version2()).listBought(participant, options.home), 'all');
 }
 
-/** Runs a step outside the normal course of a purchase. */
+/** Runs `purchase acknowledge`, `not-delivered` or `refund`. */
 export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offerId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await trade(participant, name, String(offerIdArgument(offerId)));

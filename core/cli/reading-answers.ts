@@ -27,7 +27,7 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
   delimiter: '--delimiter takes one character, tab or space',
   sheet: '--sheet takes the name or number of a sheet',
   range: '--range takes cells such as B3:F200 or B3:F, or lines such as 3:200',
-  table: '--table takes a number from 1',
+  table: '--table takes a number of at least 1',
   headerLine: '--header-line takes the number of a line, or none',
   unitsLine: '--units-line takes the number of a line, or none',
   time: '--time takes columns, or none',
@@ -66,7 +66,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
   return read.data;
 }
 
-/** Describes the reader's decisions, and its assumptions where the file is ambiguous. */
+/** Describes how the file was parsed, including the assumptions made where it is ambiguous. */
 export function readingLines({ decisions, questions }: Pick<Reading, 'decisions' | 'questions'>): readonly string[] {
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),

@@ -10,7 +10,7 @@ import { byVersion, notNeeded, trading } from './trade-words.ts';
 import { command, turnOf } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
-const second = () => import('./buying-actions.ts');
+const version2 = () => import('./buying-actions.ts');
 
 /** Options that describe a requirement for one column. */
 interface RequirementOptions {
@@ -43,12 +43,12 @@ export interface PublishOptions extends HomeOptions, RequirementOptions {
 
 /** Publishes a requirement. */
 export async function publish(options: PublishOptions): Promise<void> {
-  await trading(options, async (participant) => (await second()).publish(participant, options));
+  await trading(options, async (participant) => (await version2()).publish(participant, options));
 }
 
 /** Resumes publishing a request. */
 export async function goOn(requestId: string, options: HomeOptions): Promise<void> {
-  await trading(options, async (participant) => (await second()).goOnPublishing(participant, requestId, options.home));
+  await trading(options, async (participant) => (await version2()).goOnPublishing(participant, requestId, options.home));
 }
 
 /** Shows the requirements of a home. */
@@ -62,12 +62,12 @@ export async function list(options: HomeOptions): Promise<void> {
       );
     for (const { requestId, state, document } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence(document)}`);
   };
-  await byVersion(options, first, async (participant) => (await second()).list(participant, options.home), 'all');
+  await byVersion(options, first, async (participant) => (await version2()).list(participant, options.home), 'all');
 }
 
 /** Shows the open requirements on the chain. */
 export async function listOpen(options: HomeOptions): Promise<void> {
-  await trading(options, async (participant) => (await second()).listOpen(participant, options.home));
+  await trading(options, async (participant) => (await version2()).listOpen(participant, options.home));
 }
 
 /** Shows the offers for a requirement. */
@@ -81,13 +81,13 @@ export async function listOffers(requestId: string, options: HomeOptions): Promi
       print(`  ${turnOf(offer, String(offer.offerId), 'consumer', options.home)}`);
     }
   };
-  await byVersion(options, first, async (participant) => (await second()).listOffers(participant, requestId, options.home), {
+  await byVersion(options, first, async (participant) => (await version2()).listOffers(participant, requestId, options.home), {
     kind: 'requirement',
     id: requestId,
   });
 }
 
-/** Says that no escrow is needed. */
+/** Reports that a request needs no funding. The command exists so that older scripts keep working. */
 export async function fund(options: HomeOptions): Promise<void> {
   await trading(options, async () => notNeeded('requirement fund is not needed: the price is locked when you buy.'));
 }
@@ -105,7 +105,7 @@ export async function reclaim(requestId: string, options: HomeOptions): Promise<
   });
 }
 
-/** A requirement as a sentence. */
+/** Describes a version 1 requirement in one sentence. */
 function sentence(document: RequirementDocument): string {
   const columns = document.columns.map((column) =>
     column.type === 'number'

@@ -31,17 +31,17 @@ async function conditionsAsked(options: PublishOptions): Promise<Requirement> {
   if (column === undefined || between?.length !== 2)
     throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
   if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
-  if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to go together');
+  if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to must be used together');
   const days = wholeNumber(minDays, '--min-days');
   const time = timeSlot(timeFrom, timeTo, days * DAY_SECONDS);
   const number = numberSlot({ name: column, unit: options.unit, between, mean }, wholeNumber(minRows, '--min-rows'));
   return checked({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
 }
 
-/** A requirement that was written for version 1. */
+/** Converts a version 1 requirement to version 2. */
 function fromFirstVersion(content: unknown): Requirement {
   const requirement = requirementOfDocument(parseRequirementDocument(content));
-  if (requirement === null) throw argumentInvalid('this request asks for more columns than the market takes');
+  if (requirement === null) throw argumentInvalid('this request asks for more columns than the market allows');
   return requirement;
 }
 

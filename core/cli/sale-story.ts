@@ -21,7 +21,7 @@ import { argumentInvalid } from './arguments.ts';
 import { digestOf, inOrder, type StoryListener, type StoryPlan, short } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
-/** The buyer's requirement is not met: the story stops before anything is offered. */
+/** Thrown if the data does not meet the buyer's requirement. The demo then stops before anything is offered. */
 export class DataNotFitting extends Error {
   readonly trial: Trial;
   readonly requestId: Hex;
@@ -62,7 +62,7 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   await advanceSale(owner, offerId, { onState: (state) => listener.done(`the offer is ${state}`) });
   const offered = await whenVisible(() => buyer.trade.offer(BigInt(offerId)));
   listener.check(
-    "the contract verified the proof: R = R', h = h'; every reading is proved, and three proxies promised to deliver",
+    "the contract verified the proof: R = R', h = h'; every reading is proved, and three proxies signed storage receipts",
     offered !== null,
   );
 
@@ -70,7 +70,7 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   away(listener, 'the owner, two proxies of four');
   const watch: Watch = { onState: (state) => listener.done(`the purchase is ${state}`) };
   const received = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true }, watch);
-  listener.check('the data opens, and its root is the one on the chain', received.state === 'ended' && received.received);
+  listener.check('the data decrypts, and its root matches the root on the chain', received.state === 'ended' && received.received);
   const copy = join(plan.folder, 'received.csv');
   await rm(copy, { force: true });
   await saveBought(buyer, offerId, copy);
@@ -137,7 +137,7 @@ async function tellSecondSale(
   listener.stage(10, 'Sell it again');
   const requestId = await published(buyer, requirement, 'open to all', listener);
   await whenVisible(() => owner.trade.request(requestId));
-  // The warning comes only before the first draft.
+  // Skip this check in a resumed demo, because `draftSale` checks exclusivity only when it creates the draft.
   if (!(await sales(owner)).some((sale) => sale.requestId === requestId)) {
     const warned = await codeOf(draftSale(owner, requestId, datasetId));
     listener.check(`the owner's program warns: the dataset belongs to one buyer alone (${warned})`, warned === 'OFFER_EXCLUSIVE');

@@ -44,11 +44,11 @@ export interface TableOptions extends HomeOptions, AnswerOptions {
   readonly keyword?: readonly string[];
 }
 
-/** Imports a file, or several as one. */
+/** Imports one or more files into a single dataset. */
 export async function importFiles(participant: Participant, files: Inputs, options: TableOptions, signal: AbortSignal): Promise<void> {
   const { documents } = participant;
   if (options.savePreset !== undefined && !isPresetName(options.savePreset))
-    throw argumentInvalid('a preset has a name of 1 to 200 characters');
+    throw argumentInvalid('the name of a preset must have 1 to 200 characters');
   const { chosen, suggested } = await findPreset(documents, files, options.preset, answersIn(options));
   if (suggested !== undefined) tell(presetHint(suggested));
   const units = new Map(Object.entries(chosen?.units ?? {}));
@@ -123,7 +123,7 @@ export async function publish(participant: Participant, datasetId: string, home:
   print(`Which requirements are open: ${command('requirement open', home)}`);
 }
 
-/** The id of the dataset to use. A dataset of version 1 is imported again under a new id. */
+/** Returns the id of the dataset to use. A version 1 dataset is imported again and gets a new id. */
 async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const { datasetId } = await tableOfDataset(participant, asked);
@@ -144,7 +144,7 @@ function chosenColumns(text: string | undefined): readonly number[] | undefined 
   });
 }
 
-/** Tries a requirement on a dataset. */
+/** Checks locally whether a dataset meets a request. */
 export async function check(participant: Participant, requestId: string, datasetId: string, columns?: string): Promise<void> {
   const [request, dataset] = [id32(requestId, 'request'), await currentId(participant, datasetId)];
   const { holds, slots } = await tryRequest(participant, request, dataset, chosenColumns(columns));

@@ -15,8 +15,8 @@ import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
 /**
- * Runs the services of these homes in this process. It stops on a signal, when the parent's IPC channel closes, or when a service
- * fails. After they have started, `next` returns the homes of services that depend on them.
+ * Runs the services of `homes` in this process. Once they have started, it also starts the dependent services whose homes `next`
+ * returns. All services stop on a signal, when the parent's IPC channel closes, or when one service fails.
  */
 export async function serveUntilStopped(
   homes: readonly string[],
@@ -67,9 +67,8 @@ async function serveMetrics({ metrics: address }: MetricsOptions) {
 
 type PassphraseOptions = Pick<HomeOptions, 'passphraseFd'>;
 
-/** Runs validators. */
 export async function runValidators(options: PassphraseOptions & { readonly home?: readonly string[] }): Promise<void> {
-  if (options.home === undefined) throw argumentInvalid('--home names the home of the validator');
+  if (options.home === undefined) throw argumentInvalid('specify the home of the validator with --home');
   await serveKind('validator', options.home, options);
 }
 
@@ -104,14 +103,12 @@ export async function initValidator(options: ValidatorOptions): Promise<void> {
   print(`Run it with: ${command('validator', options.home)}`);
 }
 
-/** Runs a proxy. */
 export async function runProxy(options: HomeOptions): Promise<void> {
   await serveKind('proxy', [options.home], options);
 }
 
-/** Runs the PKG. */
 export async function runPkg(options: Partial<HomeOptions>): Promise<void> {
-  if (options.home === undefined) throw argumentInvalid('--home names the home of the PKG');
+  if (options.home === undefined) throw argumentInvalid('specify the home of the PKG with --home');
   await serveKind('pkg', [options.home], options);
 }
 
@@ -137,7 +134,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
   });
 }
 
-/** Decides about an application. */
+/** Approves, refuses or revokes an application. */
 export async function decide(
   outcome: 'approve' | 'refuse' | 'revoke',
   text: string,
@@ -162,7 +159,7 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
     addResult({ offerId, asRecorded: judgement.ok, step, reason, decided: options.decide === true });
     if (judgement.ok) print('The data is as recorded.');
     else print(`Step ${judgement.step} fails, ${judgedSteps[judgement.step]}: ${judgement.reason}.`);
-    if (options.decide) print(judgement.ok ? 'The owner is paid.' : 'The buyer has the price back, and the deposit.');
+    if (options.decide) print(judgement.ok ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
   });
 }
 
@@ -173,7 +170,7 @@ export async function compare(first: string, second: string, options: OperatorOp
     const { isSameFile, rows, common, columns } = await operator.compare(datasets);
     addResult({ sameFile: isSameFile, rows, common, columns });
     print(isSameFile ? 'Both were made from the same file.' : 'They were made from different files.');
-    print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or place.`);
+    print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or row number.`);
     for (const { titles, compared, equal } of columns)
       print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);
     if (columns.length === 0) print('No two columns agree in half of their readings.');
@@ -181,7 +178,7 @@ export async function compare(first: string, second: string, options: OperatorOp
   });
 }
 
-/** The names of the roles in a bit mask. */
+/** Returns the names of the roles in a bit mask. */
 export function namesOfRoles(roles: number): string[] {
   return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
 }

@@ -8,7 +8,7 @@ const actions = () => import('./service-actions.ts');
 
 export function serviceCommands(): Command[] {
   const validator = new Command('validator')
-    .description('run validators of the chain (blocks, contracts, JSON-RPC), or make one')
+    .description('run validators of the chain (blocks, contracts, JSON-RPC), or create a validator')
     .enablePositionalOptions()
     .option('--home <folders...>', "the validator's home; several validators run in one process and share signature checks")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
@@ -23,8 +23,8 @@ export function serviceCommands(): Command[] {
       'the network file (its validators must be running), the genesis document, or a folder with that document',
     )
     .requiredOption('--port <number>', 'the port for other validators')
-    .option('--host <name>', 'name or address under which they reach it', '127.0.0.1')
-    .option('--listen-host <address>', 'address to listen on for them (default: all addresses of this machine)')
+    .option('--host <name>', 'host name or IP address at which other validators reach this validator', '127.0.0.1')
+    .option('--listen-host <address>', 'address on which to listen for other validators (default: all addresses of this machine)')
     .option('--rpc-port <number>', 'the port for clients on this machine; 0 picks a free port at each start', '0')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await actions()).initValidator(options));
@@ -49,7 +49,7 @@ export function serviceCommands(): Command[] {
       .action(async (text, options) => (await actions()).decide(outcome, text, options));
   operator('compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
     .argument('<dataset>', 'id of a dataset')
-    .argument('<other>', 'id of the other one')
+    .argument('<other>', 'id of the other dataset')
     .action(async (first, second, options) => (await actions()).compare(first, second, options));
   const judge = new Command('judge')
     .description('check the data of an offer as the network’s judge does, and name the step that fails')

@@ -16,7 +16,7 @@ interface SettlementOptions extends HomeOptions {
 
 const amounts = ['bought', 'sold', 'deposits', 'owed', 'paid', 'open'] as const;
 
-/** Sets or removes a mark, if asked, and prints the statements. */
+/** Applies `--paid` or `--unpaid`, if given, and prints the monthly statements. */
 export async function settlement(options: SettlementOptions): Promise<void> {
   const { month, paid, unpaid, note } = options;
   const named = paid ?? unpaid;

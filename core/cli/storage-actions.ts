@@ -36,7 +36,7 @@ export function toBucket(options: BucketOptions): Promise<void> {
   const ask = (prompt: string) =>
     readPassphrase(secretFrom(credentialsFd, '--credentials-fd', prompt)).catch((error: unknown) => {
       if (!isAppError(error)) throw error;
-      throw argumentInvalid('the access key and the secret key are typed at a terminal, or are two lines of --credentials-fd');
+      throw argumentInvalid('type the access key and the secret key at a terminal, or pass them as two lines through --credentials-fd');
     });
   return inProxyHome(options, async (documents) => {
     const [accessKeyId, secretAccessKey] = [(await ask('Access key: ')).trim(), (await ask('Secret key: ')).trim()];
@@ -56,7 +56,7 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
   tell(`Save a new backup of this node.${choice === null ? '' : ' It holds the credentials, but not the files in the bucket.'}`);
 }
 
-/** Without the credentials. */
+/** Describes where the proxy stores its files. The result contains no credentials. */
 async function placeOf(home: string, documents: Documents): Promise<Record<string, string>> {
   const bucket = await bucketOf(documents);
   if (bucket === null) return { storage: 'disk', folder: join(home, 'ciphertexts') };

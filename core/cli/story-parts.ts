@@ -7,7 +7,7 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 
 /** The inputs of a demo run. */
 export interface StoryPlan {
-  /** The folder that contains `network`. The two homes and the received file are created in it. */
+  /** The working folder. It contains the `network` folder, and the demo adds the owner's home, the buyer's home and the received file. */
   readonly folder: string;
   readonly lock: DocumentLock;
   readonly data: string;
@@ -16,22 +16,22 @@ export interface StoryPlan {
   /** Inclusive bounds, as decimals. */
   readonly between: readonly [string, string];
   readonly keywords: readonly string[];
-  /** Real names that the two give to the PKG, and to nobody else. */
+  /** The real names of the owner and the buyer. Only the PKG sees them. */
   readonly names?: { readonly owner: string; readonly consumer: string };
 }
 
 /** Receives the demo's progress. */
 export interface StoryListener {
-  /** A stage of the paper begins. */
+  /** Called when a stage of the demo begins. */
   stage(number: number, title: string): void;
-  /** A step has finished, in this run or an earlier one. */
+  /** Called for each finished step, even if an earlier run finished it. */
   done(what: string): void;
   /** Reports a check. A failed check stops the demo. */
   check(what: string, holds: boolean): void;
   progress(what: string): void;
 }
 
-/** SHA-256 of a file, as hexadecimal digits. */
+/** Returns the SHA-256 of a file in hexadecimal. */
 export async function digestOf(path: string): Promise<string> {
   if (!existsSync(path))
     throw new AppError('FILE_NOT_READABLE', {

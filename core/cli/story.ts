@@ -16,7 +16,7 @@ import type { StoryListener, StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
 const ETHER = 10n ** 18n;
-/** Each side gets this much to trade with. */
+/** The starting balance of the owner and of the buyer, in wei. */
 const FUNDS = 20n * ETHER;
 
 /** Runs all stages. @throws `DataNotFitting`, and AppErrors of the steps */

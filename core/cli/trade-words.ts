@@ -11,7 +11,7 @@ import { addResult, formatSeconds, print, tell } from './output.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
-/** Which trades of version 1 a command is about: one by its id, or all that the home has. */
+/** Selects the version 1 trades that a command applies to: a single trade by id, or all trades in the home. */
 export type OldTrades = { readonly kind: 'offer' | 'requirement'; readonly id: string } | 'all';
 
 const newDocuments = ['sale-', 'bought-', 'request-'];
@@ -26,8 +26,8 @@ export function trading(options: HomeOptions, work: (participant: Participant) =
 }
 
 /**
- * Runs a command's implementation for the right version. Trades from before an upgrade follow the rules of version 1. `old` selects the
- * old trades that the command may apply to.
+ * Runs `first` for version 1 trades and `second` for version 2 trades. A trade that began before the upgrade stays on version 1. If
+ * `old` is 'all' and the home has trades of both versions, both functions run.
  */
 export function byVersion(
   options: HomeOptions,
@@ -64,7 +64,10 @@ export function notNeeded(why: string): void {
   tell(why);
 }
 
-/** Names a state as version 1 does, because scripts match these words. After a sale, owners wait for "accepted" and buyers for "granted". */
+/**
+ * Returns the version 1 name of a state, because scripts depend on these names. After a sale, an owner's script expects "accepted" and
+ * a buyer's script expects "granted".
+ */
 export function stateWord(state: SaleState, side: TradeSide): string {
   return {
     none: 'not on the chain yet',
@@ -113,15 +116,15 @@ export function turnWords(offer: TradeOffer | null, offerId: string, side: Trade
 const factWords: Readonly<Record<string, string>> = {
   values: 'values',
   empty: 'empty cells',
-  emptyPerMillion: 'empty cells in a million',
+  emptyPerMillion: 'empty cells per million',
   least: 'the least value',
   greatest: 'the greatest value',
-  low1: 'the value that 1 % are below',
-  low5: 'the value that 5 % are below',
+  low1: 'the 1st percentile',
+  low5: 'the 5th percentile',
   lowerMedian: 'the median',
   upperMedian: 'the median',
-  high5: 'the value that 5 % are above',
-  high1: 'the value that 1 % are above',
+  high5: 'the 95th percentile',
+  high1: 'the 99th percentile',
   meanDown: 'the mean',
   meanUp: 'the mean',
   different: 'different values',
@@ -131,7 +134,7 @@ const factWords: Readonly<Record<string, string>> = {
   longestGap: 'the longest gap',
   span: 'the time from first to last row',
   mostFrequent: 'the most frequent text',
-  share: 'its rows in a million',
+  share: 'rows per million with the most frequent text',
 };
 
 function claimWords(claim: Claim, unit: string): string {
@@ -169,7 +172,7 @@ export function printTrial(tried: readonly TriedSlot[]): void {
   }
 }
 
-/** The text to show if an offer's state could not be fetched. */
+/** Returns the text to show if an offer's state could not be fetched. */
 export function unanswered(error: AppError): string {
   return `The next step is unknown. ${error.text.what}`;
 }

@@ -2,7 +2,6 @@
 import type { MarketOffer } from '../version-1/market.ts';
 import { formatSeconds } from './output.ts';
 
-/** A side of an offer. */
 type Side = 'owner' | 'consumer';
 
 /** Formats a command with its `--home` option, ready to paste into a shell. */

@@ -14,13 +14,13 @@ export interface HomeOptions {
 
 let read: Promise<string> | undefined;
 
-/** The passphrase of the command, asked or read once. */
+/** Returns the lock for an existing home. The passphrase is read only once per command. */
 export async function lockOf(options: Pick<HomeOptions, 'passphraseFd'>): Promise<DocumentLock> {
   read ??= readPassphrase(secretFrom(options.passphraseFd, '--passphrase-fd', 'Passphrase: '));
   return { passphrase: await read };
 }
 
-/** The passphrase for a home that the command makes. */
+/** Reads a new passphrase, and returns it as the lock for a new home. */
 export async function newLockOf(options: Pick<HomeOptions, 'passphraseFd'>, prompt: string): Promise<DocumentLock> {
   read ??= readNewPassphrase(secretFrom(options.passphraseFd, '--passphrase-fd', prompt));
   return { passphrase: await read };

@@ -19,7 +19,7 @@ export async function verify(options: {
   readonly network?: string;
 }): Promise<void> {
   const height = wholeNumber(options.block, '--block');
-  if (height < 1) throw argumentInvalid('--block takes a height from 1: the genesis block follows from its document');
+  if (height < 1) throw argumentInvalid('--block must be at least 1, because the genesis block has no certificate');
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
   const document = await readGenesisFile(options.genesis);
   const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));

@@ -4,7 +4,7 @@ import { Command } from 'commander';
 export function verifyCommand(): Command {
   return new Command('verify')
     .description('verify the certificate of a block using only the genesis document')
-    .requiredOption('--block <height>', 'which block')
+    .requiredOption('--block <height>', 'height of the block')
     .requiredOption('--genesis <file>', "the network's genesis.json")
     .requiredOption('--node <url>', 'the validator to fetch the block from; it need not be trusted')
     .option('--network <file>', 'the network file, if the network has its own certificate authority')

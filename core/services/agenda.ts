@@ -1,6 +1,6 @@
 /**
- * The user's background jobs: publishing datasets, requests, offers and purchases. They are stored in the sealed home, so they resume
- * after a restart or a network outage. Cancelling pauses an entry.
+ * Runs the user's background jobs for datasets, requests, offers and purchases. Each job is an entry in the sealed home, so it resumes
+ * after a restart or a network outage. Cancelling a job pauses it.
  * Invariant: an entry has at most one run at a time.
  */
 import { z } from 'zod';
@@ -14,7 +14,7 @@ const POLL_MS = { open: 2000, quiet: 10_000 };
 /** Deadlines pass without a new block, so a waiting entry is checked at least this often. */
 const LOOK_MS = 30_000;
 const RETRY_MS = { first: 2000, most: 60_000 };
-/** Retries of a step whose process died. */
+/** The maximum number of retries after the process that runs a step has crashed. */
 const REPETITIONS_MAX = 3;
 
 const documentName = 'agenda';
@@ -52,13 +52,13 @@ export interface EntryView {
 
 type RunEnd = { readonly kind: 'done' } | { readonly kind: 'waits' } | { readonly kind: 'error'; readonly error: unknown };
 
-/** The outcome of a run. `retryMs` schedules an automatic retry. */
+/** The state of an entry after a run. `retryMs` is the delay before an automatic retry, or null for no retry. */
 interface Verdict {
   readonly state: EntryState | 'gone';
   readonly retryMs: number | null;
 }
 
-/** Errors of a crashed process, which is restarted automatically. */
+/** These error codes mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
 const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
 
 /** Decides what an entry does after a run. `tries` counts the runs that failed in a row before this one. */
@@ -92,7 +92,7 @@ function isCancelled(error: unknown): boolean {
 export interface AgendaPorts {
   readonly documents: Documents;
   readonly clock: Clock;
-  /** Number of the newest block. @throws AppError when the chain does not answer */
+  /** Returns the number of the newest block. @throws AppError if the chain does not answer */
   readonly newestBlock: () => Promise<number>;
   /** Advances an entry as far as possible. Returns `done` when no automatic step is left, and `waits` when another party must act. */
   readonly run: (
@@ -135,7 +135,7 @@ export class Agenda {
     for (const entry of entries) this.#items.set(keyOf(entry), newItem(entry));
   }
 
-  /** Opens the list of a home. Nothing runs before {@link begin}. */
+  /** Loads the stored entries. Nothing runs before {@link begin} is called. */
   static async open(ports: AgendaPorts): Promise<Agenda> {
     const stored = await ports.documents.load(documentName, agendaSchema);
     return new Agenda(ports, stored?.entries ?? []);
@@ -152,7 +152,7 @@ export class Agenda {
     return this.#online;
   }
 
-  /** Undefined if the entry is not on the list. */
+  /** Returns undefined if the entry is not on the list. */
   view(name: EntryName): EntryView | undefined {
     const item = this.#items.get(keyOf(name));
     return item && viewOf(item);
@@ -168,9 +168,8 @@ export class Agenda {
   }
 
   /**
-   * Like {@link add}, but returns only when the entry is done, or must wait for another party or the network. An abort pauses the
-   * entry.
-   * @throws the run's error, or the signal's reason
+   * Like {@link add}, but waits until the entry is done or is blocked by another party or the network. Throws the error of a failed
+   * run. If cancelled, pauses the entry and throws `signal.reason`.
    */
   async attend(
     name: EntryName,
@@ -196,7 +195,7 @@ export class Agenda {
     }
   }
 
-  /** Stops working on an entry until the user asks for it again. */
+  /** Stops working on an entry until the user resumes it. */
   async pause(name: EntryName): Promise<void> {
     const item = this.#items.get(keyOf(name));
     if (item === undefined) return;

@@ -35,8 +35,8 @@ export interface OpenNetwork {
 }
 
 /**
- * Asks a running validator to copy its ledger to a new folder, because only its process can open the database. False if none is
- * running.
+ * Asks a running validator to copy its ledger to a new folder, because no other process can open the database. Returns false if no
+ * validator is running.
  */
 export type CopyRunning = (folder: string) => Promise<boolean>;
 
@@ -65,14 +65,14 @@ const settleAttempts = 50;
 const importSuffix = '.import';
 
 /**
- * Lists the files to save. Copies go to the new folder `room`.
- * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
+ * Lists the files to save. Files that can change are copied to the new folder `staging`. @throws AppError `BACKUP_OF_RUNNING_NETWORK`,
+ * `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
  */
-export function contentOf(opened: OpenHome | OpenNetwork, room: string): Promise<Content> {
-  return 'homes' in opened ? contentOfNetwork(opened, room) : contentOfHome(opened, room);
+export function contentOf(opened: OpenHome | OpenNetwork, staging: string): Promise<Content> {
+  return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging);
 }
 
-async function contentOfHome(home: OpenHome, room: string): Promise<Content> {
+async function contentOfHome(home: OpenHome, staging: string): Promise<Content> {
   const { key, documents } = await home.snapshot();
   try {
     const kind = await kindOfHome(home.folder, documents);
@@ -89,7 +89,7 @@ async function contentOfHome(home: OpenHome, room: string): Promise<Content> {
         },
       });
     }
-    const sources = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, room));
+    const sources = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
     return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources };
   } finally {
     key.fill(0);
@@ -97,12 +97,12 @@ async function contentOfHome(home: OpenHome, room: string): Promise<Content> {
 }
 
 /** Each home gets its own folder. The network's files, the proving keys and the ledger are saved only once. */
-async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, room: string): Promise<Content> {
+async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: string): Promise<Content> {
   const keys: Record<string, Hex> = {};
   const documents: BackupInput[] = [];
   const sources = new Map<string, Source>();
   for (const [name, home] of homes) {
-    const content = await contentOfHome(home, join(room, name));
+    const content = await contentOfHome(home, join(staging, name));
     keys[name] = content.owner.homeKey;
     documents.push(...content.documents.map((input) => ({ ...input, path: `${name}/${input.path}` })));
     for (const { path, place } of content.sources) {
@@ -113,15 +113,15 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, roo
   }
   const validators = [...homes.keys()].filter(isValidatorHome);
   if (validators.length > 0) {
-    // The ledger is copied after the services, so it has every block that they know.
-    const ledger = join(room, 'ledger');
+    // Copy the ledger last, so that it contains every block that the saved services have seen.
+    const ledger = join(staging, 'ledger');
     if (!(await copyRunning(ledger))) await copyStopped(folder, validators, ledger);
-    for (const source of await filesIn(room, 'ledger')) sources.set(source.path, source);
+    for (const source of await filesIn(staging, 'ledger')) sources.set(source.path, source);
   }
   return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
 }
 
-/** Copies the ledger of the validator that has most blocks. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
+/** Copies the ledger of the validator with the longest chain. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
 async function copyStopped(network: string, validators: readonly string[], target: string): Promise<void> {
   const using = async <Result>(validator: string, work: (ledger: LedgerStore) => Result | Promise<Result>): Promise<Result> => {
     const ledger = await openLedgerFolder(join(network, validator, 'ledger')).catch((error: unknown) => {
@@ -174,7 +174,7 @@ async function descriptionIn(home: string): Promise<z.infer<typeof serviceShape>
   }
 }
 
-/** Waits until every dataset with a document has its folder. An import renames the folder just after it saves the document. */
+/** Waits for imports that are just finishing. An import first saves the dataset's document and then renames the dataset's folder. */
 async function settled(home: string, documents: readonly string[]): Promise<void> {
   const datasets = documents
     .filter((name) => name.startsWith('dataset-'))
@@ -183,7 +183,7 @@ async function settled(home: string, documents: readonly string[]): Promise<void
     await wait(settleMs);
 }
 
-/** The files of a person's home, excluding its documents. */
+/** Lists the files of a person's home, excluding the sealed documents. */
 async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
   await settled(home, [...documents.keys()]);
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
@@ -199,10 +199,10 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
 }
 
 /**
- * The files of an operator's or service's home, excluding its documents. Files that can change are first copied to the new folder
- * `room`.
+ * Lists the files of an operator's or service's home, excluding the sealed documents. Files that can change are first copied to the new
+ * folder `staging`.
  */
-async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', room: string): Promise<Source[]> {
+async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', staging: string): Promise<Source[]> {
   // The operator's home has only documents. The network's files are in its parent folder.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
@@ -210,12 +210,12 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
       return place === undefined ? [] : [{ path, place }];
     });
   if (kind === 'validator') return [serviceFile, 'genesis.json'].map((path) => ({ path, place: join(home, path) }));
-  await writing(room, () => mkdir(room, { recursive: true, mode: 0o700 }));
+  await writing(staging, () => mkdir(staging, { recursive: true, mode: 0o700 }));
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }];
   const database = `${kind}.sqlite`;
   if (existsSync(join(home, database))) {
-    await copyServiceDatabase(join(home, database), join(room, database));
-    found.push({ path: database, place: join(room, database) });
+    await copyServiceDatabase(join(home, database), join(staging, database));
+    found.push({ path: database, place: join(staging, database) });
   }
   const description = await descriptionIn(home);
   const { artifactsFolder } = description;
@@ -225,10 +225,10 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
       ...(await filesIn(dirname(folder), basename(folder))).map(({ path, place }) => ({ path: `artifacts/${basename(path)}`, place })),
     );
   }
-  // A proxy that is restored has the proving keys in its own home.
+  // A restored proxy keeps the proving keys inside its own home, so adjust the path.
   const restored = artifactsFolder === undefined ? description : { ...description, artifactsFolder: 'artifacts' };
-  await writing(room, () => writeFile(join(room, serviceFile), `${JSON.stringify(restored, null, 2)}\n`));
-  return [...found, { path: serviceFile, place: join(room, serviceFile) }, ...(await filesIn(home, 'ciphertexts'))];
+  await writing(staging, () => writeFile(join(staging, serviceFile), `${JSON.stringify(restored, null, 2)}\n`));
+  return [...found, { path: serviceFile, place: join(staging, serviceFile) }, ...(await filesIn(home, 'ciphertexts'))];
 }
 
 async function filesIn(home: string, folder: string): Promise<Source[]> {
@@ -257,7 +257,7 @@ function networkRuns(folder: string): AppError {
 
 export function notWhole(): AppError {
   return new AppError('BACKUP_NOT_A_PERSONS_HOME', {
-    what: 'This home holds no keys yet: making it was interrupted.',
+    what: 'This home holds no keys yet, because its creation was interrupted.',
     consequence: 'No backup was made. There is nothing in it that could be lost.',
     remedy: 'Repeat the command that created it, which resumes where it stopped. Then save the backup.',
   });

@@ -47,7 +47,7 @@ import {
 import { networkFolders } from './network-folders.ts';
 import { beginVotesAnew } from './validator-state.ts';
 
-/** Progress in bytes of the home's files. Saving reads them twice. */
+/** Progress, measured in bytes. Saving reads each file twice: once to hash it, and once to write it. */
 interface BackupProgress {
   readonly step: 'read' | 'write' | 'verify';
   readonly done: number;
@@ -63,7 +63,7 @@ export interface BackupSummary {
   readonly kind: HomeKind;
   readonly createdAtMs: number;
   readonly files: number;
-  /** Bytes of the files. */
+  /** The total size of the files. */
   readonly bytes: number;
   readonly documents: number;
   readonly datasets: number;
@@ -77,8 +77,8 @@ const restoringSuffix = `.restoring${partialSuffix}`;
 const spareBytes = 64 << 20;
 
 /**
- * Opens a home, or all homes in a network's folder. Other processes may be using them.
- * @throws AppError as {@link HomeStore.openForBackup}
+ * Opens a home, or all homes in a network's folder. Other processes may be using them. @throws the errors of {@link
+ * HomeStore.openForBackup}
  */
 export async function openForBackup(
   folder: string,
@@ -96,7 +96,7 @@ export async function openForBackup(
 /**
  * Saves a home or a network to `path`. Ciphertexts and proving keys can be left out, because the proxies also hold them.
  * @throws AppError `BACKUP_OF_VALIDATOR`, `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`,
- * `FILE_NOT_READABLE`, those of {@link writeBackup}
+ * `FILE_NOT_READABLE`, and the errors of {@link writeBackup}
  */
 export async function saveBackup(
   opened: OpenHome | OpenNetwork,
@@ -112,13 +112,13 @@ export async function saveBackup(
   requireAcceptablePassphrase(passphrase);
   const { signal, onProgress, ciphertexts = true, cost } = options;
   const createdAtMs = systemClock.nowMs();
-  const room = join(tmpdir(), `vouchsafe-backup-${randomUUID()}`);
+  const staging = join(tmpdir(), `vouchsafe-backup-${randomUUID()}`);
   try {
-    const { owner, documents, sources: found } = await contentOf(opened, room);
+    const { owner, documents, sources: found } = await contentOf(opened, staging);
     const { kind } = owner;
     if (kind === 'validator') throw ofValidator();
     if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
-    // Files with other names are incomplete or do not belong to Vouchsafe.
+    // Skip files that `isBackupPath` rejects. They are incomplete or do not belong to Vouchsafe.
     const sources = found.filter(
       (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
     );
@@ -144,13 +144,13 @@ export async function saveBackup(
     });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
   } finally {
-    await rm(room, { recursive: true, force: true });
+    await rm(staging, { recursive: true, force: true });
   }
 }
 
-/** Reads only the manifest of a backup. @throws AppError as {@link readBackup} */
+/** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */
 export async function readBackupManifest(file: string, passphrase: string): Promise<BackupManifest> {
-  const found = new Error('the manifest is all that was asked for');
+  const found = new Error('reading stopped after the manifest');
   let manifest: BackupManifest | undefined;
   const sink: BackupSink = {
     begin: async (read) => {
@@ -169,7 +169,7 @@ export async function readBackupManifest(file: string, passphrase: string): Prom
 async function requireReplaceable(path: string, passphrase: string, homeKey: Hex): Promise<void> {
   if (!existsSync(path)) return;
   const known = await readBackupManifest(path, passphrase).catch((error: unknown) => {
-    if (error instanceof AppError) return undefined; // not a backup, or one with another passphrase
+    if (error instanceof AppError) return undefined; // The file is not a backup, or has another passphrase.
     throw error;
   });
   if (known?.homeKey === homeKey) return;
@@ -184,7 +184,7 @@ async function requireReplaceable(path: string, passphrase: string, homeKey: Hex
   );
 }
 
-/** Verifies a whole backup without writing anything. @throws AppError as {@link readBackup}, `BACKUP_CONTENT_INVALID` */
+/** Verifies a whole backup without writing anything. @throws AppError `BACKUP_CONTENT_INVALID`, and the errors of {@link readBackup} */
 export async function rehearseBackup(file: string, passphrase: string, options: BackupWatch = {}): Promise<BackupSummary> {
   const sink: BackupSink = {
     begin: async () => undefined,
@@ -197,8 +197,8 @@ export async function rehearseBackup(file: string, passphrase: string, options: 
 }
 
 /**
- * Restores a backup into `targetHome` under a new lock. The folder must be empty or absent.
- * @throws AppError `HOME_FOLDER_OCCUPIED`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and those of {@link readBackup}
+ * Restores a backup into `targetHome` and protects it with `lock`. The folder must be empty or absent.
+ * @throws AppError `HOME_FOLDER_OCCUPIED`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and the errors of {@link readBackup}
  */
 export async function restoreBackup(
   file: string,
@@ -259,7 +259,7 @@ async function beginVotes(home: string, key: Uint8Array): Promise<void> {
   }
 }
 
-/** The operator's commands expect the network's files in the parent folder of the home. Existing files are kept. */
+/** Copies the network's files to the parent folder of the home, where the operator's commands expect them. Existing files are kept. */
 async function placeNetworkFiles(home: string): Promise<void> {
   for (const name of networkFiles) {
     const place = join(dirname(home), name);
@@ -281,7 +281,7 @@ function summaryOf(
   kind: HomeKind,
   { createdAtMs, files }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[] },
 ): BackupSummary {
-  /** Each proxy of a network has the same ciphertexts. */
+  /** Count each name once, because all proxies of a network hold the same ciphertexts. */
   const distinct = (folder: string): number =>
     new Set(files.flatMap(({ path }) => new RegExp(`(?:^|/)${folder}/([^/]+)`).exec(path)?.[1] ?? [])).size;
   return {
@@ -328,7 +328,7 @@ function isImmutable({ path }: BackupEntry): boolean {
   return path.startsWith('datasets/') || path.startsWith('received/');
 }
 
-/** The target paths of a file from a backup. Every validator of a network gets the ledger. */
+/** Returns the paths to which a file is restored. In a network, every validator gets a copy of the ledger. */
 function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
@@ -338,7 +338,7 @@ function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
     .map((home) => join(home, path));
 }
 
-/** Folders of the restored home, the inner ones first. */
+/** Lists the folders of the restored home, with subfolders before their parents. */
 function foldersOf(manifest: BackupManifest): string[] {
   const folders = new Set(['.']);
   for (const entry of manifest.files)

@@ -22,14 +22,13 @@ export interface VerifiedBlock {
   readonly certificate: Certificate;
   /** The validators of the block's epoch. */
   readonly committee: Committee;
-  /** The keys that signed, by group of the certificate. */
+  /** The keys that signed the certificate, listed per validator group. */
   readonly signers: readonly { readonly group: number; readonly keys: readonly Hex[] }[];
 }
 
 /**
- * Derives the committee of each epoch, starting from the genesis document. The last block of an epoch names the next committee.
- * `lastBlocks` must be in order.
- * @throws AppError `BLOCK_NOT_VERIFIED`
+ * Derives the committee of each epoch, starting from the genesis document. The last block of an epoch defines the next committee.
+ * `lastBlocks` must be sorted by epoch. @throws AppError `BLOCK_NOT_VERIFIED`
  */
 export function committeesOf(document: GenesisDocument, lastBlocks: readonly CertifiedBytes[]): Committee[] {
   const genesis = genesisHash(document);
@@ -38,7 +37,7 @@ export function committeesOf(document: GenesisDocument, lastBlocks: readonly Cer
     const { header, transactions } = decodedBlock(last.block);
     verifyBlock(document, header.height, last, committees);
     const order = membershipOrderIn(transactions);
-    if (header.epoch !== epoch || order === null) throw notVerified(header.height, say`it is not the last one of epoch ${epoch}`);
+    if (header.epoch !== epoch || order === null) throw notVerified(header.height, say`it is not the last block of epoch ${epoch}`);
     committees.push(new Committee(genesis, epoch + 1, membersOf(order.validators)));
   }
   return committees;
@@ -47,7 +46,7 @@ export function committeesOf(document: GenesisDocument, lastBlocks: readonly Cer
 /** An untrusted source of blocks. */
 export interface BlockSource {
   certifiedBlock(height: number): Promise<CertifiedBytes | null>;
-  /** The height of the last block before an epoch; null if the epoch has not begun. */
+  /** Returns the height of the last block before an epoch, or null if the epoch has not begun. */
   epochStart(epoch: number): Promise<number | null>;
 }
 
@@ -67,8 +66,8 @@ export async function lastBlocksBefore(source: BlockSource, height: number): Pro
 }
 
 /**
- * Verifies a block against the committee of its epoch. {@link committeesOf} supplies the committees after the first.
- * @throws AppError `BLOCK_NOT_VERIFIED`
+ * Verifies a block against the committee of its epoch. For blocks after epoch 0, pass the result of {@link committeesOf}. @throws
+ * AppError `BLOCK_NOT_VERIFIED`
  */
 export function verifyBlock(
   document: GenesisDocument,
@@ -110,9 +109,9 @@ function notVerified(height: number, reason: Sentence): AppError {
   return new AppError(
     'BLOCK_NOT_VERIFIED',
     {
-      what: say`The block given for height ${height} is not shown to be final: ${reason}.`,
+      what: say`The block given for height ${height} could not be verified as final: ${reason}.`,
       consequence: 'Do not rely on the content of this block.',
-      remedy: 'Ask another validator, and check that the genesis document is that of the network.',
+      remedy: 'Ask another validator, and check that the genesis document belongs to this network.',
     },
     { data: { height } },
   );

@@ -1,4 +1,4 @@
-/** A buyer's actions in a network of version 2: ask, buy, receive, check, pay. Every action is safe to repeat. */
+/** Implements a buyer's actions in a version 2 network: request, buy, receive, check and pay. Every action is safe to repeat. */
 
 import { existsSync } from 'node:fs';
 import type { Exported, ExportTarget } from '../adapters/export/export-table.ts';
@@ -38,7 +38,7 @@ import { requestNamed } from './selling.ts';
 import { requireAgreed } from './terms-of-use.ts';
 import { tradeTools } from './trade-tools.ts';
 
-/** Returns the problem if no data can meet a requirement or a bound is invalid. Otherwise returns null. */
+/** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
 export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
   try {
     return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
@@ -80,7 +80,7 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
     return proveStatement(participant.prover, 'requirement', statement, watch.signal);
   };
-  // A draft stays with the market for which its id was made.
+  // The request id includes the market's address, so publish on the market that was current when the request was drafted.
   const { markets, chain } = participant.network;
   const market = markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, work.buyer, work.salt) === requestId);
   return advance(requestMachine(tradeTools(participant, watch, market?.address), prove), work, {
@@ -88,7 +88,7 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
   });
 }
 
-/** The home's own requests. */
+/** Lists the user's own requests. */
 export function requests(participant: Participant): Promise<RequestWork[]> {
   return participant.records(requestDocument('0x'), requestWorkSchema);
 }
@@ -100,7 +100,7 @@ export interface OfferSeen extends TradeOffer, Stated {
   readonly described: Hex;
 }
 
-/** The offers made for a request. @throws AppError `REQUIREMENT_UNKNOWN` */
+/** Lists the offers made for a request. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function offersFor(participant: Participant, requestId: Hex): Promise<OfferSeen[]> {
   const { trade } = participant;
   const { requirement } = await requestNamed(participant, requestId);
@@ -108,7 +108,7 @@ export async function offersFor(participant: Participant, requestId: Hex): Promi
   return Promise.all(
     (await trade.offerIds({ requestId })).map(async (offerId): Promise<OfferSeen> => {
       const offer = await trade.offer(offerId);
-      assert(offer !== null, 'an offer that was published is on chain');
+      assert(offer !== null, 'a published offer must be on the chain');
       const { words, answer } = await trade.offerWords(offerId);
       return {
         ...offer,
@@ -130,7 +130,7 @@ async function beginBuying(participant: Participant, offerId: bigint): Promise<B
   const pseudonym = pseudonyms.find(({ address }) => address === offer.buyer);
   if (pseudonym === undefined)
     throw new AppError('OFFER_NOT_YOURS', {
-      what: 'The offer answers a request of somebody else.',
+      what: "The offer was made for another buyer's request.",
       consequence: 'Nothing was fetched and nothing was paid.',
       remedy: 'Use the home that published the request.',
     });
@@ -147,7 +147,7 @@ async function beginBuying(participant: Participant, offerId: bigint): Promise<B
   return work;
 }
 
-/** One purchase of the home; undefined if there is none. */
+/** Returns the user's purchase of an offer, or undefined if there is none. */
 export function boughtNamed({ documents }: Participant, offerId: string): Promise<BoughtWork | undefined> {
   return documents.load(boughtDocument(offerId), boughtWorkSchema);
 }
@@ -157,9 +157,8 @@ export function boughtOffers(participant: Participant): Promise<BoughtWork[]> {
 }
 
 /**
- * Advances a purchase: fetches, buys, decrypts, checks, confirms. Without the decision to buy, it stops after fetching the encrypted
- * data.
- * @throws AppError `OFFER_WORDS_WRONG`, and those of the steps
+ * Advances a purchase through its steps: fetch, buy, decrypt, check and confirm. Unless `decided.buy` is set, it stops after fetching
+ * the encrypted data. @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
  */
 export async function advanceBuying(
   participant: Participant,
@@ -240,7 +239,7 @@ export async function saveBought(
   throw notReceived(offerId);
 }
 
-/** Writes received data of either version as a table for other programs. */
+/** Exports received data as a table for other programs. Works for trades of version 1 and 2. */
 export async function exportReceived(
   participant: Participant,
   offerId: string,

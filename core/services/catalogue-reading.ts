@@ -20,7 +20,7 @@ import type { CatalogueProxy } from '../sharing/trade/ports.ts';
 
 export interface CatalogueSources {
   readonly proxies: readonly CatalogueProxy[];
-  /** Proxies of older markets. They may hold entries that the others lack, but need not answer. */
+  /** Proxies of older markets. They may hold entries that the current proxies lack. Reading succeeds even if they are offline. */
   readonly retired?: readonly CatalogueProxy[];
   /** The number of proxies that must accept each change. */
   readonly quorum: number;
@@ -34,12 +34,12 @@ const READING_MS = 60_000;
 const takenBackDocument = 'catalogue-taken-back';
 const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
 
-/** The valid entries by name, optionally for one dataset only. @throws AppError `CATALOGUE_UNREACHABLE` */
+/** Returns the newest valid entries, keyed by `entryName`. `only` limits them to one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function readEntries(
   { proxies, retired = [], quorum, place, documents }: CatalogueSources,
   only?: Hex,
 ): Promise<ReadonlyMap<string, Entry>> {
-  const late = AbortSignal.timeout(READING_MS);
+  const timeout = AbortSignal.timeout(READING_MS);
   const verified = new Set<string>();
   const isSigned = (entry: Entry) => {
     const text = JSON.stringify(entry);
@@ -49,7 +49,7 @@ export async function readEntries(
   const held = new Map<CatalogueProxy, readonly Entry[]>();
   let cause: AppError | undefined;
   const asked = [...proxies, ...retired];
-  for await (const answer of answersOf(asked, (proxy) => entriesAt(proxy, only, isSigned, late))) {
+  for await (const answer of answersOf(asked, (proxy) => entriesAt(proxy, only, isSigned, timeout))) {
     if ('failure' in answer) cause = answer.failure;
     else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
@@ -70,21 +70,21 @@ export async function readEntries(
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
   if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
     await ifWritable(() => documents.save(takenBackDocument, takenBackSchema, { version: 1, entries: takenBack }));
-  // The result does not depend on these answers. If a proxy refuses, the next reader tries again.
-  await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, late)));
+  // Failures are ignored here. If a proxy refuses a withdrawal, the next reader forwards it again.
+  await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;
 }
 
-/** Null if the proxy forges an entry or never finishes its list. */
+/** Reads the entries of one proxy. Returns null if the proxy forges an entry or never finishes its list. */
 async function entriesAt(
   proxy: CatalogueProxy,
   only: Hex | undefined,
   isSigned: (entry: Entry) => boolean,
-  late: AbortSignal,
+  timeout: AbortSignal,
 ): Promise<Entry[] | null> {
   const found: Entry[] = [];
   let from = only ?? firstId;
-  for (let page = 0; page < ENTRIES_MAX / PAGE_ENTRIES && !late.aborted; page++) {
+  for (let page = 0; page < ENTRIES_MAX / PAGE_ENTRIES && !timeout.aborted; page++) {
     const { entries, next } = await proxy.cataloguePage(from);
     const wanted = entries.filter(({ datasetId }) => only === undefined || datasetId === only);
     if (!wanted.every(isSigned)) return null;
@@ -100,10 +100,10 @@ async function forwardTakenBack(
   proxy: CatalogueProxy,
   held: readonly Entry[],
   newest: ReadonlyMap<string, Entry>,
-  late: AbortSignal,
+  timeout: AbortSignal,
 ): Promise<void> {
   for (const entry of held) {
-    const counts = newest.get(entryName(entry));
-    if (counts?.words === '' && counts.serial > entry.serial && !late.aborted) await proxy.putEntry(counts);
+    const current = newest.get(entryName(entry));
+    if (current?.words === '' && current.serial > entry.serial && !timeout.aborted) await proxy.putEntry(current);
   }
 }

@@ -1,4 +1,4 @@
-/** The proxies that keep the catalogue and terms of use for a member. */
+/** Connects a member to the proxies that store the catalogue and the terms of use. */
 import type { AppError } from '../base/app-error.ts';
 import { retiredProxies } from '../sharing/network-proxies.ts';
 import { answersOf, failureToTell } from '../sharing/service-ports.ts';

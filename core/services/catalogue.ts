@@ -20,7 +20,7 @@ export interface ListedDataset extends Listing {
   readonly owner: Hex;
 }
 
-/** The datasets of owners who can still trade, by title. @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE` */
+/** Lists the datasets of owners who can still trade, sorted by title. @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE` */
 export async function readCatalogue(participant: Participant): Promise<ListedDataset[]> {
   const entries = await readEntries(catalogueSources(participant, 0));
   const listed = [...entries.values()].flatMap(({ datasetId, owner, words }) => {
@@ -36,7 +36,7 @@ export async function readCatalogue(participant: Participant): Promise<ListedDat
   return listed.filter(({ owner }) => live.has(owner)).sort((left, right) => left.title.localeCompare(right.title));
 }
 
-/** The catalogue entry of one of the user's datasets; null if it is not listed. */
+/** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
 export async function ownListing(participant: Participant, datasetId: Hex): Promise<Listing | null> {
   return listingIn((await ownEntry(participant, await datasetNamed(participant, datasetId)))?.words ?? '');
 }
@@ -60,7 +60,7 @@ export async function proposedListing(participant: Participant, datasetId: Hex):
   };
 }
 
-/** Lists a recorded dataset, or replaces its entry. @throws AppError `LISTING_INVALID`, `STORAGE_NODES_TOO_FEW` */
+/** Adds a recorded dataset to the catalogue, or replaces its entry. @throws AppError `LISTING_INVALID`, `STORAGE_NODES_TOO_FEW` */
 export async function listDataset(
   participant: Participant,
   datasetId: Hex,
@@ -70,7 +70,7 @@ export async function listDataset(
   const listing = listingIn(words);
   if (listing === null)
     throw new AppError('LISTING_INVALID', {
-      what: say`An entry has a title of 1 to ${TITLE_LENGTH_MAX} characters, and at most ${KEYWORDS_MAX} keywords of ${KEYWORD_LENGTH_MAX} characters.`,
+      what: say`An entry needs a title of 1 to ${TITLE_LENGTH_MAX} characters. It can have up to ${KEYWORDS_MAX} keywords of up to ${KEYWORD_LENGTH_MAX} characters each.`,
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
@@ -80,7 +80,7 @@ export async function listDataset(
   return listing;
 }
 
-/** Takes the entry of a dataset back. @throws AppError `STORAGE_NODES_TOO_FEW` */
+/** Withdraws a dataset from the catalogue. @throws AppError `STORAGE_NODES_TOO_FEW` */
 export async function unlistDataset(participant: Participant, datasetId: Hex): Promise<void> {
   await replaceEntry(participant, await readyTable(participant, datasetId), '');
 }
@@ -92,7 +92,8 @@ async function ownEntry(participant: Participant, dataset: DatasetWork): Promise
 async function replaceEntry(participant: Participant, dataset: DatasetWork, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);
-  // A serial from the clock also supersedes an interrupted change that only an offline proxy has.
+  // An offline proxy may hold an interrupted change with a serial that we cannot see. Using the current time as the serial supersedes
+  // that change too.
   const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
   const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));

@@ -1,4 +1,4 @@
-/** Opens two datasets and compares them, in a thread like that of judge-thread.ts. */
+/** This worker thread decrypts two datasets and compares them for the judge. It parses untrusted data, so its memory is limited. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { openTable } from '../adapters/datasets/received-table.ts';
 import { withTable } from '../adapters/datasets/table-folder.ts';

@@ -12,7 +12,10 @@ import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWork
 import type { Participant } from './participant.ts';
 import { attachedDocument, termsChoiceSchema, termsOfDataset } from './terms-of-use.ts';
 
-/** Works offline. The copy keeps the readings, the original file, the pseudonym and the terms of use. @throws AppError `OFFER_NOT_MET` */
+/**
+ * Copies a dataset and adds the units that `requirement` asks for. The copy keeps the readings, the original file, the pseudonym and
+ * the terms of use. Works offline. @throws AppError `OFFER_NOT_MET`
+ */
 export async function copyWithUnits(
   participant: Participant,
   source: DatasetWork,

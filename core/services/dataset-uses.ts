@@ -1,4 +1,7 @@
-/** How the offers that a home has made limit its next ones. Datasets from the same file count as one. */
+/**
+ * Finds exclusivity conflicts between a new offer and the user's earlier offers. Datasets imported from the same file count as one
+ * dataset.
+ */
 import type { Hex } from '../base/bytes.ts';
 import { tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { type ExclusiveConflict, exclusiveConflict } from '../sharing/trade/exclusivity.ts';
@@ -8,7 +11,7 @@ import { datasets } from './datasets.ts';
 import type { Participant } from './participant.ts';
 import { sales } from './selling.ts';
 
-/** Returns why a dataset cannot be offered for a request at a time, or null. An offer does not conflict with itself. */
+/** Returns the conflict that prevents offering the dataset at time `now`, or null. An offer does not conflict with itself. */
 export type ConflictFinder = (request: TradeRequest, datasetId: Hex, now: bigint) => ExclusiveConflict | null;
 
 /** Reads the market once for each dataset that was offered. @throws AppError `CHAIN_UNREACHABLE` */
@@ -31,7 +34,7 @@ export async function conflictFinder(participant: Participant): Promise<Conflict
 async function datasetsByFile(participant: Participant): Promise<Hex[][]> {
   const tables = await participant.tables;
   const ids = (await datasets(participant)).filter(({ version }) => version === 2).map(({ datasetId }) => datasetId);
-  // A damaged dataset counts alone. The matcher reports it as unreadable.
+  // A damaged dataset forms its own group, because its source file is unknown. The matcher reports it as unreadable.
   const documents = await Promise.allSettled(ids.map((datasetId) => tables.document(datasetId)));
   const files = documents.map((document) => (document.status === 'fulfilled' ? document.value.original?.sha256 : undefined));
   return [...Map.groupBy(ids, (datasetId, place) => files[place] ?? datasetId).values()];

@@ -1,4 +1,4 @@
-/** The datasets of a home, of either version. */
+/** Lists, loads and deletes the datasets of a home, for both version 1 and version 2. */
 
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -10,7 +10,7 @@ export function datasets(participant: Participant): Promise<DatasetWork[]> {
   return participant.records(datasetDocument('0x'), datasetWorkSchema);
 }
 
-/** One dataset of the home. @throws AppError `DATASET_UNKNOWN` */
+/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */
 export async function datasetNamed({ documents }: Participant, datasetId: Hex): Promise<DatasetWork> {
   return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
 }
@@ -29,7 +29,7 @@ export async function removeDataset(
   await participant.removeDocument(datasetDocument(datasetId));
 }
 
-/** Whether a dataset can be deleted: it is neither recorded on the chain nor on its way there. */
+/** Returns whether a dataset can be deleted. It must not be recorded on the chain or have a pending transaction that records it. */
 export async function isRemovable({ documents }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
   return state !== 'recorded' && state !== 'ready' && (await documents.list(`outbox-record-${datasetId.slice(2)}`)).length === 0;
 }

@@ -1,4 +1,4 @@
-/** The import presets of a home: saved choices for files with the same columns. */
+/** Stores import presets. A preset holds the user's import settings, for reuse on files with the same columns. */
 
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -23,7 +23,7 @@ export function isPresetName(text: string): boolean {
   return presetName.safeParse(text).success;
 }
 
-/** All presets, the newest last. */
+/** Lists all presets, oldest first. */
 export async function importPresets(documents: Documents): Promise<readonly Preset[]> {
   return (await documents.load(documentName, documentShape))?.presets ?? [];
 }

@@ -1,4 +1,7 @@
-/** The judge's worker thread. It parses untrusted data, so its memory is limited and its only secret is the key of that file. */
+/**
+ * This worker thread decrypts and checks one file for the judge. The file is untrusted, so the thread has limited memory and gets no
+ * secret except the file's key.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type ExpectedTable, openTable, type TableKey } from '../adapters/datasets/received-table.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

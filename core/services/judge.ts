@@ -47,7 +47,7 @@ export interface JudgeOptions {
   readonly trade: Markets;
   readonly sender: TransactionSender;
   readonly certificateAuthority?: NetworkAuthority | undefined;
-  /** In wei. */
+  /** Returns the balance of an account in wei. */
   readonly coinsOf: (account: Hex) => Promise<bigint>;
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly dataRecords: Hex };
   readonly documents: Documents;
@@ -56,11 +56,11 @@ export interface JudgeOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Download timeout for one proxy, given the file size. */
+  /** Returns the download timeout per proxy for a file of this size. */
   readonly patienceMs?: (bytes: number) => number;
 }
 
-/** On failure, `step` names the faulty part: 1 the header, 2 the file, 3 the table, 4 the root. */
+/** On failure, `step` identifies the faulty part: 1 = header, 2 = file, 3 = table, 4 = dataset root. */
 export type Judgement = { readonly ok: true } | { readonly ok: false; readonly step: 1 | 2 | 3 | 4; readonly reason: string };
 
 /** A buyer has a day to confirm before the judge acts. */
@@ -68,16 +68,16 @@ const BUYER_SECONDS = 24n * 3600n;
 const WINDOW_SECONDS = 7n * 24n * 3600n;
 const LOOK_MS = 10 * 60 * 1000;
 /**
- * Five minutes plus the transfer time at 250 kB/s, which is capped at a day. Two deliberately slow proxies then still leave time for
- * the largest file. Timers need whole milliseconds.
+ * Returns the download timeout per proxy: five minutes plus the transfer time at 250 kB/s. The transfer time is capped at a day, so two
+ * stalling proxies cannot make the judge miss the deadline. It is rounded because timers need whole milliseconds.
  */
-const patienceOf = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
-/** Persons whose sales are judged at the same time. */
+const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
+/** The maximum number of owners whose sales are judged at the same time. */
 const PERSONS_AT_ONCE = 4;
 /** Limits of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 const ENROLMENT_SECONDS = 10 * 365 * 24 * 3600;
-/** Below half a coin the judge warns: on an external chain each verdict costs fees. */
+/** The judge logs a warning when its balance is below half a coin, because verdicts cost fees on an external chain. */
 const LOW_WEI = 5n * 10n ** 17n;
 
 type Asked = JudgedFile['expected']['asked'];
@@ -92,14 +92,17 @@ export class Judge {
   readonly #stopped = new AbortController();
   /** Judgements in progress, by offer. */
   readonly #running = new Map<bigint, Promise<Judgement>>();
-  /** Decisions in progress, by the person who owns the data. One at a time each, so many or huge sales cannot block other people. */
+  /**
+   * Decisions in progress, keyed by the person who owns the data. Each person has at most one, so that nobody can block the judge with
+   * many or huge sales.
+   */
   readonly #atWork = new Map<string, Promise<void>>();
-  /** Persons in the order of their last turn. The least recently served goes next. */
+  /** Owners in the order in which they were last served. The least recently served owner goes next. */
   readonly #served = new Set<string>();
   /** Sales that could not be judged at the last attempt. They wait for the next poll. */
   readonly #postponed = new Set<bigint>();
-  /** Checks that passed, keyed by {@link judgedOf}. One run covers all offers of a dataset. */
-  readonly #sound = new Set<string>();
+  /** Caches the checks that passed, keyed by {@link judgedOf}. Further offers with the same key need no new download. */
+  readonly #passed = new Set<string>();
   #requestKey: RequestKey | undefined;
   #looking: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
@@ -130,7 +133,7 @@ export class Judge {
     await Promise.allSettled(this.#running.values());
   }
 
-  /** Judges one offer in any state. */
+  /** Checks the data of an offer, regardless of the offer's state. Sends no verdict. */
   judge(offerId: bigint): Promise<Judgement> {
     const running = this.#running.get(offerId) ?? this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId));
     this.#running.set(offerId, running);
@@ -143,7 +146,7 @@ export class Judge {
     const { address } = this.#account;
     if ((await this.#options.coinsOf(address)) < LOW_WEI) this.#options.log({ event: 'judge-needs-coins', data: { account: address } });
     const offer = await this.#options.trade.offer(offerId);
-    assert(offer !== null, 'an offer that was judged is on the chain');
+    assert(offer !== null, 'a judged offer must be on the chain');
     const call = { contract: 'tradeMarket', address: offer.market, method: 'decide', arguments: [offerId, !judgement.ok] } as const;
     await this.#outbox.perform(`decide-${offerId}`, this.#account, call, this.#stopped.signal);
     const data = judgement.ok ? {} : { step: judgement.step, reason: judgement.reason };
@@ -170,14 +173,14 @@ export class Judge {
     }
   }
 
-  #tell(error: unknown): void {
+  #logRetry(error: unknown): void {
     if (this.#stopped.signal.aborted) return;
     const reason = isAppError(error) ? `${error.code}: ${english(error.sentences.what)}` : String(error);
     this.#options.log({ event: 'judge-tries-again', data: { reason } });
   }
 
   #look(): void {
-    this.#looking = this.#looking.then(() => this.#beginDue()).catch((error: unknown) => this.#tell(error));
+    this.#looking = this.#looking.then(() => this.#beginDue()).catch((error: unknown) => this.#logRetry(error));
   }
 
   /** Starts deciding the sales that are due, up to the concurrency limit. */
@@ -194,7 +197,7 @@ export class Judge {
       .filter(([person]) => !this.#atWork.has(person))
       .sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
     for (const [person, [offer]] of waiting.slice(0, PERSONS_AT_ONCE - this.#atWork.size)) {
-      assert(offer !== undefined, 'a group has an offer');
+      assert(offer !== undefined, 'a waiting owner must have an offer');
       this.#served.delete(person);
       this.#served.add(person);
       this.#atWork.set(person, this.#decideFor(person, offer.offerId));
@@ -206,13 +209,13 @@ export class Judge {
       await this.decide(offerId);
     } catch (error) {
       this.#postponed.add(offerId);
-      this.#tell(error);
+      this.#logRetry(error);
     }
     this.#atWork.delete(person);
     this.#look();
   }
 
-  /** A step that fails must fail again with a fresh download. */
+  /** Judges an offer. A failure counts only if the same step fails again on a fresh download. */
   async #judgeTwice(offerId: bigint): Promise<Judgement> {
     const offer = await this.#options.trade.offer(offerId);
     if (offer === null)
@@ -223,19 +226,19 @@ export class Judge {
       });
     const asked = await this.#askedOf(offer);
     const judged = judgedOf(offer, asked);
-    if (this.#sound.has(judged)) return { ok: true };
+    if (this.#passed.has(judged)) return { ok: true };
     const first = await this.#judgeOnce(offer, asked);
     const second = first.ok ? first : await this.#judgeOnce(offer, asked);
-    if (second.ok) this.#sound.add(judged);
+    if (second.ok) this.#passed.add(judged);
     if (first.ok || second.ok || second.step === first.step) return second;
-    throw new Error(`step ${first.step} failed, and then step ${second.step}`);
+    throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
 
   async #judgeOnce(offer: TradeOffer, asked: Asked): Promise<Judgement> {
     const { chain, trade, folder } = this.#options;
     const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
     const record = await chain.dataRecord(offer.datasetId);
-    assert(record !== null, 'an offered dataset is recorded');
+    assert(record !== null, 'an offered dataset must be recorded');
     const place = join(folder, offer.offerId.toString());
     await rm(place, { recursive: true, force: true });
     try {
@@ -249,7 +252,7 @@ export class Judge {
     }
   }
 
-  /** Downloads a recorded file into its own folder. Returns its key, or the reason why its header does not open. */
+  /** Downloads a recorded file into its own folder. Returns the file's key, or the reason why the header cannot be decrypted. */
   async #open(
     record: ChainDataRecord,
     place: string,
@@ -269,8 +272,8 @@ export class Judge {
   }
 
   /**
-   * The requirement and the offered columns. Null if the published texts do not match the proof, which the buyer could see before
-   * buying.
+   * Returns the requirement and the offered columns. Returns null if their published descriptions do not match the proof. Such a
+   * mismatch is not judged, because the buyer could see it before buying.
    */
   async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
     const { trade } = this.#options;
@@ -285,7 +288,7 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // A dependency of Poseidon treats every thread as its own worker, and runs the script in `mod`.
+      // A dependency of Poseidon treats every thread as its own worker and runs the script in `mod`, so give it an empty script.
       workerData: { ...data, mod: 'data:,' },
       resourceLimits: JUDGE_LIMITS,
     });
@@ -295,7 +298,7 @@ export class Judge {
       return await new Promise((resolve, reject) => {
         thread.once('message', (answer: Answer) => resolve(answer));
         thread.once('error', reject);
-        thread.once('exit', () => reject(new Error('the judge ended before its verdict')));
+        thread.once('exit', () => reject(new Error("the judge's thread exited without a verdict")));
       });
     } finally {
       this.#stopped.signal.removeEventListener('abort', stop);
@@ -309,15 +312,15 @@ export class Judge {
     destination: string,
     proxies: readonly NetworkProxy[],
   ): Promise<{ readonly header: Hex; readonly context: Hex }> {
-    const { engine, network, clock, random, patienceMs = patienceOf } = this.#options;
+    const { engine, network, clock, random, patienceMs = downloadTimeoutMs } = this.#options;
     const signer = { keyId: this.#account.address, key: await this.#enrolled() };
     const bytes = Number(record.ciphertextSize);
     let failure: unknown = new Error('no storage node has the recorded header');
     for (const { url, index, signingKey, authority = this.#options.certificateAuthority } of proxies) {
       const proxy = new ProxyClient({ url, authority, index, signingKey, clock, random, signer });
       // After a timeout, the download resumes at the next proxy.
-      const patience = AbortSignal.timeout(patienceMs(bytes));
-      const signal = AbortSignal.any([this.#stopped.signal, patience]);
+      const timeout = AbortSignal.timeout(patienceMs(bytes));
+      const signal = AbortSignal.any([this.#stopped.signal, timeout]);
       try {
         const given = await proxy.getHeader(record.headerHash, signal);
         const encoded = { header: toHex(given.header), context: toHex(given.context) };
@@ -325,7 +328,7 @@ export class Judge {
         await proxy.downloadCiphertext({ sha256: record.ciphertextHash, bytes, destination, signal });
         return encoded;
       } catch (error) {
-        if (!isAppError(error) && !patience.aborted) throw error;
+        if (!isAppError(error) && !timeout.aborted) throw error;
         this.#stopped.signal.throwIfAborted();
         failure = error;
       }
@@ -333,7 +336,10 @@ export class Judge {
     throw failure;
   }
 
-  /** The judge's request key; its account is enrolled as a reader the first time. */
+  /**
+   * Returns the key with which the judge signs requests to proxies. Enrols the judge's account if its enrolment is missing or expires
+   * soon.
+   */
   async #enrolled(): Promise<RequestKey> {
     if (this.#requestKey !== undefined) return this.#requestKey;
     const { documents, random, chain, clock, network, authority } = this.#options;
@@ -365,7 +371,7 @@ export class Judge {
   }
 }
 
-/** The cache key of a judgement: the dataset and the requested texts. */
+/** Returns the cache key of a judgement. It consists of the dataset id and the text values that the request asks for. */
 function judgedOf({ datasetId }: TradeOffer, asked: Asked): string {
   return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions)]);
 }

@@ -1,4 +1,7 @@
-/** Compares requests with the datasets of a home. Neither ever changes, so each pair is compared once. Nothing leaves the home. */
+/**
+ * Matches requests against the user's datasets, without sending any data. Requests and datasets are immutable, so each result is
+ * cached.
+ */
 import { holdsTable } from '../adapters/datasets/table-folder.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type KnownColumn, type Match, matchOf } from '../proofs/conditions/matching.ts';
@@ -6,7 +9,7 @@ import type { DatasetWork } from '../sharing/dataset-record.ts';
 import type { Participant } from './participant.ts';
 import { type KnownRequest, renewedDocument } from './selling.ts';
 
-/** How well a dataset matches a request. A dataset of version 1 is `unchecked` until it is recorded again. */
+/** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {
   readonly datasetId: Hex;
   readonly datasetName: string;
@@ -24,7 +27,7 @@ export class Matcher {
     this.#participant = participant;
   }
 
-  /** Leaves out datasets whose files are gone, and those of version 1 that have a successor. */
+  /** Matches each dataset against the request. Skips datasets whose files are missing, and version 1 datasets that were recorded again. */
   async matches(known: KnownRequest, datasets: readonly DatasetWork[]): Promise<DatasetMatch[]> {
     const tables = await this.#participant.tables;
     const found: DatasetMatch[] = [];
@@ -38,7 +41,7 @@ export class Matcher {
     return found;
   }
 
-  /** The columns of a dataset with their facts. Failures are not cached. */
+  /** Returns the columns of a dataset with the facts that can be proved about each column. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
     const read = async () => {
       const tables = await this.#participant.tables;

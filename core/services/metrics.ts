@@ -1,4 +1,4 @@
-/** Metrics of the services of this process, for Prometheus (docs/monitoring.md). They hold counts only, no names or ids of members. */
+/** Serves Prometheus metrics for the services in this process (docs/monitoring.md). Metrics contain no names or ids of members. */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
@@ -16,15 +16,23 @@ import { type Running, readServiceDescription } from './service-home.ts';
 
 const answersChannel = 'http.server.response.finish';
 
-/** Name, help text, and the value for a service that has one. */
+/** Each gauge has a name, a help text and a reader. The reader returns undefined if the gauge does not apply to the service. */
 const gauges: readonly [string, string, (service: Running, home: string) => number | undefined | Promise<number | undefined>][] = [
-  ['height', 'Last final block.', ({ status }) => status?.().height],
-  ['lag_blocks', 'Blocks that another validator claims to be ahead.', ({ status }) => status?.().lag],
-  ['peers', 'Other validators that are connected.', ({ status }) => status && connectedIn(status()).length],
-  ['spare_validators', 'Validators that may still fail; -1 without a quorum.', ({ status }) => status && spareIn(status())],
-  ['stored_bytes', 'Encrypted files that a storage node holds.', async ({ storage }) => (await storage?.())?.ciphertextBytes],
+  ['height', 'Height of the last final block.', ({ status }) => status?.().height],
+  ['lag_blocks', 'Number of blocks behind the highest height that a peer reports.', ({ status }) => status?.().lag],
+  ['peers', 'Number of connected peer validators.', ({ status }) => status && connectedIn(status()).length],
+  [
+    'spare_validators',
+    'Number of further validator failures that the network tolerates, or -1 without a quorum.',
+    ({ status }) => status && spareIn(status()),
+  ],
+  ['stored_bytes', 'Total size of the encrypted files on a storage node.', async ({ storage }) => (await storage?.())?.ciphertextBytes],
   ['home_bytes', 'Size of the home folder.', (_, home) => realpath(home).then(bytesIn)],
-  ['disk_free_bytes', 'Free room on the disk of the home.', (_, home) => statfs(home).then(({ bavail, bsize }) => bavail * bsize)],
+  [
+    'disk_free_bytes',
+    'Free space on the disk that holds the home folder.',
+    (_, home) => statfs(home).then(({ bavail, bsize }) => bavail * bsize),
+  ],
 ];
 
 export class Metrics {
@@ -32,7 +40,7 @@ export class Metrics {
   /** Keyed by home folder. */
   readonly #services = new Map<string, Running & { readonly port: number }>();
   readonly #requests = this.#counter('requests', 'Answered HTTP requests.', 'status');
-  readonly #events = this.#counter('log_events', 'Lines of the log.', 'event');
+  readonly #events = this.#counter('log_events', 'Number of log lines.', 'event');
   readonly #server = createServer(
     ({ url }, response) => void (url === '/metrics' ? this.#answer(response) : response.writeHead(404).end()),
   );
@@ -77,7 +85,7 @@ export class Metrics {
   async add(home: string, service: Running): Promise<void> {
     const { listen } = await readServiceDescription(home);
     this.#services.set(home, { ...service, port: listen.port || Number(new URL(service.url).port) });
-    // Prometheus sees the first error only in a series that began at zero.
+    // Start the series at zero. Otherwise Prometheus would not see the first error as an increase.
     this.#requests.inc({ ...labelOf(home), status: 500 }, 0);
   }
 

@@ -1,4 +1,7 @@
-/** A network's own certificates. Each is sealed with its key in the home that uses it, so the backup of that home has it. */
+/**
+ * Issues and loads a network's own TLS certificates. Each certificate is sealed with its key in the service's home, so backups include
+ * it.
+ */
 import { z } from 'zod';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import type { HomeStore } from '../adapters/home/home-store.ts';
@@ -11,7 +14,10 @@ import type { NetworkAuthority } from '../sharing/network-file.ts';
 const certificateDocument = 'certificate';
 const schema = z.strictObject({ version: z.literal(1), pair: z.strictObject({ cert: z.string().max(4096), key: z.string().max(4096) }) });
 
-/** Makes an authority and gives each service a certificate for `host`. The authority's key is not kept, so nobody can steal it. */
+/**
+ * Creates a certificate authority and issues each service a certificate for `host`. The authority's key is discarded, so nobody can
+ * steal it.
+ */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
   const authority = makeAuthority();
   for (const home of services)

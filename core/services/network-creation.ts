@@ -61,25 +61,28 @@ interface ValidatorPorts {
 
 export interface NetworkPlan {
   readonly home: string;
-  /** Locks every home that is made. */
+  /** The passphrase or key that protects all new homes. */
   readonly lock: DocumentLock;
   readonly name: string;
   /** An existing chain's JSON-RPC address; without it the network gets a chain of its own. */
   readonly externalChain?: { readonly rpcUrl: string; readonly confirmations: number };
   readonly chainId: number;
-  /** Validators of a chain of our own, by group; at least four groups of three. */
+  /** The number of validators in each group. The minimum is four groups of three. Ignored on an external chain. */
   readonly groups: readonly number[];
   readonly proxies: number;
   readonly threshold: number;
-  /** How other machines reach the services; without it they serve this machine only. Without `tls` the network makes its own authority. */
+  /**
+   * The public host of the services. If it is absent, they serve only this machine. If `tls` is absent, the network creates its own
+   * certificate authority.
+   */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
-  /** Start of the port range for the PKG, the proxies and the validators (two each). 0 picks free ports. */
+  /** The first port of the range for the PKG, the proxies and the validators. Each validator needs two ports. Pass 0 to pick free ports. */
   readonly firstPort: number;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
   /** Reports progress while a source checkout builds missing proving keys, which takes minutes. */
   readonly onProvingKeys?: (text: string, fraction: number) => void;
-  /** Cancels the wait for those keys. */
+  /** Cancels the wait for the proving keys. */
   readonly signal?: AbortSignal;
   /** Called when a stage begins or makes progress. */
   readonly onStage?: (stage: CreationStage, fraction: number) => void;
@@ -91,7 +94,7 @@ type CreationStage = 'keys' | 'circuits' | 'chain' | 'contracts' | 'file';
 /** The approximate overall progress at the start of each stage. */
 const stageBegins: Readonly<Record<CreationStage, number>> = { keys: 0, circuits: 0.1, chain: 0.4, contracts: 0.5, file: 0.95 };
 
-/** The id of the chain in `home`. A new chain gets a random id, so that networks differ. */
+/** Returns the id of the chain in `home`. A new chain gets a random id, to avoid collisions with other networks. */
 export async function ownChainId(home: string): Promise<number> {
   const genesis = await storedGenesis(home);
   if (genesis !== null) return genesis.chainId;
@@ -100,7 +103,7 @@ export async function ownChainId(home: string): Promise<number> {
   return (chainIdMax + 1) / 2 + (drawn >>> 1);
 }
 
-/** The shape of a network that was made in `home`. */
+/** Returns the number of proxies and the validator group sizes of the network that was created in `home`. */
 export async function networkShape(home: string): Promise<NetworkShape> {
   const { network } = readNetworkFile(await textFile(join(home, 'network.json'), say`the file of the network`));
   const genesis = await storedGenesis(home);
@@ -129,7 +132,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
       consequence: 'It was not changed.',
       remedy: 'Start it, or name another folder for a new one.',
     });
-  const made = await bringBackFile(folders);
+  const made = await restoreNetworkFile(folders);
   if (made !== null) return made;
   const ports = await checkedPorts(plan);
   await writing(plan.home, () => mkdir(plan.home, { recursive: true, mode: 0o700 }));
@@ -167,7 +170,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     const provider = new ChainProvider(chain.rpcUrls, plan.chainId, trusted);
     const contracts = await withChain(validators.flat(), provider, async () => {
       if (plan.externalChain) await fundFromUnlockedAccount(provider, addressOfPrivateKey(treasuryKey));
-      // The four contracts and their keys cost about the same each.
+      // For the progress bar, each of the four contracts and each verifying key counts as one equal part.
       const parts = 4 + Object.keys(circuits).length;
       let made = 0;
       const onPart = (step: Sentence): void => {
@@ -193,10 +196,10 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
 }
 
 /**
- * Restores the lost file of a completed network; null if the network was never completed. Deploying new contracts instead would cut
- * members off from their data and money.
+ * Restores a lost network file from the PKG's copy. Returns null if the network was never completed. Deploying new contracts instead
+ * would cut members off from their data and money.
  */
-async function bringBackFile(folders: ReturnType<typeof networkFolders>): Promise<Network | null> {
+async function restoreNetworkFile(folders: ReturnType<typeof networkFolders>): Promise<Network | null> {
   const copy = join(folders.pkg, 'network.json');
   if (!existsSync(copy)) return null;
   const text = await textFile(copy, say`the file of the network`);
@@ -286,7 +289,7 @@ async function describeServices(
     await writeServiceDescription(folder, { version: 1, service: 'proxy', listen, artifactsFolder: '../artifacts' });
     await writeFileAtomically(join(folder, 'network.json'), networkFile);
   }
-  // Written last, because it marks the network as complete.
+  // The PKG's files are written last, because its copy of the network file marks the network as complete.
   await writeServiceDescription(folders.pkg, { version: 1, service: 'pkg', listen: placeAt(plan, ports.pkg), operatorKey });
   await writeFileAtomically(join(folders.pkg, 'network.json'), networkFile);
 }
@@ -295,8 +298,11 @@ function refuse(what: Sentence): never {
   throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
 }
 
-/** An existing chain keeps its settings. It is never recreated, because the folder may hold a network whose file was lost. */
-function requireAsBegun(plan: NetworkPlan, begun: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
+/**
+ * Refuses a plan that differs from the existing genesis document. The chain is never recreated, because it may belong to a live network
+ * whose network file was lost.
+ */
+function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
   if (begun === null) return;
   const taken = begun.validators.flat().map(({ port }) => port);
   const groups = begun.validators.map(({ length }) => length).join(', ');
@@ -316,26 +322,27 @@ function requireAsBegun(plan: NetworkPlan, begun: GenesisDocument | null, ports:
 }
 
 function checkPlan(plan: NetworkPlan): void {
-  if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32)) refuse(say`A network has 1 to 32 storage nodes.`);
+  if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32)) refuse(say`A network must have 1 to 32 storage nodes.`);
   if (!(Number.isInteger(plan.threshold) && plan.threshold >= 1 && plan.threshold <= plan.proxies))
-    refuse(say`The threshold lies between 1 and the number of storage nodes.`);
+    refuse(say`The threshold must be between 1 and the number of storage nodes.`);
   if (plan.proxies < 2 * plan.threshold - 1)
-    refuse(say`With the threshold ${plan.threshold}, a network has at least ${2 * plan.threshold - 1} storage nodes.`);
+    refuse(say`With the threshold ${plan.threshold}, a network needs at least ${2 * plan.threshold - 1} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + portsOf(plan) - 1 <= PORT_MAX))
-    refuse(say`The validators, the PKG and the storage nodes need ${portsOf(plan)} ports up to ${PORT_MAX}.`);
+    refuse(say`The validators, the PKG and the storage nodes need ${portsOf(plan)} ports, and no port can be above ${PORT_MAX}.`);
   if (!plan.externalChain) {
     const few = plan.groups.length < groupsMin || plan.groups.some((members) => !(members >= groupMembersMin));
     const many = plan.groups.length > groupsMax || plan.groups.some((members) => members > groupMembersMax);
     if (few || many)
       refuse(
-        say`A network has ${groupsMin} to ${groupsMax} groups of ${groupMembersMin} to ${groupMembersMax} validators; with fewer, none may fail.`,
+        say`A network must have ${groupsMin} to ${groupsMax} groups of ${groupMembersMin} to ${groupMembersMax} validators. A smaller network would tolerate no failure.`,
       );
   }
   if (!plan.externalChain && !(plan.chainId >= 1 && plan.chainId <= chainIdMax))
-    refuse(say`The id of a chain lies between 1 and ${chainIdMax}.`);
+    refuse(say`The chain id must be between 1 and ${chainIdMax}.`);
   if (plan.reach !== undefined && !(/^[0-9A-Za-z.-]{1,253}$/.test(plan.reach.host) && URL.canParse(`https://${plan.reach.host}`)))
     refuse(say`"${plan.reach.host}" is neither the name of a machine nor an IPv4 address.`);
-  if (plan.name === '' || plan.name.length > networkNameMax) refuse(say`The name of a network has 1 to ${networkNameMax} characters.`);
+  if (plan.name === '' || plan.name.length > networkNameMax)
+    refuse(say`The name of a network must have 1 to ${networkNameMax} characters.`);
 }
 
 /** Stores the proving keys and witness calculators, named by hash, in the folder that the proxies serve. */
@@ -369,10 +376,10 @@ async function publish({ path, sha256, bytes }: ArtifactFile, folder: string): P
   return { sha256, bytes };
 }
 
-/** Proxies whose ports come before those of the validators. */
+/** The number of proxies whose ports come before the validators' ports. */
 const PROXIES_BEFORE_VALIDATORS = 3;
 
-/** The number of ports that a network needs. */
+/** Returns the number of ports that a network needs. */
 function portsOf({ proxies, groups, externalChain }: NetworkPlan): number {
   return 1 + proxies + (externalChain ? 0 : 2 * groups.reduce((total, members) => total + members, 0));
 }
@@ -385,7 +392,7 @@ interface Ports {
 
 async function checkedPorts(plan: NetworkPlan): Promise<Ports> {
   const ports = await choosePorts(plan);
-  requireAsBegun(plan, await storedGenesis(plan.home), ports.validators);
+  requireSameGenesis(plan, await storedGenesis(plan.home), ports.validators);
   if (plan.firstPort !== 0) await requireFreePorts(placeAt(plan, 0).host, plan.firstPort, portsOf(plan));
   if (plan.reach !== undefined) await requireReachable(certifiedHost(plan), ports.pkg, plan.reach.tls);
   return ports;
@@ -395,7 +402,7 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   const wanted = portsOf(plan);
   const ports = plan.firstPort === 0 ? await freePorts(wanted) : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
   const [pkg, ...others] = ports as [number, ...number[]];
-  // Additional proxies come last, so the first validator keeps the port that existing commands use.
+  // Additional proxies get the last ports, so that adding them does not move the first validator's port.
   const before = Math.min(plan.proxies, PROXIES_BEFORE_VALIDATORS);
   const forValidators = others.slice(before, others.length - (plan.proxies - before));
   const half = forValidators.length / 2;
@@ -406,23 +413,23 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   };
 }
 
-/** Name or address under which the services are reached. */
+/** Returns the host name or IP address at which clients reach the services. */
 function hostOf({ reach }: NetworkPlan): string {
   return reach?.host ?? '127.0.0.1';
 }
 
-/** The host in its normalized URL form, which clients compare with the certificate. */
+/** Returns the host in its normalized URL form, which clients compare with the certificate. */
 function certifiedHost(plan: NetworkPlan): string {
   return new URL(`https://${hostOf(plan)}`).hostname;
 }
 
-/** A service's listen address and public address. */
+/** Returns a service's listen address and public address. */
 function placeAt({ reach }: NetworkPlan, port: number): ServicePlace {
   if (reach === undefined) return { host: '127.0.0.1', port };
   return { host: '0.0.0.0', port, publicHosts: [new URL(`https://${reach.host}:${port}`).host], tls: reach.tls ?? 'sealed' };
 }
 
-/** Creates the validators' homes and then the genesis document. An external chain is only queried. */
+/** Creates the validators' homes and then the genesis document. For an external chain, only returns the chain's URL. */
 async function prepareChain(
   plan: NetworkPlan,
   validators: readonly (readonly HomeStore[])[],
@@ -463,7 +470,10 @@ async function withChain<Result>(validators: readonly HomeStore[], provider: Cha
   }
 }
 
-/** Funds the treasury from the unlocked account of a development chain (anvil, hardhat). On other chains it must already hold coins. */
+/**
+ * Funds the treasury from the unlocked account of a development chain (anvil, hardhat). On other chains the treasury must already hold
+ * coins.
+ */
 async function fundFromUnlockedAccount(provider: ChainProvider, treasury: Hex): Promise<void> {
   if ((await provider.getBalance(treasury)) > 0n) return;
   const accounts = (await provider.send('eth_accounts', []).catch(() => [])) as string[];

@@ -1,19 +1,19 @@
-/** The layout of a network's folder. */
+/** Defines the layout of a network's folder. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { groupMembersMin, groupsMin } from '../consensus/limits.ts';
 
-/** The smallest network's validators by group. */
+/** The number of validators in each group of the smallest allowed network. */
 export const smallestGroups: readonly number[] = new Array<number>(groupsMin).fill(groupMembersMin);
 
-/** How many homes a network has. */
+/** The number of proxies and validators in a network. */
 export interface NetworkShape {
   readonly proxies: number;
   /** Number of validators in each group; empty on an external chain. */
   readonly groups: readonly number[];
 }
 
-/** Folders of a network's home. */
+/** Returns the paths of the folders and files inside a network's folder. */
 export function networkFolders(home: string, { proxies, groups }: NetworkShape) {
   return {
     operator: join(home, 'operator'),

@@ -27,7 +27,7 @@ export class FollowedNetwork {
   }
 
   start(service: 'pkg' | 'proxy', log: ServiceLog): void {
-    // A service gets the routes of version 2 only when it starts.
+    // A service in a version 1 network does not poll. It needs a restart anyway to get the version 2 routes.
     if (this.network.markets.length === 0) return;
     const look = () => {
       this.#looking ??= this.#look(service, log)

@@ -41,7 +41,7 @@ interface InspectedBlock {
 
 export interface NetworkInspection {
   survey(): Promise<NetworkSurvey>;
-  /** Timings of the blocks since `fromMs`; null if no validator answers. */
+  /** Returns the timings of the blocks since `fromMs`, or null if no validator answers. */
   pace(fromMs: number): Promise<Pace | null>;
   /** @throws AppError `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
   block(height: number): Promise<InspectedBlock>;
@@ -97,7 +97,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
   };
 }
 
-/** Null if the outcomes do not belong to exactly these transactions. */
+/** Returns `outcomes` if they belong to exactly these transactions, and null otherwise. */
 function outcomesOf(
   transactions: readonly Transaction[],
   outcomes: readonly TransactionResult[] | null,
@@ -132,7 +132,7 @@ function blockUnknown(height: number): AppError {
     {
       what: say`No validator that answers has a final block ${height}.`,
       consequence: 'Nothing was checked and nothing was changed.',
-      remedy: 'Choose a block of the list, or wait until the validators have caught up.',
+      remedy: 'Choose a block from the list, or wait until the validators have caught up.',
     },
     { data: { height } },
   );

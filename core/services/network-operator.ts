@@ -1,7 +1,7 @@
 /**
- * The operator's actions: decide applications, send coins from the treasury, change validators, list blocks.
- * Invariant: a revocation takes effect only on the chain, so revoking also submits the PKG's signed revocations. Repeating it after an
- * interruption submits the missing ones.
+ * Implements the operator's actions: decide applications, send coins from the treasury, change validators and list blocks.
+ * A revocation takes effect only on the chain, so revoking also submits the PKG's signed revocations there. If that is interrupted,
+ * revoking again submits the rest.
  */
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -43,11 +43,11 @@ const JUDGEMENT_POLL_MS = 1000;
 const operatorDocument = 'operator';
 const operatorSchema = z.strictObject({
   version: z.literal(1),
-  /** Ed25519: signs the network file. */
+  /** The Ed25519 key that signs the network file. */
   networkKey: hexOfLength(32),
-  /** Ed25519: decides applications at the PKG. */
+  /** The Ed25519 key that signs the operator's requests to the PKG. */
   decisionKey: hexOfLength(32),
-  /** secp256k1: deploys the contracts and holds the treasury. */
+  /** The secp256k1 key of the treasury account, which also deploys the contracts. */
   treasuryKey: hexOfLength(32),
 });
 /** The error data that a validator returns for a refused change (core/ledger/ethereum-methods.ts). */
@@ -70,34 +70,37 @@ interface BlockSummary {
   readonly proposer: string;
 }
 
-/** One change of the validators. */
+/** A change to the validator set. */
 export type ValidatorChange =
   | { readonly kind: 'add'; readonly group: number; readonly validator: ListedValidator }
   | { readonly kind: 'remove'; readonly key: Hex }
-  /** `by` may have the same key, which changes only the connection details. */
+  /** The replacement `by` may have the same key. In that case only the connection details change. */
   | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
 
 export interface NetworkOperator {
   readonly startingCoins: StartingCoins;
   readonly settlement: Settlement;
   members(): Promise<Member[]>;
-  /** Everyone who has applied, with real names. */
+  /** Lists all applications, including the applicants' real names. */
   applications(): Promise<OperatedApplication[]>;
-  /** Decides all requested roles and returns the updated application. @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*` */
+  /**
+   * Approves, refuses or revokes an application with all its roles, and returns the updated application. @throws AppError
+   * `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
+   */
   decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
   /** Asks the judge to check an offer. With `decide`, the judge also sends its verdict now. */
   judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementAnswer['judgement']>>;
   /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
   compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>>;
-  /** Sends coins of the treasury and waits until they have arrived. */
+  /** Sends coins from the treasury and waits until they have arrived. */
   fund(account: Hex, wei: bigint): Promise<void>;
-  /** The current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
+  /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
   validators(): Promise<LedgerEpoch>;
   /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
   changeValidators(change: ValidatorChange): Promise<LedgerEpoch>;
-  /** The recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
+  /** Lists the recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
   misbehaviour(): Promise<RecordedMisbehaviour[]>;
-  /** At most `count` blocks below number `before`, newest first. Null starts at the latest block. */
+  /** Returns up to `count` blocks below height `before`, newest first. If `before` is null, starts at the latest block. */
   blocks(before: number | null, count: number): Promise<BlockSummary[]>;
   close(): Promise<void>;
 }
@@ -113,7 +116,7 @@ export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> 
   return made;
 }
 
-/** Opens the operator's home of the network that was made in `home`. */
+/** Opens the operator's home inside the network folder `home`. */
 export async function openNetworkOperator(home: string, network: Network, lock: DocumentLock): Promise<NetworkOperator> {
   const store = await HomeStore.open(join(home, 'operator'), lock);
   try {
@@ -140,7 +143,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
   const pkg = pkgOf(network);
 
-  // Two transactions of the treasury at once would take the same nonce.
+  // Send the treasury's transactions one at a time, because concurrent transactions would get the same nonce.
   const inTurn = takeTurns();
   const send = (request: TransactionRequest): Promise<unknown> => inTurn(() => sendAndWait(provider, wallet, request, confirmations));
   const members = () => membersAt(pkg, signer);
@@ -153,7 +156,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
     }
   };
 
-  const bringRevocations = async (): Promise<void> => {
+  const submitRevocations = async (): Promise<void> => {
     for (const { pseudonym, signature } of await pkg.revocations(signer)) {
       if (await isRevoked(pseudonym)) continue;
       const data = registryInterface.encodeFunctionData('revoke(address,bytes)', [pseudonym, signature]);
@@ -165,7 +168,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
     const application = (await pkg.applications(signer)).find((entry) => entry.applicationId === applicationId);
     if (application !== undefined) return application;
     throw new AppError('PKG_APPLICATION_UNKNOWN', {
-      what: say`Nobody applied as ${applicationId}.`,
+      what: say`There is no application with the id ${applicationId}.`,
       consequence: 'Nothing was changed.',
       remedy: 'Look at the list of applications and choose one of them.',
     });
@@ -179,7 +182,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
       const asked = await applicationOf(applicationId);
       const roles = outcome === 'approve' ? asked.roles : 0;
       await pkg.decide(signer, applicationId, { outcome, roles, reason });
-      if (outcome === 'revoke') await bringRevocations();
+      if (outcome === 'revoke') await submitRevocations();
       return applicationOf(applicationId);
     },
     judge: (offerId, decide) => answered(() => pkg.judgement(signer, offerId, decide)),
@@ -205,7 +208,7 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
   return applications.map((application) => ({ ...application, addresses: pseudonyms[application.applicationId] ?? [] }));
 }
 
-/** The operator's records of the members' money. */
+/** Creates the operator's bookkeeping for starting coins and settlements. */
 function booksOf(
   store: HomeStore,
   network: Network,

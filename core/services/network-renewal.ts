@@ -1,7 +1,7 @@
 /**
  * Fetches a newer network file from the network's services.
- * Invariant: signer, chain, registry, records, existing markets and public parameters never change. A new market must have code that
- * this program knows. So a stolen operator key can name other proxies, but cannot redirect money.
+ * Invariant: signer, chain, registry, records, existing markets and public parameters never change. A new market must have bytecode
+ * that this program knows. A thief with the operator's key can therefore replace the proxies, but cannot redirect money.
  */
 import { join } from 'node:path';
 import { isKnownCode } from '../adapters/chain/code-check.ts';
@@ -51,7 +51,7 @@ export async function networkIn(home: string): Promise<HeldNetwork> {
 
 interface Asking {
   readonly rpcUrl?: string | undefined;
-  /** The PKG does not ask itself. */
+  /** Set if the caller is the PKG, which then asks only the proxies. */
   readonly isPkg?: boolean;
   /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
@@ -66,7 +66,10 @@ export async function renewNetworkFile(home: string, known: SignedNetwork, askin
   return next.network;
 }
 
-/** The PKG's answer is enough: nobody can receive data on a market that it does not know. */
+/**
+ * Returns the newest acceptable network file. The proxies are asked only if the PKG supplies no file, because a market is unusable
+ * until the PKG knows it.
+ */
 async function newerFile(known: SignedNetwork, { isPkg, signal }: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
   const ofPkg = isPkg ? null : await networkAt(network.pkg, network, signal);
@@ -75,7 +78,7 @@ async function newerFile(known: SignedNetwork, { isPkg, signal }: Asking): Promi
   return newer.sort((left, right) => right.network.serial - left.network.serial)[0];
 }
 
-/** The network file of a service. Null if the service is offline, runs version 1, or returns a file without a valid signature. */
+/** Fetches a service's network file. Returns null if the service is offline, runs version 1, or sends a file without a valid signature. */
 export async function networkAt(service: Destination, network: Network, signal?: AbortSignal): Promise<HeldNetwork | null> {
   const { url, authority = network.authority } = service;
   const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });

@@ -1,4 +1,7 @@
-/** Combines the validators' status reports: which ones lead, lag or are offline, and how many more failures the network tolerates. */
+/**
+ * Combines the validators' status reports. The result shows which validators lead, lag or are offline, and how many more failures the
+ * network tolerates. In this file, a member is a validator in a group.
+ */
 
 import { type ToldFault, toldFault, ValidatorClient, type ValidatorStatus } from '../adapters/chain/validator-client.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -22,13 +25,14 @@ export interface AskedValidator {
 }
 
 /**
- * `alone`: it answers, but is not connected to most of the others that answer.
- * `mute`: it does not sign, because its log may lack votes that it has sent.
- * A validator that is not in the network file is `running` if most others are connected to it.
+ * The state of a validator.
+ * - `alone`: the validator answers, but is disconnected from most other reachable validators.
+ * - `mute`: the validator does not sign, because its log may lack votes that it has sent.
+ * A validator that is not in the network file cannot be queried. It counts as `running` if most validators are connected to it.
  */
 export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
 
-/** A connection of a member, as the member sees it. */
+/** A connection to a peer, as the validator reports it. */
 interface MemberPeer {
   readonly key: Hex;
   readonly address: string;
@@ -40,27 +44,27 @@ interface MemberPeer {
   readonly fault: ToldFault | null;
 }
 
-/** A member of a group. */
+/** The status of one validator. */
 interface MemberStanding {
   readonly key: Hex;
-  /** Its address for clients; null if unknown. */
+  /** The validator's JSON-RPC URL, or null if unknown. */
   readonly url: string | null;
-  /** Null if it does not answer, or its group has no leader. */
+  /** Null if the validator does not answer, or its group has no leader. */
   readonly role: 'leader' | 'supervisor' | 'follower' | null;
   readonly state: MemberState;
-  /** Its reported height; null if it did not answer. */
+  /** The reported height, or null if the validator did not answer. */
   readonly height: number | null;
-  /** Blocks behind the highest. */
+  /** The number of blocks behind the highest reported height. */
   readonly lag: number | null;
   readonly epoch: number | null;
   readonly view: number | null;
   readonly term: number | null;
-  /** The offset of its clock from ours; null if it is within the drift that blocks allow. */
+  /** The offset of the validator's clock from ours. Null if the offset is within the allowed clock drift. */
   readonly clockAheadSeconds: number | null;
   readonly peers: readonly MemberPeer[];
   /** Refused connections from callers that are not validators of this network. */
   readonly strangersRefused: number;
-  /** The reason why it does not answer, or a fault of its connections. Faults with reachable peers take priority. */
+  /** The reason why the validator does not answer, or an error on one of its connections. Errors with reachable peers take priority. */
   readonly fault: ToldFault | null;
 }
 
@@ -68,7 +72,7 @@ export interface NetworkSurvey {
   readonly epoch: number;
   readonly view: number;
   readonly height: number;
-  /** The group that proposes. */
+  /** The index of the group that proposes blocks. */
   readonly primary: number;
   readonly groups: readonly (readonly MemberStanding[])[];
   /** The allowed size of a group. */
@@ -98,14 +102,14 @@ export async function surveyNetwork(
   return surveyOf(members, asked, systemClock.nowMs());
 }
 
-/** Whether enough groups can vote. Null on an external chain, or if no validator answers. */
+/** Returns whether enough groups can vote. Returns null on an external chain, or if no validator answers. */
 export async function networkMakesBlocks(network: Network): Promise<boolean | null> {
   if (network.chain.genesisHash === null) return null;
   const { groups, resilience } = await surveyNetwork(network);
   return groups.length === 0 ? null : resilience.makesBlocks;
 }
 
-/** Combines the answers. `members` are the genesis validators by group, used only if no answer lists the current ones. */
+/** Combines the answers. `members` are the genesis validators by group. They are used only if no answer lists the current validators. */
 export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly AskedValidator[], nowMs: number): NetworkSurvey {
   const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
   const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
@@ -129,11 +133,11 @@ export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly A
 }
 
 interface Surroundings {
-  /** The status of a member that knows the leader of the group's newest term. */
+  /** The status report that identifies the group's leader in the newest term. */
   readonly leads: ValidatorStatus | undefined;
   readonly height: number;
   readonly answering: ReadonlySet<Hex>;
-  /** Whether most of the reachable validators are connected to it. */
+  /** Whether most reachable validators are connected to this validator. */
   readonly isSeen: boolean;
   readonly nowMs: number;
 }
@@ -149,7 +153,7 @@ function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Su
   const found =
     asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
     asked.find((validator) => validator.key === key && 'fault' in validator.answer);
-  // It joined later and its client address is unknown, so only its peers can report on it.
+  // This validator joined after genesis and its URL is unknown, so rely on the reports of its peers.
   if (found === undefined) return { ...silent, key, url: null, fault: null, ...(isSeen ? { state: 'running', role } : {}) };
   if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
   const { status } = found.answer;

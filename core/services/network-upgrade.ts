@@ -112,7 +112,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   }
 }
 
-/** The copy in the network's own folder is written last, because it marks the upgrade as done. */
+/** Writes the network file to all local services. The copy in the network's own folder comes last, because it marks the upgrade as done. */
 async function writeEverywhere(home: string, proxies: number, text: string): Promise<void> {
   const services = ['pkg', ...Array.from({ length: proxies }, (_, position) => `proxy-${position + 1}`)];
   for (const service of services)
@@ -120,7 +120,10 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
   await writeFileAtomically(join(home, 'network.json'), utf8(text));
 }
 
-/** The proxies with their chain accounts. If all are in this folder, proxies are added until offers work with one of them offline. */
+/**
+ * Returns the proxies with their chain accounts. If all proxies are in this folder, creates enough new ones that offers still work
+ * while one proxy is offline.
+ */
 async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);
   const proxies: MarketProxy[] = [];

@@ -11,12 +11,15 @@ import type { Participant } from './participant.ts';
 const readSchema = z.strictObject({ version: z.literal(1), described: hexOfLength(32) });
 const readDocument = (offerId: string) => `read-offer-${offerId}`;
 
-/** `described` is the `describedHash` of the offer that the user saw. */
+/** Records that the user has seen an offer. `described` is the offer's `describedHash`. */
 export function noteOfferRead({ documents }: Participant, offerId: string, described: Hex): Promise<void> {
   return documents.save(readDocument(offerId), readSchema, { version: 1, described });
 }
 
-/** Passes if this home has never shown the offer, because a script may buy by id alone. @throws AppError `OFFER_CHANGED` */
+/**
+ * Checks that an offer has not changed since the user saw it. An offer that was never shown passes, because a script may buy by id
+ * alone. @throws AppError `OFFER_CHANGED`
+ */
 export async function requireOfferAsRead({ documents }: Participant, offerId: string, described: Hex): Promise<void> {
   const read = await documents.load(readDocument(offerId), readSchema);
   if (read !== undefined && read.described !== described) throw offerChanged();

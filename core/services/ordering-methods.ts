@@ -27,8 +27,7 @@ export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChai
       'vouchsafe_pace',
       (params) => {
         const times = oneTime.safeParse(params);
-        if (!times.success)
-          throw new RpcError(rpcErrorCodes.params, 'one parameter: the time from which on blocks are wanted, in Unix milliseconds');
+        if (!times.success) throw new RpcError(rpcErrorCodes.params, 'expected one parameter: the start time in Unix milliseconds');
         return pace.since(times.data[0]);
       },
     ],
@@ -36,7 +35,7 @@ export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChai
       'vouchsafe_validators',
       (params) => {
         const epochs = epochOrNone.safeParse(params);
-        if (!epochs.success) throw new RpcError(rpcErrorCodes.params, 'no parameter, or one: the number of an epoch');
+        if (!epochs.success) throw new RpcError(rpcErrorCodes.params, 'expected at most one parameter: an epoch number');
         const [epoch] = epochs.data;
         return epoch === undefined ? ledger.epoch : (ledger.epochAt(epoch) ?? null);
       },
@@ -45,7 +44,7 @@ export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChai
       'vouchsafe_certifiedBlock',
       (params) => {
         const heights = oneHeight.safeParse(params);
-        if (!heights.success) throw new RpcError(rpcErrorCodes.params, 'one parameter: the height of a block, a number from 1');
+        if (!heights.success) throw new RpcError(rpcErrorCodes.params, 'expected one parameter: a block height of at least 1');
         const final = ledger.certifiedAt(heights.data[0]);
         if (final === undefined) return null;
         const { kind, votes } = final.certificate;

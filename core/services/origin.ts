@@ -1,6 +1,6 @@
 /**
- * Records the origin of bought data, and writes it as a note next to a saved file. The home keeps the facts, so saving needs no
- * network.
+ * Records the origin of bought data, and writes it as a note next to a saved file. The origin is stored in the home, so saving works
+ * offline.
  */
 import { basename } from 'node:path';
 import { z } from 'zod';
@@ -29,13 +29,13 @@ const originSchema = z.strictObject({
 type KeptOrigin = z.infer<typeof originSchema>;
 
 export interface Origin extends KeptOrigin, KnownRequest {
-  /** Rows and period of the received data. */
+  /** The row count and time period of the received data. */
   readonly extent: Extent;
-  /** Null if the offer states no rows and period. */
+  /** Whether the row count and period match the offer. Null if the offer did not state them. */
   readonly isAsStated: boolean | null;
 }
 
-/** Keeps the facts of an offer that is sold. They cannot change any more. */
+/** Stores the details of a sold offer, which cannot change after the sale. */
 export function keepOrigin(
   { documents, clock }: Participant,
   offerId: string,
@@ -44,7 +44,7 @@ export function keepOrigin(
   return documents.save(originDocument(offerId), originSchema, { version: 1, ...facts, receivedAtMs: clock.nowMs() });
 }
 
-/** The origin of received data; null for a trade of version 1. */
+/** Returns the origin of received data, or null for a version 1 trade. */
 export async function originOf(participant: Participant, offerId: string): Promise<Origin | null> {
   const kept = await participant.documents.load(originDocument(offerId), originSchema);
   if (kept === undefined) return null;
@@ -54,7 +54,7 @@ export async function originOf(participant: Participant, offerId: string): Promi
   return { ...kept, ...(await requestNamed(participant, kept.requestId)), extent, isAsStated };
 }
 
-/** The language of a note. */
+/** Functions that render a note in the user's language. */
 export interface NoteWords {
   readonly spoken: (said: Said) => string;
   readonly conditions: (origin: Origin) => string;

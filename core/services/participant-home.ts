@@ -19,11 +19,14 @@ import { type Identity, identityDocument, identitySchema, networkFileName, readH
 
 interface JoiningConfig extends ParticipantConfig {
   readonly networkFile: string;
-  /** An existing phrase, instead of a new one. */
+  /** An existing recovery phrase. If it is absent, a new phrase is generated. */
   readonly phrase?: string;
 }
 
-/** Opens the home that an earlier attempt to join created, if it has not applied at the PKG yet. Otherwise returns undefined. */
+/**
+ * Opens the home left by an interrupted attempt to join. Returns undefined if there is no such home, or if it has already applied to
+ * the PKG.
+ */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
   let participant: Participant;
@@ -75,7 +78,7 @@ async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Pa
   const parameters = decodePublicParameters(engine, fromHex(network.pkg.parameters));
   if (toHex(publicParametersHash(engine, parameters)) !== network.pkg.parametersHash)
     throw new AppError('NETWORK_FILE_MALFORMED', {
-      what: "The network file's public parameters do not have the hash that it names.",
+      what: 'The public parameters in the network file do not match their stated hash.',
       consequence: 'Nothing was encrypted with them.',
       remedy: 'Ask the operator for a correct file.',
     });

@@ -60,14 +60,14 @@ import { proxyClients } from './proxy-clients.ts';
 export interface ParticipantConfig {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** JSON-RPC address to use instead of those of the network file. */
+  /** Overrides the JSON-RPC URLs in the network file. */
   readonly rpcUrl?: string;
   /** Folder for circuits and proving keys. Defaults to the user's cache. */
   readonly artifactFolder?: string;
   readonly transfer?: TransferOptions;
   /** Called for each unreadable record in the home. The other records are still used. */
   readonly onUnreadable?: (error: AppError) => void;
-  /** By default, heavy work runs in this process and its prover. */
+  /** If absent, files are processed in this process and proofs are made by the default prover. */
   readonly workplace?: Workplace;
 }
 
@@ -76,7 +76,7 @@ export interface Workplace {
   prover(filesOf: FilesOfCircuit): Prover;
   /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` are the datasets that have a document. */
   openTables(home: string, datasetIds: readonly Hex[]): Promise<TableWorkshop>;
-  /** Opens a home's datasets of version 1. Call {@link openTables} first. */
+  /** Opens a home's version 1 datasets. Call {@link openTables} first. */
   openFirstFiles(home: string): Promise<FirstWorkshop>;
 }
 
@@ -92,7 +92,7 @@ interface Parts {
   readonly seed: Awaited<ReturnType<typeof seedOfPhrase>>;
 }
 
-/** Pseudonyms that one call enrols. */
+/** The default number of pseudonyms to enrol at once. */
 const ENROLMENT_BATCH = 4;
 const RENEWAL_MS = 3000;
 
@@ -111,7 +111,7 @@ export class Participant {
   readonly blockClock: BlockClock;
   readonly outbox: Outbox;
   readonly prover: Prover;
-  /** Clients for the `listed` proxies, by default those of the newest market. */
+  /** Creates clients for the `listed` proxies. Defaults to the proxies of the newest market. */
   readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg: TradePkg;
   readonly transfer: TransferOptions;
@@ -122,7 +122,7 @@ export class Participant {
   readonly #sender: EthersTransactionSender;
   readonly #pkgClient: PkgClient;
   readonly #keys = new Map<number, PseudonymKeys>();
-  /** Two enrolments at once would take the same keys. */
+  /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
   readonly #enrolling = takeTurns();
   #identity: Identity;
   readonly #provider: ChainProvider;
@@ -199,7 +199,7 @@ export class Participant {
 
   /**
    * Looks for a newer network file and stores it. If this returns true, the caller must reopen the home.
-   * @param isNeeded whether to wait for slow services, which would delay offline work
+   * @param isNeeded If false, gives up after a short timeout, so that slow services do not delay offline work.
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
@@ -208,7 +208,7 @@ export class Participant {
     return (await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal })) !== undefined;
   }
 
-  /** Compares the chain with the network file, once; every transaction waits for it. @throws AppError `NETWORK_CHAIN_MISMATCH` */
+  /** Checks that the chain matches the network file. A successful check is cached. @throws AppError `NETWORK_CHAIN_MISMATCH` */
   async checkNetwork(): Promise<void> {
     this.#checked ??= checkNetworkOnChain(this.#provider, this.network);
     try {
@@ -219,7 +219,7 @@ export class Participant {
     }
   }
 
-  /** Nothing is signed before the chain is known to be the one that the network file describes. */
+  /** Returns a sender that signs nothing until {@link checkNetwork} has passed. */
   #checkedSender(): TransactionSender {
     const sender = this.#sender;
     return {
@@ -239,44 +239,44 @@ export class Participant {
     return this.#tables;
   }
 
-  /** The files of this home's datasets of version 1. */
+  /** The files of this home's version 1 datasets. */
   get firstFiles(): Promise<FirstWorkshop> {
     this.#firstFiles ??= this.tables.then(() => this.#workplace.openFirstFiles(this.home));
     return this.#firstFiles;
   }
 
-  /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError those of the download */
+  /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError if a download fails */
   async fetchProvingFiles(transfer: TransferOptions): Promise<void> {
     for (const circuit of Object.keys(this.network.markets.at(-1)?.circuits ?? {})) await this.#filesOf(circuit, transfer);
   }
 
-  /** The proving files for readings, if they are already downloaded. */
+  /** Returns the proving files of the readings circuit, or undefined if they are not available within a second. */
   async filesForReadings(): Promise<ProvingFiles | undefined> {
     const here = { signal: AbortSignal.timeout(1000) };
     return this.#filesOf('readings', here).catch((error: unknown) => {
-      // They are fetched when a dataset is recorded.
+      // Missing files are not an error here. They are downloaded when a dataset is recorded.
       if (here.signal.aborted || isAppError(error)) return undefined;
       throw error;
     });
   }
 
-  /** Which of the network's services answer now. */
+  /** Checks whether the PKG and each proxy are reachable. */
   async servicesThatAnswer(): Promise<{ readonly pkg: boolean; readonly proxies: readonly boolean[] }> {
     const answers = (service: { info(): Promise<unknown> }) =>
       service.info().then(
         () => true,
-        () => false, // the steps that need the service report the reason
+        () => false, // A step that needs the service will report the error.
       );
     return { pkg: await answers(this.#pkgClient), proxies: await Promise.all(this.#proxyClients.map(answers)) };
   }
 
-  /** The application as stored in the home. */
+  /** The id and roles of the user's membership application, as stored in the home. */
   get applied(): { readonly applicationId: Hex | null; readonly roles: number } {
     const { applicationId, roles } = this.#identity;
     return { applicationId, roles };
   }
 
-  /** All records whose names begin with `prefix`. Unreadable records are reported and skipped. */
+  /** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]> {
     return recordsIn(this.documents, prefix, schema, this.#onUnreadable);
   }
@@ -285,7 +285,7 @@ export class Participant {
     return this.#store.remove(name);
   }
 
-  /** When a document was saved last, in Unix milliseconds. */
+  /** Returns the time at which a document was last saved, in Unix milliseconds. */
   async savedAtMs(name: string): Promise<number> {
     return this.#store.savedAtMs(name);
   }
@@ -295,29 +295,29 @@ export class Participant {
     return this.#store.folder;
   }
 
-  /** The folder of completely received data of version 2. */
+  /** Returns the folder that holds the data of a version 2 purchase after delivery. */
   receivedFolder(offerId: string): string {
     return datasetPaths.received(this.home, offerId);
   }
 
-  /** Keys of one of the user's pseudonyms. */
+  /** Returns the keys of one of the user's pseudonyms. */
   readonly keysOf = (index: number): PseudonymKeys => {
     const known = this.#keys.get(index) ?? pseudonymKeys(this.#seed, index);
     this.#keys.set(index, known);
     return known;
   };
 
-  /** Pseudonyms that are enrolled on chain, in the order of their keys. */
+  /** The pseudonyms that are enrolled on the chain, sorted by key index. */
   get pseudonyms(): readonly { readonly index: number; readonly address: Hex }[] {
     return this.#identity.pseudonyms;
   }
 
-  /** The phrase, for the user who asks to see it again. */
+  /** The recovery phrase. */
   get phrase(): string {
     return this.#identity.phrase;
   }
 
-  /** Applies at the PKG under a real name, which only the PKG's operator sees. Repeating is harmless. */
+  /** Applies for membership under a real name, which only the PKG's operator sees. Safe to repeat. */
   async apply(person: { readonly name: string; readonly contact: string; readonly roles: number }): Promise<ApplicationStatus> {
     const status = await this.#pkgClient.apply(this.#applicant(), person);
     await this.#saveIdentity({ ...this.#identity, applicationId: status.applicationId, roles: person.roles });
@@ -364,7 +364,7 @@ export class Participant {
     );
     for (const [position, { enrolment, signature }] of enrolments.entries()) {
       const { account, index } = keys[position] as PseudonymKeys;
-      // A home restored from its phrase finds its pseudonyms enrolled already.
+      // Skip the transaction if the pseudonym is already enrolled, as it is after a restore from the recovery phrase.
       await bring(
         async () => ((await this.chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
         () =>
@@ -387,7 +387,7 @@ export class Participant {
     throw new AppError(
       'IDENTITY_NOT_LIVE',
       {
-        what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or no longer.`,
+        what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or its enrolment has ended.`,
         consequence: 'Nothing was proved and nothing was sent.',
         remedy: say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
       },
@@ -395,17 +395,17 @@ export class Participant {
     );
   }
 
-  /** Wei that the network's markets hold for an account. */
+  /** Returns an account's total balance on all markets, in wei. */
   async credit(address: Hex): Promise<bigint> {
     return (await this.#credits(address)).reduce((sum, { wei }) => sum + wei, 0n);
   }
 
-  /** Pays the balance of `account` at all markets to an address. Each call is a new payment. Returns the last transaction. */
+  /** Withdraws the balance of `account` from all markets to the address `to`. Each call is a new payment. Returns the last transaction. */
   async withdraw(account: ChainAccount, to: string): Promise<FinalTransaction> {
     const credits = await this.#credits(account.address);
     const held = credits.filter(({ wei }) => wei > 0n);
     const payments = [];
-    // If no market has a balance, call the newest one to get its error.
+    // If there is no balance, call the newest market anyway, so that the user gets the contract's error.
     for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
       payments.push(
         await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
@@ -413,7 +413,7 @@ export class Participant {
     return payments.at(-1) as FinalTransaction;
   }
 
-  /** Balances by market, newest first. The market of version 1 still holds balances from before the upgrade. */
+  /** Returns an account's balance on each market, newest market first. The version 1 market may hold a balance from before the upgrade. */
   async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
     const { markets, contracts } = this.network;
     const credits = [];

@@ -4,13 +4,13 @@ import type { TradeReader } from '../sharing/trade/market.ts';
 
 export interface PastTrades {
   readonly paid: number;
-  /** Pseudonyms that paid. One person may have several. */
+  /** The number of distinct pseudonyms that paid. One person may have several pseudonyms. */
   readonly buyers: number;
-  /** Sales in which the judge found that the data differed from its record. */
+  /** The number of sales in which the judge found that the data differed from its record. */
   readonly atFault: number;
 }
 
-/** Counts for one owner's pseudonym, or for one request. */
+/** Counts the outcomes of the offers made by one pseudonym, or made for one request. */
 export async function pastTrades(trade: TradeReader, filter: { readonly owner: Hex } | { readonly requestId: Hex }): Promise<PastTrades> {
   const buyers: Hex[] = [];
   let atFault = 0;

@@ -19,7 +19,7 @@ export const identityDocument = 'identity';
 export const identitySchema = z.strictObject({
   version: z.literal(1),
   phrase: z.string(),
-  /** Ed25519 key that signed the network file when this home joined: a file by another signer is refused. */
+  /** The Ed25519 key that had signed the network file when the user joined. Files signed by any other key are refused. */
   networkSigner: hexOfLength(32),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
@@ -37,7 +37,7 @@ export async function readHome(
   const identity = await documents.load(identityDocument, identitySchema);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {
-      what: 'This home belongs to a service, or joining it was interrupted.',
+      what: 'This home belongs to a service, or the attempt to join a network was interrupted.',
       consequence: 'Nothing was changed.',
       remedy: 'Name the home of a person, or join again in an empty folder.',
     });
@@ -46,14 +46,14 @@ export async function readHome(
   );
   if (signer !== identity.networkSigner)
     throw new AppError('NETWORK_FILE_OTHER_SIGNER', {
-      what: "The home's network file was signed by another operator than when this home joined.",
+      what: "The home's network file is not signed by the operator of the network that you joined.",
       consequence: 'It was not used: keys and money would go to places that you did not agree to.',
       remedy: 'Restore the old network file, or join the new network in a home of its own.',
     });
   return { documents, identity, network };
 }
 
-/** All records whose names begin with `prefix`. Unreadable records are reported and skipped. */
+/** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
 export async function recordsIn<Record>(
   documents: Documents,
   prefix: string,

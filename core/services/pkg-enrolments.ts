@@ -33,9 +33,9 @@ import type { Application, Applications, PkgAuthority } from './pkg-state.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 
 export interface EnrolmentLimits {
-  /** Applications that wait for the operator. */
+  /** The maximum number of pending applications. */
   readonly applicationsMax: number;
-  /** Pseudonyms of one person. */
+  /** The maximum number of pseudonyms per person. */
   readonly pseudonymsMax: number;
   readonly enrolmentSeconds: number;
 }
@@ -91,7 +91,7 @@ export class PkgEnrolments {
   async #applicant(request: FastifyRequest): Promise<Hex> {
     const { authentication } = this.#options;
     return authentication.signer(request, (keyId) => {
-      if (keyId.length !== 66) throw unknownKey(say`an applicant signs with the key of its application`);
+      if (keyId.length !== 66) throw unknownKey(say`an applicant must sign with the key of the application`);
       return keyId;
     });
   }
@@ -187,7 +187,7 @@ export class PkgEnrolments {
     const { outcome, roles, reason } = readJsonBody(bodyBytes(request), decisionRequestSchema);
     if (outcome === 'approve' && roles === 0)
       throw new AppError('REQUEST_MALFORMED', {
-        what: 'An approval names no role.',
+        what: 'An approval must include a role.',
         consequence: 'The application stays as it was.',
         remedy: 'Approve it for at least one role, or refuse it.',
       });
@@ -206,7 +206,7 @@ export class PkgEnrolments {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { applicationId, pseudonyms } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
-    // Anybody can sign as an applicant, so check this before the proofs of possession, which cost a millisecond each.
+    // Anybody can sign as an applicant, so check the approval first. The proofs of possession take a millisecond each to verify.
     this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {
@@ -224,7 +224,7 @@ export class PkgEnrolments {
       }
       if (kept.size > limits.pseudonymsMax)
         throw new AppError('PKG_PSEUDONYMS_FULL', {
-          what: say`One person has at most ${limits.pseudonymsMax} pseudonyms here.`,
+          what: say`One person can have at most ${limits.pseudonymsMax} pseudonyms in this network.`,
           consequence: 'No pseudonym of this request was enrolled; earlier ones stay.',
           remedy: 'Use pseudonyms that are enrolled already.',
         });
@@ -272,7 +272,10 @@ export class PkgEnrolments {
     return { enrolment, signature: (await account.signTypedData(domain, enrolmentTypes, enrolment)) as Hex };
   }
 
-  /** For the operator only, because the list links the pseudonyms of one person. */
+  /**
+   * Signs a revocation for each pseudonym of every revoked member. Only the operator may see the list, because it links a person's
+   * pseudonyms.
+   */
   async #signRevocations(): Promise<RevocationList> {
     const { applications, account, domain } = this.#options;
     const revoked = applications.all().filter(({ state }) => state === 'revoked');
@@ -320,8 +323,8 @@ function reusable(
 }
 
 /**
- * Enrolments of one quarter (UTC) expire in the same second, so the expiry does not link a person's pseudonyms.
- * The registry takes a renewal only with a later expiry.
+ * Returns the expiry of a new enrolment. All enrolments in a calendar quarter (UTC) get the same expiry, so it cannot link a person's
+ * pseudonyms. A renewal always gets a later expiry, as the registry requires.
  */
 function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
   const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));

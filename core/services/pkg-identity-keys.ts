@@ -1,7 +1,7 @@
 /**
- * Issues identity keys at the PKG (paper section 6.2).
- * Invariant: a key is sent only if the final chain shows that the identity's pseudonym owns the id. The key is encrypted for that
- * pseudonym, and the issuance is saved to disk first.
+ * Issues identity keys at the PKG (paper section 6.2). An identity contains a pseudonym and the id of a dataset or offer.
+ * Invariant: a key is sent only if the final chain shows that this pseudonym is the dataset's owner or the offer's buyer. The key is
+ * encrypted for that pseudonym, and the issuance is saved to disk first.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -47,7 +47,7 @@ export class PkgIdentityKeys {
     app.post('/v1/identity-keys', async (request) => this.#issue(request));
   }
 
-  /** Checks that the chain names our public parameters, because our keys would be useless otherwise. One successful check is enough. */
+  /** Checks that the chain records the hash of our public parameters. Otherwise our keys would be useless. A successful check is cached. */
   async confirmParameters(): Promise<void> {
     if (this.#parametersConfirmed) return;
     const { chain, authority } = this.#options;

@@ -1,4 +1,4 @@
-/** The operator's HTTP routes to the judge. An answer may take minutes, so the client polls for it. */
+/** Adds the HTTP routes through which the operator calls the judge. An answer may take minutes, so the client polls for it. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../adapters/http/http-service.ts';
 import {
@@ -10,8 +10,8 @@ import {
 } from '../sharing/trade/messages.ts';
 import type { Judge } from './judge.ts';
 
-/** How long a finished answer is kept. */
-const TOLD_MS = 10 * 60 * 1000;
+/** A finished answer is cached for this long. */
+const CACHE_MS = 10 * 60 * 1000;
 
 export function addJudgements(app: FastifyInstance, judge: Judge, requireOperator: (request: FastifyRequest) => Promise<void>): void {
   const judgements = new SlowAnswers<NonNullable<JudgementAnswer['judgement']>>();
@@ -53,7 +53,7 @@ class SlowAnswers<Answer> {
           begun.error = error;
         },
       )
-      .finally(() => setTimeout(() => this.#asked.delete(name), TOLD_MS).unref());
+      .finally(() => setTimeout(() => this.#asked.delete(name), CACHE_MS).unref());
     return begun;
   }
 }

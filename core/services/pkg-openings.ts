@@ -1,6 +1,6 @@
 /**
- * The PKG opens a dataset's header for the buyer if too few proxies deliver (docs/trade.md).
- * Invariant: it opens only the header that the final chain records for the sold dataset, and only for its buyer.
+ * Lets the PKG decrypt a dataset's header for the buyer if too few proxies deliver (docs/trade.md).
+ * Invariant: the PKG decrypts only the header that the final chain records for the sold dataset, and only for the buyer.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../adapters/http/http-service.ts';
@@ -46,13 +46,13 @@ async function open(request: FastifyRequest, options: OpeningsOptions): Promise<
       remedy: 'Buy the offer first, wait until that is final, and sign with the pseudonym that bought it.',
     });
   const record = await chain.dataRecord(offer.datasetId);
-  if (record === null) throw new TypeError('a dataset that was offered is recorded');
+  if (record === null) throw new TypeError('an offered dataset must be recorded');
   const reading = readHeader(engine, network, record, body);
   if (reading.kind !== 'recorded') throw notOpened(say`it is not the header of this dataset: ${reading.reason}`);
   const { header, context } = reading;
   const key = generateIdentityKey(engine, authority.masterSecret, context.ownerIdentity, random);
   const element = decapsulateElement(engine, authority.publicParameters, context.ownerIdentity, key, header, encodeSourceContext(context));
-  if (element === null) throw notOpened(say`its owner recorded a header that opens with no key`);
+  if (element === null) throw notOpened(say`the owner recorded a header that no key can decrypt`);
   log({ event: 'header-opened', data: { offerId: body.offerId } });
   return toHex(await sealBox(random, fromHex(buyer.messageKey), openingLabel(offer.offerId), engine.encodeGt(element)));
 }
@@ -60,7 +60,7 @@ async function open(request: FastifyRequest, options: OpeningsOptions): Promise<
 function notOpened(reason: ReturnType<typeof say>): AppError {
   return new AppError('PKG_HEADER_NOT_OPENED', {
     what: say`The header does not open: ${reason}.`,
-    consequence: 'You have paid nothing yet: the price waits in the market.',
+    consequence: 'You have paid nothing yet. The price is still locked.',
     remedy: 'Do not confirm. The operator of the network checks the data, and you get your price back if the owner is at fault.',
   });
 }

@@ -26,7 +26,7 @@ const authoritySchema = z.strictObject({ version: z.literal(1), masterSecret: he
 const applicationSchema = z.strictObject({
   version: z.literal(1),
   applicationId: hexOfLength(16),
-  /** Ed25519 key with which the applicant signs; not a request key of any pseudonym. */
+  /** The Ed25519 key with which the applicant signs. It differs from the request keys of the applicant's pseudonyms. */
   applicantKey: hexOfLength(32),
   name: z.string(),
   contact: z.string(),
@@ -36,7 +36,7 @@ const applicationSchema = z.strictObject({
   reason: z.string(),
   enrolments: z.array(signedEnrolmentSchema),
 });
-/** One person at the PKG, with the pseudonyms enrolled for it. */
+/** A person's membership application, with that person's enrolled pseudonyms. */
 export type Application = z.infer<typeof applicationSchema>;
 
 /** The PKG's secrets and their public counterparts. */
@@ -48,7 +48,7 @@ export interface PkgAuthority {
   readonly enrolmentAccount: Wallet;
 }
 
-/** Loads the PKG's secrets. The first call generates them (Setup) and seals them before anything is published. */
+/** Loads the PKG's secrets. The first call generates them (Setup in the paper) and seals them before anything is published. */
 export async function openPkgAuthority(documents: Documents, engine: PairingEngine, random: Random): Promise<PkgAuthority> {
   let stored = await documents.load(authorityDocument, authoritySchema);
   if (stored === undefined) {
@@ -70,7 +70,7 @@ export async function openPkgAuthority(documents: Documents, engine: PairingEngi
   };
 }
 
-/** The PKG's applications, sealed one by one and indexed in memory. Operations on one application run one after the other. */
+/** Stores each application as a sealed document, and indexes all of them in memory. Make changes inside {@link exclusively}. */
 export class Applications {
   readonly #documents: Documents;
   readonly #byId = new Map<Hex, Application>();
@@ -95,7 +95,7 @@ export class Applications {
     return [...this.#byId.values()].sort((left, right) => left.submittedAtMs - right.submittedAtMs);
   }
 
-  /** The number of pending applications. */
+  /** Counts the pending applications. */
   waiting(): number {
     let count = 0;
     for (const { state } of this.#byId.values()) if (state === 'pending') count++;
@@ -123,7 +123,7 @@ export class Applications {
     return run;
   }
 
-  /** Seals and stores the application. It takes effect when this returns. */
+  /** Seals and stores the application. Lookups see the change only after it is on disk. */
   async save(application: Application): Promise<void> {
     await this.#documents.save(`${applicationPrefix}${application.applicationId.slice(2)}`, applicationSchema, application);
     this.#index(application);
@@ -136,14 +136,14 @@ export class Applications {
   }
 }
 
-/** The table of issued identity keys; identities are pseudonymous and public. */
+/** The log of issued identity keys. It needs no encryption, because identities are pseudonymous and public. */
 export const issuanceSchema = `CREATE TABLE issued_identity_key (
   number INTEGER PRIMARY KEY AUTOINCREMENT,
   identity TEXT NOT NULL,
   issued_at_ms INTEGER NOT NULL
 ) STRICT`;
 
-/** Notes durably that a key of `identity` is about to be handed out. */
+/** Records on disk that a key for `identity` is about to be issued. */
 export function recordIssuance(database: DatabaseSync, identity: string, nowMs: number): void {
   database.prepare('INSERT INTO issued_identity_key (identity, issued_at_ms) VALUES (?, ?)').run(identity, nowMs);
 }

@@ -53,7 +53,7 @@ export interface PkgConfig {
   readonly listen: ListenAddress;
   /** Folder of the database (nonces, issuance log). */
   readonly home: string;
-  /** Sealed documents, opened with the operator's passphrase by the caller. */
+  /** The PKG's sealed documents, already unlocked. */
   readonly documents: Documents;
   readonly engine: PairingEngine;
   readonly chain: ChainReader;
@@ -70,7 +70,7 @@ export interface PkgConfig {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Text of the signed network file, served to clients that have an older one. */
+  /** Returns the text of the signed network file, which clients fetch to update their copy. */
   readonly networkFile?: () => string;
   readonly limits?: Partial<PkgLimits>;
   readonly httpLimits?: Partial<HttpLimits>;
@@ -94,7 +94,7 @@ const statuses = {
   PKG_HEADER_NOT_OPENED: 422,
 };
 
-/** Starts the PKG. @throws AppError if the port or the home is unusable, or the chain names other public parameters */
+/** Starts the PKG. @throws AppError if the port or the home is unusable, or the chain records different public parameters */
 export async function startPkg(config: PkgConfig): Promise<RunningService> {
   const database = openServiceDatabase(config.home, 'pkg.sqlite', [`${replayStoreSchema}; ${issuanceSchema}`]);
   try {
@@ -112,7 +112,7 @@ export async function startPkg(config: PkgConfig): Promise<RunningService> {
       await judge?.stop();
       database.close();
     });
-    // Only now is it certain that no other PKG works in this home.
+    // The judge clears its working folder, so start it only after binding the port. That proves that no other PKG uses this home.
     await judge?.start();
     return service;
   } catch (error) {
@@ -147,7 +147,7 @@ async function addPkg(config: PkgConfig, database: DatabaseSync, app: FastifyIns
   try {
     await identityKeys.confirmParameters();
   } catch (error) {
-    // Without the chain the PKG still takes applications; keys wait until the chain answers.
+    // The PKG starts even if the chain is offline. It accepts applications, but issues no keys until the chain answers.
     if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     log({ event: 'chain-unreachable', data: { service: 'PKG' } });
   }

@@ -1,4 +1,4 @@
-/** The catalogue and owners' terms of use at a proxy (docs/catalogue-and-terms.md). Only members read them. */
+/** Stores and serves the catalogue and the owners' terms of use at a proxy (docs/catalogue-and-terms.md). Only members can read them. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../adapters/http/http-service.ts';
@@ -15,7 +15,7 @@ import {
 } from '../sharing/trade/catalogue.ts';
 import { termsHash, termsSchema } from '../sharing/trade/terms-of-use.ts';
 
-/** Format 3 of a proxy's database. */
+/** The tables added in version 3 of the proxy's database. */
 export const catalogueSchema = `
 CREATE TABLE catalogue (
   dataset_id TEXT PRIMARY KEY,
@@ -83,7 +83,10 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptio
   });
 }
 
-/** Only the owner can list a dataset. Any member may forward the owner's withdrawal of an entry. */
+/**
+ * Parses and authorizes the entry in a request. Only the owner can list a dataset, but any member may forward the owner's signed
+ * withdrawal.
+ */
 async function entryIn(
   { chain, network, authenticateOwner, authenticateParty }: CatalogueOptions,
   request: FastifyRequest,

@@ -1,7 +1,7 @@
 /**
- * Changes the proxies of a network (docs/storage-nodes.md). A market's proxies are fixed, so this deploys a new market beside the old ones.
- *
- * Invariant: the operator stores the new file before any service sees it. So a repeated change never publishes two files with one serial.
+ * Changes the proxies of a network (docs/storage-nodes.md). A market's proxies are fixed, so this deploys an additional market.
+ * Invariant: the operator stores the new network file before any service sees it. A retry therefore never publishes two different files
+ * with the same serial.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,18 +36,21 @@ import { requireUpgraded } from './trade-tools.ts';
 
 export interface ProxyChange {
   readonly join: readonly ProxyFile[];
-  /** Addresses of proxies that the new market leaves out. */
+  /** The URLs of the proxies to leave out of the new market. */
   readonly retire: readonly string[];
   readonly threshold?: number | undefined;
 }
 
 type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
 
-/** Harmless to repeat. @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `CHAIN_*`, `SERVICE_*` */
+/**
+ * Applies the change and distributes the new network file. Safe to repeat. @throws AppError `NETWORK_PLAN_INVALID`,
+ * `NETWORK_NOT_UPGRADED`, `CHAIN_*`, `SERVICE_*`
+ */
 export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   try {
-    // A folder that was restored from a backup may have an older file than the services.
+    // Update the network file first, because a folder restored from a backup may have an older file than the services.
     await renewNetworkFile(home, await networkIn(home));
     const known = await networkIn(home);
     requireUpgraded(known);
@@ -63,7 +66,7 @@ export async function changeProxies(home: string, lock: DocumentLock, change: Pr
   }
 }
 
-/** Proxies and threshold of the next market; null if nothing changes. @throws AppError `NETWORK_PLAN_INVALID` */
+/** Returns the proxies and threshold of the next market, or null if nothing changes. @throws AppError `NETWORK_PLAN_INVALID` */
 export function nextProxies({ network, signer }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
   const { retire, threshold = network.threshold } = change;
   const known: ProxyFile['proxy'][] = proxiesOfAll(network.markets);
@@ -80,16 +83,16 @@ export function nextProxies({ network, signer }: SignedNetwork, change: ProxyCha
     if (staying.some(isSame)) continue;
     const sharesKey = (other: typeof proxy) => !isSame(other) && (other.signingKey === signingKey || other.account === account);
     if ([...known, ...staying].some(sharesKey) || staying.some((other) => other.url === url))
-      refuse(say`The storage node at ${url} has the address or a key of another one.`);
+      refuse(say`The storage node at ${url} has the address or a key of another storage node.`);
     staying.push(proxy);
   }
   const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
   if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
-  if (staying.length > 32) refuse(say`A network has 1 to 32 storage nodes.`);
-  if (threshold < 1) refuse(say`The threshold lies between 1 and the number of storage nodes.`);
+  if (staying.length > 32) refuse(say`A network must have 1 to 32 storage nodes.`);
+  if (threshold < 1) refuse(say`The threshold must be between 1 and the number of storage nodes.`);
   if (staying.length < 2 * threshold - 1)
-    refuse(say`With the threshold ${threshold}, a network has at least ${2 * threshold - 1} storage nodes.`);
-  if (network.markets.length >= MARKETS_MAX) refuse(say`A network has at most ${MARKETS_MAX} markets.`);
+    refuse(say`With the threshold ${threshold}, a network needs at least ${2 * threshold - 1} storage nodes.`);
+  if (network.markets.length >= MARKETS_MAX) refuse(say`A network can have at most ${MARKETS_MAX} markets.`);
   return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
 }
 
@@ -99,15 +102,18 @@ async function requireAnswering(network: Network, { proxies }: ProxyGroup, chang
     const { url, signingKey, messageKey, account } = joining[position] as ProxyGroup['proxies'][number];
     const info = await client.info();
     if (info.signingKey !== signingKey || info.messageKey !== messageKey || (await client.account()) !== account)
-      refuse(say`The storage node at ${url} answers with other keys than its file names.`);
+      refuse(say`The keys of the storage node at ${url} do not match its file.`);
   }
 }
 
-/** Returns the signed file. Verifier and circuits do not change, so owners' stored proofs of readings are valid on the new market. */
+/**
+ * Deploys a market and returns the new signed network file. The verifier and circuits are reused, so owners' stored proofs of readings
+ * stay valid.
+ */
 async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, operator: HomeStore): Promise<string> {
   const content = (JSON.parse(text) as { network: NetworkContent }).network;
   const newest = network.markets.at(-1);
-  assert(content.version === 2 && newest !== undefined, 'the network trades by version 2');
+  assert(content.version === 2 && newest !== undefined, 'the network must have a version 2 market');
   const { treasuryKey, networkKey } = await openOperatorKeys(operator);
   const provider = providerOf(network);
   try {
@@ -123,7 +129,10 @@ async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, oper
   }
 }
 
-/** Waits until the running services have this file. Returns the addresses of services that are offline or still have an older file. */
+/**
+ * Waits until the running services have loaded the new network file. Returns the URLs of services that are offline or still have an
+ * older file.
+ */
 export async function servicesBehind(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);
   const behind = [network.pkg, ...network.proxies].map(async (service) => {

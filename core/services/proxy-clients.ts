@@ -1,4 +1,4 @@
-/** Clients for proxies of a network. A proxy of another company may have a certificate authority of its own. */
+/** Creates clients for a network's proxies. A proxy run by another company may have its own certificate authority. */
 import { ProxyClient } from '../adapters/http/proxy-client.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';

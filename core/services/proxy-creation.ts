@@ -37,11 +37,17 @@ interface ProxyPlan {
   /** Text of the network's file. */
   readonly networkFile: string;
   readonly port: number;
-  /** How other machines reach it. Without `tls` it makes its own authority, which the network file will pin. */
+  /**
+   * The public host of the proxy. If `tls` is absent, the proxy creates its own certificate authority, which the network file then
+   * pins.
+   */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
 }
 
-/** Resumes an interrupted creation. @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`, `SERVICE_*` */
+/**
+ * Creates the proxy's home, or resumes an interrupted attempt. @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`,
+ * `SERVICE_*`
+ */
 export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   const { home, lock, networkFile } = plan;
   const known = readNetworkFile(networkFile);
@@ -52,7 +58,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     await writeFileAtomically(join(home, 'network.json'), utf8(networkFile));
     const network = (await renewNetworkFile(home, known)) ?? known.network;
     requireUpgraded({ network });
-    // Members fetch the proving keys from any proxy.
+    // Download the proving keys, because members expect every proxy to serve them.
     const artifacts = new ArtifactStore(join(home, 'artifacts'), network, proxyClients(network, network.proxies));
     for (const circuit of Object.keys(network.circuits)) await artifacts.filesOf(circuit, {});
     const { signing, message, account } = await openProxyKeys(homeDocuments(store), systemRandom);
@@ -72,7 +78,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
 function placeOf({ port, reach }: ProxyPlan): ServicePlace {
   const invalid = (what: Sentence) =>
     new AppError('PROXY_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
-  if (!(port >= 1 && port <= 65_535)) throw invalid(say`A port is a number from 1 to 65535.`);
+  if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);
   if (reach === undefined) return { host: '127.0.0.1', port };
   const address = /^[0-9A-Za-z.-]{1,253}$/.test(reach.host) ? URL.parse(`https://${reach.host}:${port}`) : null;
   if (address === null) throw invalid(say`"${reach.host}" is neither the name of a machine nor an IPv4 address.`);

@@ -64,14 +64,14 @@ interface KeptGrant {
   readonly liveUntil: number;
 }
 
-/** Headers and grants of a proxy. */
+/** The number of headers at a proxy, and its grants. */
 export interface GrantStorage {
   readonly headers: number;
-  /** The newest, at most {@link listedGrantsMax}. */
+  /** The newest grants, up to {@link listedGrantsMax}. */
   readonly grants: readonly KeptGrant[];
 }
 
-/** Limit of the list that the operator sees. */
+/** The maximum number of grants shown to the operator. */
 const listedGrantsMax = 1000;
 
 /** Offer states that end a grant permanently. */
@@ -114,7 +114,7 @@ export class ProxyGrants {
     return { headers: this.#options.headers.count, grants };
   }
 
-  /** Deletes the shares of grants that have expired or ended on chain. A share is kept if the chain gives no answer about it. */
+  /** Deletes the shares of grants that have expired or ended on the chain. Stops if the chain is unreachable. */
   async deleteEnded(): Promise<void> {
     const { database, log } = this.#options;
     const rows = database.prepare('SELECT * FROM share_grant WHERE share_box IS NOT NULL').all() as unknown as GrantRow[];
@@ -145,7 +145,7 @@ export class ProxyGrants {
     this.#deleteExpired();
     const body = readJsonBody(bodyBytes(request), grantRequestSchema);
     const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
-    if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the one in the address`);
+    if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the id in the URL`);
     const offer = await this.#requireOffer(context.offerId);
     await this.#requireContext(context, offer, owner);
     // Decoding a grant's points takes about 100 ms, so the ownership check comes first.
@@ -163,7 +163,7 @@ export class ProxyGrants {
         offerName,
         owner.pseudonym,
         recorded.grantHash,
-        // The contract's value may overflow SQLite's integers. The capped time is never reached.
+        // Cap the contract's value, because it could overflow a SQLite integer. The cap is too far in the future to matter.
         Math.min(Number(recorded.liveUntil), Number.MAX_SAFE_INTEGER),
         fromHex(body.grant),
         fromHex(body.context),
@@ -235,7 +235,7 @@ export class ProxyGrants {
     return row as unknown as GrantRow;
   }
 
-  /** The state of a stored grant on the chain. */
+  /** Reads the status of a stored grant from the chain. */
   async #standing(row: GrantRow): Promise<{ offer: ChainOffer | null; live: boolean; ended: boolean }> {
     const offerId = BigInt(row.offer_id);
     const { chain } = this.#options;

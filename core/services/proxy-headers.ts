@@ -62,13 +62,13 @@ export class ProxyHeaders {
     const context = decoded(say`context`, () => decodeSourceContext(fromHex(body.context)));
     if (toHex(hashOfHeader(engine, context, header)) !== name)
       throw new AppError('PROXY_HEADER_HASH_MISMATCH', {
-        what: 'Header and context do not hash to the name under which they were sent.',
+        what: 'The header and its context do not match the hash in the URL.',
         consequence: 'The header was not stored.',
         remedy: 'Send them again; if this repeats, encrypt the dataset again.',
       });
     if (context.chainId !== network.chainId || context.contract !== network.dataRecords || context.owner !== owner.pseudonym)
       throw new AppError('PROXY_HEADER_NOT_YOURS', {
-        what: 'The context of the header names another chain, contract or owner.',
+        what: 'The header belongs to another chain, contract or owner.',
         consequence: 'The header was not stored.',
         remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
       });
@@ -102,7 +102,7 @@ export class ProxyHeaders {
   }
 }
 
-/** Reads a part of a request. @throws AppError `REQUEST_MALFORMED` */
+/** Decodes one field of a request. `name` identifies the field in the error. @throws AppError `REQUEST_MALFORMED` */
 export function decoded<Value>(name: Sentence, decode: () => Value): Value {
   try {
     return decode();

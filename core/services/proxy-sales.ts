@@ -1,7 +1,7 @@
 /**
- * Offers of version 2 at a proxy (docs/trade.md). The proxy receives header, file and share before the offer, and signs a receipt.
- * Invariants: it signs only when all three are stored and match the final chain. It keeps them while the receipt is binding, measured
- * in chain time. It makes fragments only for the buyer, once the sale is final.
+ * Handles version 2 offers at a proxy (docs/trade.md). Before offering, the owner sends header, file and key share, and gets a receipt.
+ * Invariants: the proxy signs the receipt only when all three are stored and match the final chain. It keeps them until the receipt
+ * expires in chain time. It makes fragments only for the buyer, and only after the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -50,7 +50,7 @@ interface SalesOptions extends SaleMarket {
   readonly heavyLimiter: RateLimiter;
 }
 
-/** Format 2 of a proxy's database. */
+/** The table added in version 2 of the proxy's database. */
 export const saleSchema = `
 CREATE TABLE sale_grant (
   offer_id TEXT PRIMARY KEY,
@@ -93,7 +93,7 @@ export class ProxySales {
     app.post('/v2/fragments', async (request) => this.#fragment(request));
   }
 
-  /** Deletes the shares of offers that have ended. A share is kept if the chain gives no answer about its offer. */
+  /** Deletes the shares of offers that have ended. Stops if the chain is unreachable. */
   async deleteEnded(): Promise<void> {
     const { database, log } = this.#options;
     for (const row of database.prepare('SELECT * FROM sale_grant').all() as unknown as SaleRow[]) {
@@ -111,11 +111,11 @@ export class ProxySales {
     }
   }
 
-  /** Refuses to delete a file that a receipt promises. @throws AppError `PROXY_FILE_PROMISED` */
+  /** Throws if a signed receipt still obliges the proxy to keep the file. @throws AppError `PROXY_FILE_PROMISED` */
   async requireFree(sha256: Hex): Promise<void> {
     const rows = this.#options.database.prepare('SELECT * FROM sale_grant WHERE ciphertext_hash = ?');
     const checked = new Set<string>();
-    // The proxy can sign another receipt while it waits for the chain.
+    // Query the rows again after each check, because the proxy may sign another receipt while this loop waits for the chain.
     const next = () => (rows.all(sha256) as unknown as SaleRow[]).find(({ offer_id }) => !checked.has(offer_id));
     for (let row = next(); row !== undefined; row = next()) {
       checked.add(row.offer_id);
@@ -133,7 +133,10 @@ export class ProxySales {
     }
   }
 
-  /** The chain time until which a receipt binds this proxy, as currently known. Null if the obligation has ended. */
+  /**
+   * Returns the chain time until which the proxy must keep an offer's data. A later sale can extend it. Returns null if the obligation
+   * has ended.
+   */
   async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
     const { trade } = this.#options;
     // Read the time before the offer. An offer that is still unsold after its deadline can never be sold.
@@ -142,7 +145,8 @@ export class ProxySales {
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
     if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;
     if (offer?.state === 'at-fault' || offer?.state === 'no-verdict') return null;
-    // The request was final when the proxy signed. If it is unknown now, the network file or the chain's node is behind.
+    // The request was final when the proxy signed. If it is unknown now, our network file or chain node is out of date, so keep the
+    // data.
     const deadline = (await trade.request(request_id))?.deadline ?? now;
     return now <= deadline ? deadline : null;
   }
@@ -153,7 +157,7 @@ export class ProxySales {
     takeFromRate(this.#options.heavyLimiter, owner.pseudonym, say`storage node`);
     const body = readJsonBody(bodyBytes(request), saleGrantSchema);
     const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
-    if (context.offerId.toString() !== offerName) throw refused(say`its id differs from the one in the address`);
+    if (context.offerId.toString() !== offerName) throw refused(say`its id differs from the id in the URL`);
     const market = this.#marketOf(context);
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
@@ -174,7 +178,7 @@ export class ProxySales {
            context = excluded.context, share_box = excluded.share_box`,
       )
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
-    // Check again, because the owner could delete the file until the grant was stored.
+    // Check again, because the owner may have deleted the file before the grant was stored.
     await this.#requireFiles(record);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
@@ -223,11 +227,11 @@ export class ProxySales {
   async #requireFiles(record: ChainDataRecord): Promise<void> {
     const { engine, network, headers, hasFile } = this.#options;
     const reading = readHeader(engine, network, record, headers.stored(record.headerHash));
-    if (reading.kind !== 'recorded') throw refused(say`the header of the dataset cannot be right: ${reading.reason}`);
+    if (reading.kind !== 'recorded') throw refused(say`the header of the dataset is invalid: ${reading.reason}`);
     if (await hasFile(record)) return;
     throw new AppError('PROXY_FILE_MISSING', {
       what: 'The storage node does not have the encrypted file of this dataset.',
-      consequence: 'It did not sign for it.',
+      consequence: 'The storage node signed nothing.',
       remedy: 'Upload the file to this storage node, and send the offer again.',
     });
   }

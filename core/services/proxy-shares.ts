@@ -1,4 +1,7 @@
-/** Decrypts a proxy's share of a re-encryption key from its message box, and makes fragments with it. */
+/**
+ * Decrypts a proxy's share of a re-encryption key, and makes fragments with that share. The share arrives in a box: a message encrypted
+ * with the proxy's message key.
+ */
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
@@ -23,7 +26,7 @@ interface SharesOptions {
   readonly headers: ProxyHeaders;
 }
 
-/** A grant as it is stored, with this proxy's share in its box. */
+/** A stored grant, with this proxy's encrypted share. */
 export interface KeptShare {
   readonly grant_hash: Hex;
   readonly encoded_grant: Uint8Array;
@@ -51,15 +54,15 @@ export class ProxyShares {
       });
     if ((await this.#open(context, grant, box)) === null)
       throw new AppError('PROXY_SHARE_REFUSED', {
-        what: 'The key share is not the one that the offer names for this storage node.',
+        what: "The key share does not match the offer's entry for this storage node.",
         consequence: 'The storage node did not keep it and will not serve this offer.',
         remedy: "Encrypt the key share for this storage node's message key from the network file, and send it again.",
       });
   }
 
   /**
-   * Makes and signs a fragment from a stored share. It runs on the event loop, and the limit on requests in flight bounds the queue.
-   * @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED`
+   * Makes and signs a fragment from a stored share. This blocks the event loop, but the server's limit on concurrent requests bounds
+   * the backlog. @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED`
    */
   async fragment({ grant_hash: grantHash, encoded_grant, context: encodedContext, share_box }: KeptShare): Promise<SignedFragment> {
     const { engine, parameters, keys, random, headers } = this.#options;

@@ -1,4 +1,4 @@
-/** The database tables and keys of a proxy. Shares stay in their message boxes, so the proxy's message key encrypts them at rest. */
+/** Defines the database tables and keys of a proxy. Key shares are stored as received, encrypted with the proxy's message key. */
 import { z } from 'zod';
 import { fromHex, toHex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -8,7 +8,7 @@ import { type RequestKey, requestKeyFrom } from '../crypto/request-key.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 
-/** Format 1. */
+/** The tables in version 1 of the proxy's database. */
 export const proxySchema = `
 CREATE TABLE upload (
   id TEXT PRIMARY KEY,
@@ -45,15 +45,15 @@ CREATE TABLE share_grant (
 const keysDocument = 'proxy-keys';
 const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
 
-/** A separate document, because homes of version 1 have no account. */
+/** The account key has its own document, because version 1 homes have no account. */
 const accountDocument = 'proxy-account';
 const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
 
-/** The keys that name a proxy in the network file. */
+/** A proxy's keys. The network file lists their public parts. */
 export interface ProxyKeys {
   readonly signing: RequestKey;
   readonly message: MessageKey;
-  /** Signs receipts for contracts. */
+  /** Signs the storage receipts that the market contract verifies. */
   readonly account: ChainAccount;
 }
 

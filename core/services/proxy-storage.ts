@@ -1,7 +1,7 @@
 /**
- * Selects a proxy's storage for ciphertexts: disk or bucket (docs/storage-nodes.md). The choice and the credentials are sealed in its
- * home.
- * Invariant: a move copies the files before it switches. It never empties a bucket, because two endpoints may lead to the same one.
+ * Selects a proxy's storage for ciphertexts: disk or bucket (docs/storage-nodes.md). The choice and credentials are sealed in the home.
+ * Invariant: a move copies all files before it switches storage. It never empties the old bucket, because the old and new endpoints may
+ * point to the same bucket.
  */
 import { createHash } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
@@ -37,7 +37,7 @@ const bucketSchema = z.strictObject({
 const storageDocument = 'proxy-storage';
 const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() });
 
-/** The proxy chooses the prefix itself, so that several can share a bucket. */
+/** The bucket settings that the operator chooses. Each proxy derives its own prefix, so several proxies can share a bucket. */
 export type BucketChoice = Omit<Bucket, 'prefix'>;
 
 interface ProxyHome {
@@ -45,7 +45,7 @@ interface ProxyHome {
   readonly documents: Documents;
 }
 
-/** Null for the disk. */
+/** Returns the configured bucket, or null if the proxy stores files on disk. */
 export async function bucketOf(documents: Documents): Promise<Bucket | null> {
   return (await documents.load(storageDocument, storageSchema))?.bucket ?? null;
 }
@@ -61,9 +61,8 @@ export async function openBlobs(home: string, bucket: Bucket | null, log?: Servi
 }
 
 /**
- * Moves the files of a stopped proxy to a bucket, or to its disk (null). Repeating resumes the move. `lost` lists the files that were
- * already missing or damaged.
- * @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
+ * Moves the files of a stopped proxy to a bucket, or to disk if `choice` is null. Calling it again resumes an interrupted move. `lost`
+ * lists the files that were already missing or damaged. @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
  */
 export async function moveStorage(
   { home, documents }: ProxyHome,
@@ -104,7 +103,7 @@ async function checkedBucket(documents: Documents, choice: BucketChoice): Promis
   throw unusable(say`This setting of the bucket is malformed: ${verbatim(field)}.`);
 }
 
-/** Tries everything that a proxy will do with the store. */
+/** Tests the store by writing a small file, reading a range of it, and deleting it. */
 async function requireWorking(store: BlobStore, scratch: string): Promise<void> {
   const content = systemRandom.bytes(64);
   const sha256 = toHex(createHash('sha256').update(content).digest());

@@ -26,19 +26,19 @@ import { uploadChunkBytesMax, uploadIdOf } from '../sharing/proxy-messages.ts';
 import { requireSignedBody } from './request-authentication.ts';
 
 export interface UploadLimits {
-  /** Bytes of one ciphertext. */
+  /** The maximum size of one ciphertext. */
   readonly ciphertextBytesMax: number;
   /** Quota of one pseudonym. Unfinished uploads count at their full size. */
   readonly ownerBytesMax: number;
-  /** Bytes of all pseudonyms together. */
+  /** The quota of all pseudonyms together. */
   readonly totalBytesMax: number;
-  /** Unfinished uploads of one pseudonym. */
+  /** The maximum number of unfinished uploads per pseudonym. */
   readonly ownerUploadsMax: number;
-  /** Bytes of the disk that stay free. */
+  /** The disk space that must stay free. */
   readonly freeBytesMin: number;
   /** An unfinished upload is dropped after this time. */
   readonly uploadLifetimeMs: number;
-  /** An upload without any data is dropped after this time, because announcing it is free but uses quota. */
+  /** An upload that has received no data is dropped after this time, because even an empty upload reserves quota. */
   readonly uploadStartMs: number;
 }
 
@@ -55,7 +55,7 @@ interface UploadsOptions {
   readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Throws if a receipt obliges the proxy to keep the file. */
   readonly requireFree: (sha256: Hex) => Promise<void>;
-  /** Any enrolled pseudonym that signed the request. */
+  /** Returns the signer, who may be any enrolled pseudonym. */
   readonly authenticateReader: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
@@ -82,7 +82,8 @@ const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-me
 /** The response headers of tus that are passed to the client. */
 const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
 
-// The proxy creates the folder itself. FileStore would do it again without awaiting the result, and a failure would crash the process.
+// Stop FileStore from creating the upload folder, which the proxy does itself. FileStore does not await the result, so a failure would
+// crash the process.
 Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
 
 export class ProxyUploads {
@@ -91,7 +92,7 @@ export class ProxyUploads {
   readonly #tus: TusServer;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
-  /** Files that are being removed. A bucket still shows them meanwhile. */
+  /** Files that are being removed. A bucket reports them as present until the removal completes. */
   readonly #removing = new Map<Hex, Promise<void>>();
   /** One entry for each chunk that is being written. */
   readonly #writing = new Set<UploadRow>();
@@ -107,7 +108,7 @@ export class ProxyUploads {
       allowedOrigins: () => false,
       namingFunction: (request) => {
         const id = request.headers.get(idHeader);
-        assert(id !== null, 'an upload is named before tus sees it');
+        assert(id !== null, 'an upload must have an id before it is passed to tus');
         return id;
       },
     });
@@ -118,7 +119,8 @@ export class ProxyUploads {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
     await uploads.#recover().catch((error: unknown) => {
-      // The failure is in the log. Fragments need no bucket, and an upload is finished when its owner asks again.
+      // Start even if the bucket fails, because making fragments does not need it. The failure is already logged. A pending upload
+      // completes when its owner retries.
       if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
     });
     return uploads;
@@ -144,7 +146,7 @@ export class ProxyUploads {
     app.patch<Route>(route, { bodyLimit: uploadChunkBytesMax, onRequest: announce }, async (request, reply) => {
       requireSignedBody(request);
       const upload = announced.get(request.raw);
-      assert(upload !== undefined, 'a chunk is read after its upload was looked up');
+      assert(upload !== undefined, 'the upload must be looked up before its chunk is read');
       await this.#requireFreeDisk(bodyBytes(request).length);
       this.#writing.add(upload);
       try {
@@ -177,7 +179,7 @@ export class ProxyUploads {
     });
   }
 
-  /** Storage statistics. Unfinished uploads count at their full size, as they do for the quota. */
+  /** Returns storage statistics. Unfinished uploads count at their full size, as they do for the quota. */
   async storage(): Promise<UploadStorage> {
     const { database, folder } = this.#options;
     const read = (sql: string) => database.prepare(sql).get() as { count: number; bytes: number };
@@ -208,13 +210,16 @@ export class ProxyUploads {
     }
   }
 
-  /** Whether no byte has arrived. If the blob store has the file, the upload finished but a crash prevented its database update. */
+  /**
+   * Returns whether an upload has received no data. A missing upload file can also mean that it moved to the blob store just before a
+   * crash, so check there too.
+   */
   async #isUnbegun(upload: UploadRow): Promise<boolean> {
     const written = await this.#written(upload);
     return written === 0 || (written === null && (await this.#options.blobs.size(upload.sha256)) !== upload.size);
   }
 
-  /** Bytes received. Null if the upload never started, or its file has moved to the blob store. */
+  /** Returns the number of bytes received. Returns null if the upload never started, or its file has moved to the blob store. */
   async #written(upload: UploadRow): Promise<number | null> {
     return stat(join(this.#options.folder, upload.id)).then(
       ({ size }) => size,
@@ -253,7 +258,7 @@ export class ProxyUploads {
     await this.#settled(id);
     await this.#removing.get(sha256);
     if ((await blobs.size(sha256)) === size) {
-      // Another owner may have uploaded the file. It now stays until both have deleted it.
+      // Another owner may have uploaded the same file. Record this owner too, so the file is kept until both have deleted it.
       inTransaction(database, () => {
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
@@ -296,7 +301,10 @@ export class ProxyUploads {
       refuse(say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`, say`Finish or cancel one of them.`);
   }
 
-  /** Unfinished uploads do not count here. Announcing is free, so it must not use up the space of other owners. */
+  /**
+   * Checks the proxy's total quota. Unfinished uploads do not count, because otherwise an owner could block others just by announcing
+   * uploads.
+   */
   #requireRoom(size: number): void {
     const { database, limits } = this.#options;
     const kept = database.prepare('SELECT SUM(size) AS value FROM (SELECT DISTINCT sha256, size FROM ciphertext)').get();
@@ -471,7 +479,10 @@ function announcedSize(field: string | string[] | undefined, bytesMax: number): 
   return size;
 }
 
-/** The hash in `Upload-Metadata: sha256 <base64 of the 0x-hexadecimal>`; nothing else may be there. */
+/**
+ * Parses the header `Upload-Metadata: sha256 <value>`. The value is the 0x-prefixed hex hash, encoded in base64. Other metadata is
+ * refused.
+ */
 function announcedHash(field: string | string[] | undefined): Hex {
   const encoded = typeof field === 'string' ? /^sha256 ([A-Za-z0-9+/=]{1,120})$/.exec(field)?.[1] : undefined;
   const text = encoded === undefined ? '' : Buffer.from(encoded, 'base64').toString('latin1');

@@ -42,7 +42,7 @@ import { type EntityTerms, RequestAuthentication } from './request-authenticatio
 
 interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
   readonly signerRate: RateLimit;
-  /** Limits each signer's grant and fragment requests. One of them blocks the event loop for about 40 ms. */
+  /** Limits each signer's grant and fragment requests. Each such request blocks the event loop for about 40 ms. */
   readonly heavyRate: RateLimit;
 }
 
@@ -65,12 +65,12 @@ export interface ProxyConfig {
   readonly listen: ListenAddress;
   /** Folder of the database, the uploads and the ciphertexts. */
   readonly home: string;
-  /** Sealed documents (the proxy's keys), opened with the operator's passphrase by the caller. */
+  /** The sealed documents that hold the proxy's keys, already unlocked. */
   readonly documents: Documents;
   /** Folder of the artifacts to serve, if any. Each file is named by its SHA-256 in hexadecimal. */
   readonly artifactsFolder?: string;
   readonly engine: PairingEngine;
-  /** The network's public parameters; the caller has compared their hash with the network file. */
+  /** The public parameters from the signed network file. */
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex; readonly sharingMarket: Hex };
@@ -79,7 +79,7 @@ export interface ProxyConfig {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Text of the signed network file, served to clients that have an older one. */
+  /** Returns the text of the signed network file, which clients fetch to update their copy. */
   readonly networkFile?: () => string;
   readonly limits?: Partial<ProxyLimits>;
   readonly httpLimits?: Partial<HttpLimits>;
@@ -126,7 +126,7 @@ const statuses = {
 export type ProxyStorage = UploadStorage & GrantStorage;
 
 interface RunningProxy extends RunningService {
-  /** Storage statistics from the database, cheap enough to poll every second. */
+  /** Returns storage statistics from the database. It is cheap enough to call every second. */
   storage(): Promise<ProxyStorage>;
 }
 
@@ -169,7 +169,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const authenticated = (terms: EntityTerms) => (request: FastifyRequest) => authentication.entity(request, chain, terms);
   const liveOwner: EntityTerms = { roles: entityRoles.owner, expiredAllowed: false };
   const authenticateOwner = authenticated(liveOwner);
-  // In version 2 a sale outlives a revocation.
+  // Version 2 accepts revoked pseudonyms here, because a revoked buyer must still receive data that is already bought.
   const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
   const common = { database, clock, limits, log, authenticateOwner };
   let sales: ProxySales | undefined;

@@ -23,7 +23,7 @@ import type { ChainEntity, ChainReader } from '../sharing/chain-reader.ts';
 export interface EntityTerms {
   /** Bit mask of roles. The entity needs at least one of them, unless the mask is 0. */
   readonly roles: number;
-  /** Accepts an expired pseudonym. The protocol still gives it the keys of the ids that it owns. */
+  /** Accepts an expired pseudonym, which keeps the right to the keys of its own datasets and purchases. */
   readonly expiredAllowed: boolean;
   /** Accepts a revoked pseudonym, which keeps the right to data that it bought. */
   readonly revokedAllowed?: boolean;
@@ -35,7 +35,7 @@ interface RequestAuthenticationOptions {
   readonly serviceName: Sentence;
   readonly clock: Clock;
   readonly replays: ReplayStore;
-  /** For every signer. */
+  /** The rate limit per signer. */
   readonly signerRate: RateLimit;
 }
 
@@ -48,7 +48,10 @@ export class RequestAuthentication {
     this.#limiter = new RateLimiter(options.signerRate, options.clock);
   }
 
-  /** Returns the signer's key id. `keyOf` looks up the Ed25519 key of an id, or throws. @throws AppError `REQUEST_*` */
+  /**
+   * Authenticates a request and returns the signer's key id. `keyOf` must return the Ed25519 key for a key id, or throw. @throws
+   * AppError `REQUEST_*`
+   */
   async signer(request: FastifyRequest, keyOf: (keyId: Hex) => Promise<Hex> | Hex, bodyFollows = false): Promise<Hex> {
     const { clock, replays, serviceName } = this.#options;
     const signed = signable(request);
@@ -56,13 +59,13 @@ export class RequestAuthentication {
     const key = await keyOf(claim.keyId);
     if (!(await isSignedBy(signed, key)))
       throw new AppError('REQUEST_SIGNATURE_INVALID', {
-        what: 'The signature does not fit the request and the key that it names.',
+        what: 'The signature is not valid for this request and key.',
         consequence: 'The request was refused and changed nothing.',
         remedy: 'Send it again. If this repeats, the pseudonym was enrolled with another request key than the one in use.',
       });
     if (!bodyFollows) requireSignedDigest(signed);
     takeFromRate(this.#limiter, claim.keyId, serviceName);
-    // The nonce is used up before the work begins: a copy that arrives meanwhile is refused.
+    // Consume the nonce before handling the request, so that a concurrent replay is refused.
     if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
       throw new AppError('REQUEST_REPLAYED', {
         what: 'The request was received before.',
@@ -72,7 +75,7 @@ export class RequestAuthentication {
     return claim.keyId;
   }
 
-  /** The enrolled pseudonym that signed. */
+  /** Authenticates a request and returns the enrolled pseudonym that signed it. Throws if the pseudonym does not meet `terms`. */
   async entity(request: FastifyRequest, chain: ChainReader, terms: EntityTerms): Promise<ChainEntity> {
     let found: ChainEntity | null = null;
     await this.signer(
@@ -89,7 +92,7 @@ export class RequestAuthentication {
       },
       terms.bodyFollows,
     );
-    // `found` is assigned in the callback, which the compiler does not follow.
+    // The cast is needed because the compiler does not see the assignment in the callback.
     const entity = found as unknown as ChainEntity;
     if (entity.revoked && terms.revokedAllowed !== true) throw enrolmentRevoked();
     if (!terms.expiredAllowed && BigInt(Math.floor(this.#options.clock.nowMs() / 1000)) > entity.expiry)

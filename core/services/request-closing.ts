@@ -1,4 +1,4 @@
-/** A buyer ends a request before its deadline. Open offers end unsold, and sales that have begun continue. */
+/** Lets a buyer close a request before its deadline. Open offers end unsold. Sales in progress continue. */
 import { setTimeout as wait } from 'node:timers/promises';
 import { isPast } from '../sharing/terms.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
@@ -16,6 +16,6 @@ export async function closeRequest(participant: Participant, { requestId, pseudo
     method: 'close',
     arguments: [requestId],
   });
-  // The contract sets the deadline to the current second, and the request is open until that second is over.
+  // The contract sets the deadline to the current second. Wait for that second to pass, so that the request is closed on return.
   await wait(1000);
 }

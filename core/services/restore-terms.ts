@@ -10,7 +10,7 @@ import type { Participant } from './participant.ts';
 import { sales } from './selling.ts';
 import { attachedDocument, termsChoiceSchema } from './terms-of-use.ts';
 
-/** A dataset gets the terms of its newest offer, or those of its entry in the catalogue. */
+/** Gives each dataset the terms of its newest offer. Falls back to the terms of its catalogue entry. */
 export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
   const { documents } = participant;
   for (const dataset of await datasets(participant)) {

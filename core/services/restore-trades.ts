@@ -1,4 +1,4 @@
-/** Restores requests, offers and purchases of version 2 from the chain. The invariants of restore.ts apply here too. */
+/** Restores version 2 requests, offers and purchases from the chain. It never publishes, buys or pays, and it keeps existing documents. */
 
 import type { ChainHistory, PublishedRequest } from '../adapters/chain/chain-history.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

@@ -40,7 +40,7 @@ import { restoreBought, restoreRequest, restoreSale } from './restore-trades.ts'
 /** The search for pseudonyms stops after this many consecutive indices without an enrolment. */
 const PSEUDONYM_GAP = 20;
 
-/** The steps of a restoration, in their order. */
+/** The steps of a restore. */
 type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases';
 type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase';
 
@@ -73,8 +73,9 @@ interface RestoreOptions {
 }
 
 /**
- * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report.
- * @throws AppError those of {@link openParticipant}, `CHAIN_UNREACHABLE`; the signal's reason
+ * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report. If cancelled,
+ * throws `signal.reason`.
+ * @throws AppError `CHAIN_UNREACHABLE`, and the errors of {@link openParticipant}
  */
 export async function restoreHome(
   config: ParticipantConfig,
@@ -105,7 +106,7 @@ export async function restoreHome(
   }
 }
 
-/** The part of a home's identity that a search on the chain may add to. */
+/** The part of the identity document that `findPseudonyms` updates. */
 const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
 
 /** Finds the phrase's pseudonyms on the chain and saves them, without the PKG. Returns whether any were new. */
@@ -138,7 +139,7 @@ interface OwnFolder {
   readonly keywords: string[];
 }
 
-/** One pass over everything that the home's pseudonyms did. */
+/** Restores the requests, datasets, offers and purchases of all the user's pseudonyms. */
 class Restoration {
   readonly #participant: Participant;
   readonly #home: string;
@@ -287,7 +288,7 @@ class Restoration {
     return { state: work.state, known: false };
   }
 
-  /** Reads the description in a dataset's folder, of either version. Undefined if there is none. */
+  /** Reads the description in the folder of a version 1 or version 2 dataset. Returns undefined if there is no description. */
   async #ownFolder(datasetId: Hex): Promise<OwnFolder | undefined> {
     const tables = await this.#participant.tables;
     if (holdsTable(tables.ownFolder(datasetId))) {
@@ -300,7 +301,7 @@ class Restoration {
     return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
   }
 
-  /** The recorded header, from the first proxy that has it. */
+  /** Fetches the recorded header from the first proxy that has it. */
   async #header(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const { engine } = this.#participant;
     return this.#fromProxies(keys, async (proxy, number) => {
@@ -320,7 +321,8 @@ class Restoration {
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
-    // This cannot collide with an offer id. A dataset id has at most 248 bits, and an offer id is a 256-bit hash.
+    // Received data is stored by offer id, so use the dataset id as a stand-in. It cannot collide with a real offer id, which is a
+    // 256-bit hash, because it has at most 248 bits.
     const offerId = BigInt(datasetId).toString();
     if (!existsSync(tables.receivedFolder(offerId))) {
       const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
@@ -333,7 +335,7 @@ class Restoration {
     if (verdict?.ok === true) return;
     if (verdict !== undefined && this.#participant.network.contracts.sharingMarket === noContract)
       throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
-    // Data of version 1.
+    // The data is not a version 2 table, so unpack it as version 1.
     await (await this.#participant.firstFiles).unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
     const place = join(this.#home, 'datasets', datasetId.slice(2));
     await writing(place, async () => {

@@ -1,6 +1,6 @@
 /**
- * An owner's actions in a network of version 2: import a table, record it, prove its readings, offer it. Every action is safe to
- * repeat.
+ * Implements an owner's actions in a version 2 network: import a table, record it, prove its readings and offer it. Every action is
+ * safe to repeat.
  */
 import { basename, join } from 'node:path';
 import { z } from 'zod';
@@ -49,10 +49,10 @@ export interface TableChoice extends ImportChoices {
   readonly pseudonymIndex: number;
 }
 
-/** Readings proofs that one transaction carries: each costs about a quarter of a million gas. */
+/** The maximum number of readings proofs per transaction. Each proof costs about 250,000 gas. */
 const PROOFS_PER_TRANSACTION = 16;
 
-/** Imports a file, or several as one, into a new dataset of the home, offline. @throws AppError `DATASET_*` */
+/** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
 export async function importTable(participant: Participant, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
   const { documents, random, clock } = participant;
   const [first] = [files].flat() as [string | InputFile];
@@ -88,13 +88,13 @@ export async function importTable(participant: Participant, files: Inputs, choic
   return work;
 }
 
-/** The document that names the successor of a dataset of version 1. */
+/** Returns the name of the document that links a version 1 dataset to its version 2 copy. */
 export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.slice(2)}`;
 const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
 
 /**
- * Returns a dataset in the format of version 2. A dataset of version 1 is imported again, once, from its stored file. Its earlier
- * trades keep using the original.
+ * Returns a dataset in version 2 format. For a version 1 dataset, the first call imports a copy from the stored file. Earlier trades
+ * keep using the version 1 dataset.
  */
 export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const work = await datasetNamed(participant, datasetId);
@@ -114,7 +114,7 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   return made;
 }
 
-/** Advances a dataset: commits, encrypts, uploads, records, fetches its key. */
+/** Advances a dataset through its steps: commit, encrypt, upload, record, and fetch the identity key. */
 export async function advanceTable(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const { clock, random, tools } = participant;
   const files = await participant.tables;
@@ -122,7 +122,7 @@ export async function advanceTable(participant: Participant, datasetId: Hex, wat
   return advance(machine, await datasetNamed(participant, datasetId), supervision(watch));
 }
 
-/** A dataset that can be offered. @throws AppError `DATASET_NOT_READY` */
+/** Returns the dataset if it is ready to be offered. @throws AppError `DATASET_NOT_READY` */
 export async function readyTable(participant: Participant, datasetId: Hex): Promise<ReadyDataset> {
   const work = await datasetNamed(participant, datasetId);
   if (work.state === 'ready' && work.version === 2) return work;
@@ -134,9 +134,8 @@ export async function readyTable(participant: Participant, datasetId: Hex): Prom
 }
 
 /**
- * Proves the unproved readings of the columns at `positions` (default: all), and submits the proofs to the market. Proofs are stored.
- * If the chain is offline, they are still made, and the next call submits them.
- * @throws AppError `CHAIN_UNREACHABLE`, after everything is proved
+ * Proves the remaining readings of the columns at `positions` (default: all), and submits the proofs to the market. If the chain is
+ * offline, it still makes and stores all proofs before it throws. The next call submits them. @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function proveReadings(
   participant: Participant,
@@ -153,21 +152,21 @@ export async function proveReadings(
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
   const { account } = keysOf(dataset.pseudonymIndex);
   const hash = await loadPoseidon();
-  let away: AppError | undefined;
-  const unlessAway = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
-    if (away !== undefined) return otherwise;
+  let offline: AppError | undefined;
+  const unlessOffline = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
+    if (offline !== undefined) return otherwise;
     return work().catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-      away = error;
+      offline = error;
       return otherwise;
     });
   };
   const columns: { readonly position: number; readonly proofs: ReadingsProofs; readonly first: number }[] = [];
   for (const [position, column] of commitment.columns.entries()) {
     if (column.summary === null || positions?.includes(position) === false) continue;
-    if (await unlessAway(() => trade.isProved(column.content), false)) continue;
+    if (await unlessOffline(() => trade.isProved(column.content), false)) continue;
     const proofs = readingsProofs(column, await tables.cells(datasetId, position), hash);
-    const state = await unlessAway(() => trade.readingsOf(account.address, column.content), 0n);
+    const state = await unlessOffline(() => trade.readingsOf(account.address, column.content), 0n);
     columns.push({ position, proofs, first: state === 0n ? 0 : proofs.states.indexOf(state) });
   }
   const total = columns.reduce((sum, { proofs, first }) => sum + proofs.states.length - 1 - first, 0);
@@ -179,10 +178,10 @@ export async function proveReadings(
       const proved = await proveSegments({ tables, prover }, { datasetId, position, proofs, from, until }, watch.signal, () =>
         watch.onProgress?.({ step: 'prove', done: ++done, total }),
       );
-      await unlessAway(() => sendReadings(tools, dataset, position, from, proved), undefined);
+      await unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
     }
   }
-  if (away !== undefined) throw away;
+  if (offline !== undefined) throw offline;
 }
 
 async function sendReadings(
@@ -201,7 +200,7 @@ async function sendReadings(
   );
 }
 
-/** A request with its requirement. */
+/** A request on the chain, with its decoded conditions. */
 export interface KnownRequest {
   readonly request: TradeRequest;
   readonly requirement: Requirement;
@@ -230,7 +229,7 @@ export async function requestNamed(participant: Participant, requestId: Hex): Pr
     const request = await trade.request(requestId);
     if (request === null) throw unknown('REQUIREMENT_UNKNOWN', say`request`, requestId);
     const words = await trade.requestWords(requestId);
-    const known = await understood(request, words);
+    const known = await decodeRequest(request, words);
     const { market, buyer, price, deadline, exclusiveUntil, everyReading, requirementHash } = request;
     const seen = {
       version: 1 as const,
@@ -260,17 +259,17 @@ async function requestSeen({ documents }: Participant, requestId: Hex): Promise<
   const { market, buyer, everyReading } = seen;
   const [price, deadline, exclusiveUntil] = [BigInt(seen.price), BigInt(seen.deadline), BigInt(seen.exclusiveUntil)];
   const requirementHash = BigInt(seen.requirementHash);
-  return understood({ market, requestId, buyer, everyReading, price, deadline, exclusiveUntil, requirementHash }, seen.words);
+  return decodeRequest({ market, requestId, buyer, everyReading, price, deadline, exclusiveUntil, requirementHash }, seen.words);
 }
 
-/** All requests that this home has seen. */
+/** Lists the requests that are cached in this home. */
 export async function requestsSeen(participant: Participant): Promise<KnownRequest[]> {
   const names = await participant.documents.list(seenPrefix);
   const seen = await Promise.all(names.map((name) => requestSeen(participant, `0x${name.slice(seenPrefix.length)}`)));
   return seen.filter((known) => known !== undefined);
 }
 
-async function understood(request: TradeRequest, words: string): Promise<KnownRequest> {
+async function decodeRequest(request: TradeRequest, words: string): Promise<KnownRequest> {
   const requirement = readPublishedRequirement(words, request.requirementHash, await loadPoseidon());
   if (requirement !== null) return { request, requirement };
   throw new AppError(
@@ -290,7 +289,10 @@ export interface Trial {
   readonly slots: readonly TriedSlot[];
 }
 
-/** Checks the owner's data against a request, locally. `chosen` names a column for each slot. By default, columns are matched by title. */
+/**
+ * Checks the owner's data against a request, locally. `chosen` holds a column position for each slot of the requirement. By default,
+ * columns are matched by title.
+ */
 export async function tryRequest(
   participant: Participant,
   requestId: Hex,
@@ -322,11 +324,11 @@ export async function draftSale(
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
   // These checks are skipped while the chain is offline. The contract checks the enrolment and the dataset's other offers anyway.
-  const unlessAway = (check: Promise<void>) =>
+  const unlessOffline = (check: Promise<void>) =>
     check.catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     });
-  await unlessAway(participant.requireLive(dataset.pseudonymIndex, 'owner'));
+  await unlessOffline(participant.requireLive(dataset.pseudonymIndex, 'owner'));
   const { holds, slots } = await tryRequest(participant, requestId, datasetId, chosen);
   if (!holds)
     throw new AppError('OFFER_NOT_MET', {
@@ -334,9 +336,10 @@ export async function draftSale(
       consequence: 'Nothing was proved, offered or sent.',
       remedy: 'Check which condition fails. Choose other columns, other data or another request.',
     });
-  if (!breaksExclusive) await unlessAway(requireFree(participant, requestId, datasetId));
+  if (!breaksExclusive) await unlessOffline(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);
-  // The proof would hold, but the judge would find the owner at fault.
+  // Proofs compare texts by their numeric codes, and two texts can share a code. The proof would then be valid, but the judge would
+  // find the owner at fault.
   const { requirement } = await requestNamed(participant, requestId);
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
@@ -350,15 +353,15 @@ export async function draftSale(
 }
 
 /**
- * A dataset has many buyers or one exclusive buyer, never both. Checking early avoids work on an offer that the market would refuse.
- * @throws AppError `OFFER_EXCLUSIVE`
+ * Checks that the offer does not conflict with an exclusive offer or sale. The market checks this too, but failing early saves the work
+ * of proving. @throws AppError `OFFER_EXCLUSIVE`
  */
 async function requireFree(participant: Participant, requestId: Hex, datasetId: Hex): Promise<void> {
   const { trade } = participant;
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
-  // The same file may have been recorded twice, which the market cannot detect.
+  // Include copies, because the market cannot detect that the same file was recorded twice.
   const copies = await copiesOf(participant, datasetId);
-  // An expired offer counts until it is settled.
+  // Settle expired offers first, because the market counts them as open until then.
   for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
     const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
     if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
@@ -384,7 +387,7 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
     );
 }
 
-/** The dataset, and others of the home that were made from the same file. */
+/** Returns the ids of this dataset and of the user's other datasets that were imported from the same file. */
 async function copiesOf(participant: Participant, datasetId: Hex): Promise<Hex[]> {
   const tables = await participant.tables;
   const fileOf = async (id: Hex) => (await tables.document(id)).original?.sha256;
@@ -396,17 +399,17 @@ async function copiesOf(participant: Participant, datasetId: Hex): Promise<Hex[]
   return copies;
 }
 
-/** The home's offers. */
+/** Lists the user's offers. */
 export function sales(participant: Participant): Promise<SaleWork[]> {
   return participant.records(saleDocument(''), saleWorkSchema);
 }
 
-/** One offer of the home. @throws AppError `OFFER_UNKNOWN` */
+/** Loads one of the user's offers. @throws AppError `OFFER_UNKNOWN` */
 export async function saleNamed({ documents }: Participant, offerId: string): Promise<SaleWork> {
   return (await documents.load(saleDocument(offerId), saleWorkSchema)) ?? unknownHere(offerId);
 }
 
-/** Advances an offer: proves, makes the grant, collects receipts, submits. Settles the offer once it has expired. */
+/** Advances an offer through its steps: prove, make the grant, collect receipts and submit. Settles the offer once it has expired. */
 export async function advanceSale(participant: Participant, offerId: string, watch: Watch = {}): Promise<SaleWork> {
   const work = await saleNamed(participant, offerId);
   const dataset = await readyTable(participant, work.datasetId);
@@ -425,7 +428,7 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
 }
 
-/** Submits an offer with the given proof, unchecked. The demo uses this to show that the contract refuses it. */
+/** Submits an offer without checking the given proof. The demo uses this to show that the contract refuses an invalid proof. */
 export async function sendSale(
   participant: Participant,
   requestId: Hex,
@@ -482,7 +485,8 @@ export async function takeBack(participant: Participant, offerId: string): Promi
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
   const { request } = await requestNamed(participant, work.requestId);
-  // A crash may have left a published offer stored as a draft. Catch up first, or the last step would offer it again.
+  // After a crash, the home may not know that the offer was published. Update its state first. Otherwise the final `advanceSale` below
+  // would publish the offer again.
   if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open')
     await advanceSale(participant, offerId);
   await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {

@@ -1,6 +1,6 @@
 /**
- * Starts a service from its home folder. `service.json` holds its kind and listen address, and `network.json` its network. A validator
- * has `genesis.json`. Keys are in sealed documents.
+ * Starts a service from its home folder. `service.json` holds the kind of service and the listen address. The network is described by
+ * `network.json`, or by `genesis.json` for a validator. Keys are in sealed documents.
  */
 
 import { existsSync } from 'node:fs';
@@ -41,7 +41,7 @@ const listen = z.strictObject({
   port: z.int().min(0).max(65535),
   /** Names under which clients reach the service, for example behind a reverse proxy that speaks TLS. */
   publicHosts: z.array(z.string().max(261)).max(16).readonly().optional(),
-  /** The certificate with which it serves other machines: two files, or the one that is sealed in its home. */
+  /** The TLS certificate for serving other machines. Either the paths of two files, or `sealed` for the certificate stored in the home. */
   tls: z
     .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
     .or(z.literal('sealed'))
@@ -78,7 +78,6 @@ export interface Running {
   stop(): Promise<void>;
 }
 
-/** Writes `service.json` into a service's home. */
 export async function writeServiceDescription(home: string, description: ServiceDescription): Promise<void> {
   await writeFileAtomically(join(home, 'service.json'), utf8(`${JSON.stringify(serviceSchema.parse(description), null, 2)}\n`));
 }
@@ -121,8 +120,8 @@ export async function startOpened(
     const running =
       description.service === 'validator'
         ? await startOrderingValidator(store.folder, description, store, log, onFailure)
-        : await startKeyed(store.folder, description, store, log);
-    // It listens on every address of the machine, and is reached under the name in its certificate.
+        : await startPkgOrProxy(store.folder, description, store, log);
+    // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
     return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
   } catch (error) {
     await store.close();
@@ -132,7 +131,7 @@ export async function startOpened(
 
 /** The signature cache that all validators in this process share. */
 let verify: Verify | undefined;
-/** The cache of decoded blocks, shared in the same way. */
+/** The cache of decoded blocks that all validators in this process share. */
 let blocks: ProposedBlocks | undefined;
 
 async function startOrderingValidator(
@@ -199,13 +198,13 @@ async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, sto
   return { host, port, ...(publicHosts && { publicHosts }), ...(tls && { tls: tls === 'sealed' ? await sealedCertificate(store) : tls }) };
 }
 
-/** The log fields of an event. Proofs are left out, because the chain records them. */
+/** Returns the log fields of an event. Proofs of misbehaviour are left out, because the chain records them. */
 function loggedOf(event: OrderingEvent): Record<string, string | number> {
   if (event.kind !== 'misbehaviour') return { ...event };
   return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
 }
 
-async function startKeyed(
+async function startPkgOrProxy(
   home: string,
   description: Exclude<ServiceDescription, { service: 'validator' }>,
   store: HomeStore,
@@ -230,7 +229,7 @@ async function startKeyed(
     random: systemRandom,
     log,
   };
-  const putAway = async (running: RunningService): Promise<void> => {
+  const shutDown = async (running: RunningService): Promise<void> => {
     await followed.stop();
     await running.stop();
     provider.destroy();
@@ -246,7 +245,7 @@ async function startKeyed(
       operatorKey: description.operatorKey,
     });
     followed.start('pkg', log);
-    return { name: 'pkg', url: pkg.url, stop: () => putAway(pkg) };
+    return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
   }
   const { startProxy } = await import('./proxy.ts');
   const artifactsFolder = artifactsOf(home, description.artifactsFolder);
@@ -263,7 +262,7 @@ async function startKeyed(
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
   followed.start('proxy', log);
-  return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => putAway(proxy) };
+  return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => shutDown(proxy) };
 }
 
 /** Returns undefined for invalid JSON. */

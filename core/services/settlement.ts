@@ -1,4 +1,7 @@
-/** The operator's monthly statements. Marks for payments made outside the network are sealed in the operator's home. */
+/**
+ * Builds the operator's monthly statements. The operator can mark a member's total as paid outside the network. These marks are sealed
+ * in the operator's home.
+ */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -42,7 +45,7 @@ export class Settlement {
     this.#ports = ports;
   }
 
-  /** The newest month first. @throws AppError `SETTLEMENT_NOT_NEEDED`, `CHAIN_UNREACHABLE`, `SERVICE_*` */
+  /** Returns all statements, newest month first. @throws AppError `SETTLEMENT_NOT_NEEDED`, `CHAIN_UNREACHABLE`, `SERVICE_*` */
   async statements(): Promise<MonthlyStatement[]> {
     const { hasOwnChain, payments, members, clock } = this.#ports;
     if (hasOwnChain) return monthlyStatements(await payments(), await members(), await this.#marks(), clock.nowMs());
@@ -54,8 +57,9 @@ export class Settlement {
   }
 
   /**
-   * Marks a member's month as paid outside; null removes the mark. `paid` is the total that the operator saw, so later trades stay open.
-   * @throws AppError `SETTLEMENT_LINE_UNKNOWN`, and as {@link statements}
+   * Marks a member's monthly total as paid outside the network. Passing null removes the mark. `paid` is the total that the operator
+   * saw, so later trades remain unpaid.
+   * @throws AppError `SETTLEMENT_LINE_UNKNOWN`, and the errors of {@link statements}
    */
   mark(month: string, applicationId: Hex, outside: { readonly paid: string; readonly note: string } | null): Promise<void> {
     const { documents, clock } = this.#ports;

@@ -1,7 +1,7 @@
 /**
- * The coins that the operator promises with an approval. They are sent once the member has enrolled, which may be days later.
- *
- * Invariant: a transfer is stored before it is sent, so a crash never pays a member twice.
+ * Pays the starting coins that the operator grants when approving a member. They are sent once the member has enrolled, which may be
+ * days later.
+ * Invariant: a transfer is stored before it is sent, so a crash never causes a double payment.
  */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
@@ -35,7 +35,7 @@ export class StartingCoins {
     this.#ports = ports;
   }
 
-  /** Notes the amount, before the member is approved. It changes nothing once a transfer was signed. */
+  /** Stores the amount to pay. Call it before approving the member. Does nothing if a transfer is already signed. */
   async promise(applicationId: Hex, wei: bigint): Promise<void> {
     const { documents } = this.#ports;
     const name = documentOf(applicationId);
@@ -65,7 +65,7 @@ export class StartingCoins {
     await documents.save(name, promiseSchema, { ...promised, transfer });
     const isSent = (await deliver(transfer, signal)).kind === 'final';
     await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
-    // After a crash another transaction may have taken the nonce of the stored transfer.
+    // If a stored transfer failed, sign a new one. Another transaction may have used its nonce after a crash.
     return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
   }
 }

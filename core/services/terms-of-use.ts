@@ -1,6 +1,6 @@
 /**
- * Terms of use: an owner attaches them to a dataset, and a buyer reads them and agrees.
- * Invariant: the buyer's program pays only after it has the text that the offer names, and the user has agreed to it.
+ * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
+ * Invariant: a purchase is paid only after the buyer has stored the text of the offer's terms and agreed to it.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -19,17 +19,17 @@ export const attachedDocument = (datasetId: Hex) => `terms-of-${datasetId.slice(
 const agreedDocument = (offerId: string) => `terms-agreed-${offerId}`;
 const textDocument = (hash: Hex) => `terms-text-${hash.slice(2)}`;
 
-/** Sets the terms for later offers of a dataset, offline. Null removes them. @throws AppError `TERMS_OF_USE_INVALID` */
+/** Sets the terms for future offers of a dataset. Passing null removes them. Works offline. @throws AppError `TERMS_OF_USE_INVALID` */
 export async function attachTerms(participant: Participant, datasetId: Hex, typed: string | null): Promise<Hex | null> {
   await requireTable(participant, datasetId);
-  // Word processors leave soft hyphens and other line breaks in copied text.
+  // Text copied from a word processor can contain unusual line breaks and invisible characters, so normalize it.
   const text = typed
     ?.replace(/\r\n?|[\v\f\u2028\u2029]/g, '\n')
     .replace(/[\u00ad\u200b]/g, '')
     .trim();
   if (text !== undefined && !termsSchema.shape.text.safeParse(text).success)
     throw new AppError('TERMS_OF_USE_INVALID', {
-      what: say`Terms of use are plain text of 1 to ${TERMS_LENGTH_MAX} characters, none of them invisible.`,
+      what: say`Terms of use must be plain text of 1 to ${TERMS_LENGTH_MAX} characters, without invisible characters.`,
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
@@ -38,7 +38,10 @@ export async function attachTerms(participant: Participant, datasetId: Hex, type
   return terms;
 }
 
-/** A dataset of version 1 is offered as a copy with another id. @throws AppError `DATASET_OF_VERSION_1` */
+/**
+ * Refuses a version 1 dataset. Offers use a copy with another id, so terms set on the original would not apply. @throws AppError
+ * `DATASET_OF_VERSION_1`
+ */
 export async function requireTable(participant: Participant, datasetId: Hex): Promise<void> {
   if ((await datasetNamed(participant, datasetId)).version === 2) return;
   throw new AppError('DATASET_OF_VERSION_1', {
@@ -58,7 +61,10 @@ async function keepTermsText({ documents }: Participant, text: string): Promise<
   return hash;
 }
 
-/** The text with this hash: from the program, the home, or any proxy. @throws AppError `TERMS_OF_USE_MISSING` */
+/**
+ * Returns the terms with this hash. Tries the built-in licences, then the home, then the proxies. @throws AppError
+ * `TERMS_OF_USE_MISSING`
+ */
 export async function termsText(participant: Participant, hash: Hex, pseudonymIndex = 0): Promise<string> {
   const licence = licenceOf(hash);
   if (licence !== null) return licences[licence];
@@ -74,7 +80,10 @@ export async function termsText(participant: Participant, hash: Hex, pseudonymIn
   });
 }
 
-/** Uploads the owner's custom terms to the proxies, before an offer or an entry refers to them. @throws AppError those of the proxies */
+/**
+ * Uploads the owner's custom terms to the proxies. Call it before an offer or catalogue entry refers to them. @throws AppError if too
+ * few proxies accept the terms
+ */
 export async function leaveTerms(participant: Participant, pseudonymIndex: number, hash: Hex | null): Promise<void> {
   if (hash === null || licenceOf(hash) !== null) return;
   const text = await termsText(participant, hash, pseudonymIndex);
@@ -82,15 +91,15 @@ export async function leaveTerms(participant: Participant, pseudonymIndex: numbe
   if (failure !== undefined) throw failure;
 }
 
-/** Notes which terms the buyer has read for an offer, and keeps their text. @throws AppError `TERMS_OF_USE_MISSING` */
+/** Records that the buyer agrees to these terms for an offer, and stores their text. @throws AppError `TERMS_OF_USE_MISSING` */
 export async function agreeToTerms(participant: Participant, offerId: string, terms: Hex): Promise<void> {
   await keepTermsText(participant, await termsText(participant, terms));
   await participant.documents.save(agreedDocument(offerId), termsChoiceSchema, { version: 1, terms });
 }
 
 /**
- * Call this just before paying, because an owner can withdraw an offer and repeat it with other terms.
- * @throws AppError `TERMS_OF_USE_NOT_AGREED`
+ * Checks that the buyer has agreed to the offer's current terms. Call it just before paying, because an owner can replace an offer with
+ * different terms. @throws AppError `TERMS_OF_USE_NOT_AGREED`
  */
 export async function requireAgreed(participant: Participant, offerId: string, words: string): Promise<void> {
   const { terms } = statedIn(words);

@@ -6,11 +6,11 @@ import type { TradeTools } from '../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
-/** The tools for the market at `address`, by default the newest market. */
+/** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */
 export function tradeTools(participant: Participant, watch: Watch = {}, address = participant.network.contracts.tradeMarket): TradeTools {
   const { documents, network, engine, parameters, chain, pkg, keysOf, random } = participant;
   const market = network.markets.find((known) => known.address === address);
-  assert(market !== undefined, 'the network has this market of version 2');
+  assert(market !== undefined, 'the address must be a version 2 market of this network');
   const place = { chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords, market };
   const transfer = transferOf(participant, watch);
   const trade = participant.trade.at(market.address);
@@ -28,7 +28,7 @@ export function tradesByVersion2({ network }: Pick<Participant, 'network'>): boo
   return network.markets.length > 0;
 }
 
-/** New trades need version 2. @throws AppError `NETWORK_NOT_UPGRADED` */
+/** Checks that the network has a version 2 market, which new trades need. @throws AppError `NETWORK_NOT_UPGRADED` */
 export function requireUpgraded(participant: Pick<Participant, 'network'>): void {
   if (tradesByVersion2(participant)) return;
   throw new AppError('NETWORK_NOT_UPGRADED', {

@@ -33,10 +33,10 @@ interface ValidatorPlan {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly genesis: GenesisDocument;
-  /** The address for other validators. Port 0 picks a free port and keeps it permanently. */
+  /** The host and port at which peers reach this validator. If the port is 0, a free port is chosen once and saved. */
   readonly host: string;
   readonly port: number;
-  /** The port for local clients. 0 picks a free port at each start. */
+  /** The port for local clients. If it is 0, a free port is chosen at each start. */
   readonly rpcPort: number;
   /** The listen address for peers. Defaults to all interfaces, or to `host` if that is a loopback address. */
   readonly listenHost?: string;
@@ -77,12 +77,13 @@ function isUnfinishedValidator(home: string): boolean {
 }
 
 /**
- * Loads the genesis document. `path` is the document, a network's folder, or a network file whose validators are then asked.
- * @throws AppError as {@link genesisOf}, `GENESIS_*`, `FILE_NOT_READABLE`
+ * Loads the genesis document. `path` may point to the document itself, a network's folder or a network file. For a network file, the
+ * document is fetched from the validators.
+ * @throws AppError `GENESIS_*`, `FILE_NOT_READABLE`, and the errors of {@link genesisOf}
  */
 export async function genesisAt(path: string): Promise<GenesisDocument> {
   if (existsSync(path) && statSync(path).isDirectory()) return readGenesisFile(join(path, 'genesis.json'));
-  const text = await textFile(path, say`the beginning of the chain`);
+  const text = await textFile(path, say`the genesis document`);
   return isNetworkFile(text) ? genesisOf(readNetworkFile(text).network) : readGenesisFile(path);
 }
 

@@ -22,20 +22,20 @@ interface ValidatorPlace {
 interface ValidatorHomesPlan {
   /** Path of the genesis document. It is written last and marks the set-up as complete. */
   readonly file: string;
-  /** By group. */
+  /** The validators' homes, with one list per group. */
   readonly homes: readonly (readonly HomeStore[])[];
   /** One entry per validator, in the order of the homes. */
   readonly places: readonly ValidatorPlace[];
   /** The host at which the validators reach each other. */
   readonly host: string;
   readonly chainId: number;
-  /** Wei by address. */
+  /** The genesis balances in wei, keyed by address. */
   readonly alloc: Readonly<Record<string, bigint>>;
   /** The account that may change the validators. */
   readonly operator: Hex;
 }
 
-/** Creates keys, vote log and description in every home. Resumes an interrupted attempt. */
+/** Creates the keys, vote log and `service.json` in every home. Can resume an interrupted attempt. */
 export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<GenesisDocument> {
   const { file, homes, places, host, chainId, alloc, operator } = plan;
   let next = 0;

@@ -25,18 +25,18 @@ const keysSchema = z.strictObject({
 /** The PKCS #8 prefix of a 32-byte private Ed25519 key (RFC 8410). */
 const privateKeyPrefix = fromHex('0x302e020100300506032b657004220420');
 
-/** The public halves of a validator's keys, as the genesis document names them. */
+/** A validator's public keys, as listed in the genesis document. */
 interface ValidatorNames {
   readonly key: Hex;
   readonly transportKey: Hex;
 }
 
-/** Makes a validator's keys and its empty vote log in its home, unless they are there. */
+/** Creates a validator's keys and an empty vote log, unless the keys already exist. Returns the public keys. */
 export async function makeValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorNames> {
   let stored = await documents.load(keysDocument, keysSchema);
   if (stored === undefined) {
     const files = filesIn(home);
-    // A log without a key comes from an interrupted creation, so it holds no votes.
+    // A vote log without keys is left over from an interrupted creation. It holds no votes, so it is safe to remove.
     await files.remove(voteLogName);
     const logId = await FileVoteLog.create(files, random);
     stored = { version: 1, consensusKey: toHex(random.bytes(32)), transportKey: toHex(random.bytes(32)), logId: toHex(logId) };
@@ -46,8 +46,8 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
 }
 
 /**
- * Gives a restored validator an empty vote log. It fetches its earlier votes from its peers before it signs again.
- * @throws AppError `VALIDATOR_KEYS_MISSING`
+ * Gives a restored validator an empty vote log. The validator then fetches its earlier votes from peers before it signs again. @throws
+ * AppError `VALIDATOR_KEYS_MISSING`
  */
 export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {
   const stored = await storedKeys(documents, home);
@@ -55,7 +55,7 @@ export async function beginVotesAnew(documents: Documents, home: string, random:
   await documents.save(keysDocument, keysSchema, { ...stored, logId: toHex(logId) });
 }
 
-/** The keys in a validator's home. @throws AppError `VALIDATOR_KEYS_MISSING` */
+/** Loads the keys from a validator's home. @throws AppError `VALIDATOR_KEYS_MISSING` */
 export async function openValidatorKeys(documents: Documents, home: string): Promise<ValidatorKeys> {
   const stored = await storedKeys(documents, home);
   return {

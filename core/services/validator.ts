@@ -39,7 +39,7 @@ export type StartOrdering = (
 
 /** Without a certificate, a validator serves only local clients. */
 export interface ValidatorConfig extends Omit<ListenAddress, 'host'> {
-  /** Folder of the ledger; made if it does not exist. */
+  /** The ledger's folder. It is created if it does not exist. */
   readonly folder: string;
   /** The network's genesis document, as read from JSON. */
   readonly genesis: unknown;
@@ -62,7 +62,7 @@ export interface Validator {
   readonly rpcUrl: string;
   /** JSON-RPC over WebSocket, on the same port. */
   readonly webSocketUrl: string;
-  /** Hash of the genesis block: the name of the network. */
+  /** The hash of the genesis block, which identifies the network. */
   readonly genesisHash: Hex;
   status(): unknown;
   /** Writes a snapshot of the ledger to a new folder while the validator keeps running. */
@@ -74,14 +74,15 @@ export interface Validator {
 const decoders = new Map<number, TransactionDecoder>();
 
 /**
- * Starts a validator. Errors: GENESIS_INVALID, GENESIS_VERSION, LEDGER_FOLDER_LOCKED, LEDGER_FOLDER_UNUSABLE,
- * LEDGER_HOST_REFUSED, LEDGER_OTHER_NETWORK, LEDGER_PORT_TAKEN, LEDGER_STORE_CORRUPT, LEDGER_STORE_VERSION, and those of the ordering.
+ * Starts a validator.
+ * @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION`, `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_HOST_REFUSED`,
+ * `LEDGER_OTHER_NETWORK`, `LEDGER_PORT_TAKEN`, `LEDGER_STORE_CORRUPT`, `LEDGER_STORE_VERSION`, and the errors of `config.order`
  */
 export async function start(config: ValidatorConfig): Promise<Validator> {
   let isStopped = false;
   let replacing = Promise.resolve();
   let running: OpenValidator | null = null;
-  /** Restarts on the copied ledger, at the same address. */
+  /** Restarts the validator on the same port, using the ledger that it has copied from its peers. */
   const replace = async ({ rpcUrl, stop }: OpenValidator): Promise<void> => {
     if (isStopped) return;
     config.log?.('The copy of the ledger is complete. The validator restarts with it.');
@@ -204,7 +205,7 @@ function serve(
   });
 }
 
-/** The target for a copy of the peers' ledger. Meanwhile `store` keeps following the chain. */
+/** Creates the destination for a ledger copied from peers. During the copy, `store` keeps following the chain. */
 function placeForCopy(copy: CopyFolder, store: LedgerStore, log: (line: string) => void) {
   const installed = Promise.withResolvers<void>();
   let isInstalled = false;

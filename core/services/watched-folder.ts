@@ -23,7 +23,7 @@ const documentShape = z.strictObject({
   folder: z.string().nullable(),
   /** How long a file must stay unchanged before it is imported. */
   quietSeconds: z.int().min(1),
-  /** Files to skip. Files that existed before watching began have no dataset. */
+  /** The files to skip. `datasetId` is null for files that existed before watching began. */
   known: z.array(z.strictObject({ name: z.string(), datasetId: hexOfLength(32).nullable() })),
   /** The import in progress, which is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
@@ -47,7 +47,7 @@ export interface WatchPorts {
 
 export interface WatchedFile {
   readonly name: string;
-  /** `changing`: it may still grow; `waiting`: there is no preset for its columns. */
+  /** `changing` means that the file may still be growing. `waiting` means that no preset matches its columns. */
   readonly state: 'changing' | 'waiting' | 'importing' | 'imported' | 'failed';
   /** Whether the file arrived while the home was locked or the program was closed. */
   readonly cameUnwatched: boolean;
@@ -59,7 +59,7 @@ export interface WatchedFile {
 interface Seen extends WatchedFile {
   readonly bytes: number;
   readonly modifiedMs: number;
-  /** The time of its last known change. */
+  /** The time of the file's last known change. */
   readonly quietSinceMs: number;
   readonly header: readonly string[] | null;
 }
@@ -102,7 +102,7 @@ export class WatchedFolder {
     return folder === null ? null : { path: folder, quietSeconds, error: this.#error };
   }
 
-  /** The newest first. */
+  /** The files seen so far, newest first. */
   get files(): readonly WatchedFile[] {
     return [...this.#files.values()].toReversed();
   }
@@ -163,13 +163,14 @@ export class WatchedFolder {
     for (const [name, { state }] of this.#files) if (state !== 'imported' && !names.includes(name)) this.#files.delete(name);
     const ready: Seen[] = [];
     for (const name of names) {
-      const status = await stat(join(folder, name)).catch(() => undefined); // removed meanwhile
+      const status = await stat(join(folder, name)).catch(() => undefined); // The file may have been removed since the listing.
       if (status === undefined) continue;
       const { size: bytes, mtimeMs: modifiedMs } = status;
       const nowMs = this.#ports.clock.nowMs();
       const before = this.#files.get(name);
       if (before === undefined || before.bytes !== bytes || before.modifiedMs !== modifiedMs) {
-        // A copy may keep the modification time of its original, so every file must be seen in two scans.
+        // A file that is still being copied may show an old modification time. So a file is never imported before a second scan finds
+        // it unchanged.
         const quietSinceMs = Math.min(nowMs, modifiedMs);
         this.#set({ ...fresh, name, bytes, modifiedMs, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasLooked });
       } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= quietMs) ready.push(before);
@@ -239,7 +240,7 @@ const fresh: Omit<Seen, 'name'> = {
 function noPreset(file: string): AppError {
   return new AppError('PRESET_MISSING', {
     what: say`There is no preset for the columns of ${file}.`,
-    consequence: 'The file waits.',
+    consequence: 'The file is not imported yet.',
     remedy: 'Import one such file yourself, and keep the choices for files with the same columns.',
   });
 }

@@ -234,7 +234,7 @@ describe('a member that is replaced', () => {
     expect(verifyBlock(document, epoch.startHeight + 1, first, committeesOf(document, [last])).block.header.epoch).toBe(1);
     expect(() => verifyBlock(document, epoch.startHeight + 1, first)).toThrow('whose members are not known');
     expect(() => committeesOf(document, [first])).toThrow('whose members are not known');
-    expect(() => committeesOf(document, [last, last])).toThrow('it is not the last one of epoch 1');
+    expect(() => committeesOf(document, [last, last])).toThrow('it is not the last block of epoch 1');
   });
 
   test('follows the chain and answers, but its vote is not needed', async () => {

@@ -97,7 +97,7 @@ test('running services and members discover the new market automatically', async
   expect((await upgrade('--proxy', at('acme', 'service.json'))).errors).toContain('is not a proxy.json');
 
   for (const name of ['acme', 'globex']) await net.start(at(name));
-  expect(await upgrade(...change)).toMatchObject({ code: 0, output: expect.stringContaining('All services have it') });
+  expect(await upgrade(...change)).toMatchObject({ code: 0, output: expect.stringContaining('All services have the new file') });
   expect(JSON.parse((await upgrade(...change, '--json')).output)).toMatchObject({ upgraded: false, retired, behind: [] });
   for (const person of [owner, buyer]) {
     expect(await person.renewNetwork(true)).toBe(true);

@@ -10,7 +10,7 @@ test('the demo passes every stage and check with all 22,695 readings', async () 
   const stages = [...output.matchAll(/^Stage (\d+): /gm)].map(([, number]) => Number(number));
   expect(stages).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
   expect(output).toContain('22695 rows of 2 columns are imported');
-  expect(output).toContain('every reading is proved, and three proxies promised to deliver');
+  expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
   expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
   const sample = readFileSync(new URL('../../resources/sample/machine-temperature.csv', import.meta.url));
   expect(output).toContain(`checked: the received file equals the sent one: SHA-256 ${createHash('sha256').update(sample).digest('hex')}`);

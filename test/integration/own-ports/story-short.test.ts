@@ -24,7 +24,7 @@ describe('the demo', () => {
     const { code, output, errors } = await demo('--chain', anvil.url, '--rows', '600', '--between', '-5', '110');
     expect(errors).toBe('');
     expect(output).toContain('5 services run: PKG, 4 proxies');
-    expect(output).toContain('every reading is proved, and three proxies promised to deliver');
+    expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
     expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
     expect(output).toContain('checked: the received file equals the sent one');
     expect(output).toContain('All 14 checks hold.');

@@ -51,9 +51,9 @@ test.each<[Partial<ProxyChange>, string]>([
   [{ threshold: 0 }, 'between 1 and'],
   [{ join: [{ ...file(5), networkSigner: repeated('0b', 32) }] }, 'another network'],
   [{ join: [file(5, { url: 'http://127.0.0.1:1' })] }, 'cannot reach'],
-  [{ join: [file(5, { url: url(2) })] }, 'of another one'],
-  [{ join: [file(5, { account: proxy(2).account })] }, 'of another one'],
-  [{ join: [file(5, { signingKey: proxy(1).signingKey })] }, 'of another one'],
+  [{ join: [file(5, { url: url(2) })] }, 'of another storage node'],
+  [{ join: [file(5, { account: proxy(2).account })] }, 'of another storage node'],
+  [{ join: [file(5, { signingKey: proxy(1).signingKey })] }, 'of another storage node'],
 ])('refuses change %#', (change, reason) => {
   expect(() => next(change)).toThrow(reason);
 });
