@@ -1,4 +1,4 @@
-/** What happened, as a table for a spreadsheet. Pure. */
+/** Formats a profile's history as CSV for a spreadsheet. */
 import type { ActivityView } from '../views.ts';
 
 const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
@@ -21,7 +21,7 @@ export function activityCsv(network: { readonly name: string; readonly chainId: 
   return [columns, ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
 }
 
-/** A cell. What others wrote must not be computed: a spreadsheet takes a text that begins like this for a formula, quoted or not. */
+/** Escapes a cell. A spreadsheet would run text with such a first character as a formula, even in quotes. */
 function cellOf(text: string): string {
   const inert = /^[=+\-@\t\r\n]/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;

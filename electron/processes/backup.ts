@@ -1,6 +1,6 @@
 /**
- * Work on a whole home, or on all homes of a network: saves it to a backup, while others may be using it; restores one; and rebuilds the history
- * of a home that was made from its phrase. A process that lives for one of these.
+ * A short-lived process that saves a backup, restores one, or rebuilds a profile's history from its recovery phrase. Other processes
+ * may use a home while it is saved.
  */
 import { z } from 'zod';
 import { kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
@@ -25,7 +25,7 @@ function tellOf({ onProgress }: CallContext) {
   return ({ step, done, total }: Progress) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
 }
 
-/** The catalogue of texts has a name for each step of each work. */
+/** Qualifies the step with its job, as the window's text keys do. */
 function named(work: string, progress: Progress): Progress {
   return { ...progress, step: `${work}-${progress.step}` };
 }
@@ -37,10 +37,11 @@ runService(async (_, { main }) => ({
       const tell = tellOf(context);
       const watch = { signal: context.signal, onProgress: (progress: Progress) => tell(named('backup', progress)) };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
-      // The system's dialog has asked. Yet with the only backup of another network all its keys could be lost.
+      // The user has confirmed overwriting. A network's backup still never replaces a file, which could be another network's only
+      // backup.
       const replaces = !('homes' in opened);
       const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
-      // A backup that nobody has read back is a hope.
+      // Read the backup back to verify it.
       await rehearseBackup(file, passphrase, watch);
       return { bytes };
     },

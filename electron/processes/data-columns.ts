@@ -1,14 +1,13 @@
-/** Columns as windows see them. */
+/** Converts columns to their views. */
 
 import type { Column as TableColumn } from '../../core/dataset/table/table.ts';
 import { SCALE_MAX } from '../../core/version-1/constants.ts';
 import type { Column } from '../../core/version-1/schema.ts';
 import { type ColumnView, titleLengthMax, unitLengthMax } from '../views.ts';
 
-/** Characters of a cell, a bound or an error that a window gets. */
+/** Length limit of a cell, a bound or an error that is sent to a window. */
 const CELL_LENGTH_MAX = 200;
 
-/** Any text, no longer than a window takes it. */
 export function clipped(text: string, lengthMax = CELL_LENGTH_MAX): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }

@@ -1,7 +1,6 @@
 /**
- * The work on the files of homes that vaults ask for (table-work.ts, file-work.ts): each piece checked, watched and in its turn.
- *
- * Invariant: work that writes the files of one dataset is done in the order in which it was asked for, so that no two pieces write one file.
+ * Runs file operations for vaults (table-work.ts, file-work.ts), with validation, progress and cancellation.
+ * Invariant: writes to one dataset run one at a time, in request order.
  */
 
 import { settleFolders } from '../../core/adapters/datasets/home-folders.ts';
@@ -17,7 +16,7 @@ import { ProgressPace } from './data-pace.ts';
 import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
 import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';
 
-/** Lets a prover work in another process. A job during which that process ends fails alone. */
+/** Runs proof jobs in the prover process. If that process exits, only its current jobs fail. */
 export function linkRunner(prover: () => Promise<Link>): JobRunner {
   return {
     async run(job, signal) {
@@ -31,10 +30,9 @@ export function linkRunner(prover: () => Promise<Link>): JobRunner {
   };
 }
 
-/** What the files' work needs. */
 interface FilePorts {
   readonly hash: FieldHash;
-  /** Closes what is open of a home for windows: its datasets cannot be removed before. */
+  /** Closes a home's open tables, which must happen before a dataset is removed. */
   readonly closeTables: (home: string) => Promise<void>;
 }
 
@@ -44,7 +42,6 @@ interface Piece {
   readonly writes: unknown;
 }
 
-/** The homes whose files are worked on. */
 export class FileWorker {
   readonly #ports: FilePorts;
   readonly #first = new Map<string, FirstDatasets>();
@@ -56,11 +53,11 @@ export class FileWorker {
     this.#ports = ports;
   }
 
-  /** What a vault may ask. */
+  /** Calls from vaults. */
   readonly handlers = {
     'files.settle': async (value: unknown) => {
       const { home, datasetIds } = settleShape.parse(value);
-      // What an ended vault had asked for may still be writing.
+      // Operations of the previous vault process may still be writing.
       await Promise.all(this.#turns.values());
       await settleFolders(home, datasetIds);
       return {};
@@ -79,13 +76,12 @@ export class FileWorker {
     },
   } satisfies Handlers;
 
-  /** Ends what runs. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.all(this.#turns.values());
   }
 
-  /** Does one piece of work, in its turn if it writes. */
+  /** Runs one operation. Writes are queued. */
   async #work(home: string, workshop: object, { name, checked, writes }: Piece, context: CallContext): Promise<unknown> {
     const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
@@ -98,12 +94,12 @@ export class FileWorker {
     return place === undefined ? begin() : this.#inTurn(`${home} ${place}`, begin);
   }
 
-  /** Waits until the work on `place` that was asked for before is done. */
+  /** Runs `perform` after all earlier operations on `place`. */
   #inTurn<Result>(place: string, perform: () => Promise<Result>): Promise<Result> {
     const result = (this.#turns.get(place) ?? Promise.resolve()).then(perform);
     const ended = result.then(
       () => undefined,
-      () => undefined, // whoever asked for this gets its error
+      () => undefined, // the caller gets the error
     );
     this.#turns.set(place, ended);
     void ended.then(() => {

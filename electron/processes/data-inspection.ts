@@ -1,4 +1,4 @@
-/** What a file holds, as the import screen shows it. */
+/** Describes a file's content for the import screen. */
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -13,14 +13,14 @@ import { COLUMNS_MAX } from '../../core/dataset/table/constants.ts';
 import { type InspectionView, titleLengthMax, unitLengthMax } from '../views.ts';
 import { clipped } from './data-columns.ts';
 
-/** Digits of a mean: more would say more than it does. */
+/** More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;
 const FIGURE_LENGTH_MAX = 100;
 
-/** The token of the file is main's to add. */
+/** Main adds the file's token. */
 type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
 
-/** Reads the file again if a row that caused trouble stands far from its beginning. */
+/** Reads the file again if a problem row is far from its start. */
 export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
   const { rows, header, columns, series, time, decisions, questions, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
@@ -90,7 +90,7 @@ function meanOf({ count, sum }: NumberSummary): string | null {
   return Number.isFinite(mean) ? String(Number(mean.toPrecision(MEAN_DIGITS))) : null;
 }
 
-/** A number beyond those of JavaScript is no place in a chart. */
+/** A chart cannot show values outside the range of JavaScript numbers. */
 function rangesOf({ ranges }: Sketch): InspectionView['columns'][number]['sketch'] {
   return ranges.map((range) => (range?.every(Number.isFinite) ? [...range] : null));
 }

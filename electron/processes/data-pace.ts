@@ -1,9 +1,9 @@
-/** Progress that is told often enough for an eye and no more often: every message costs each process on its way. */
+/** Throttles progress reports, because each one passes through several processes. */
 
-/** Least milliseconds from one message to the next. */
+/** Minimum interval between reports. */
 const PACE_MS = 100;
 
-/** Passes progress on: the first, the last, and those in between that are far enough apart. */
+/** Always forwards the first and the last report. */
 export class ProgressPace {
   readonly #pass: (done: number, total: number) => void;
   #lastMs = Number.NEGATIVE_INFINITY;

@@ -20,7 +20,7 @@ export function sampleTrials(): (request: unknown) => Promise<DryRunView> {
   const known = new Map<string, Promise<SampleColumn[]>>();
   return async (request) => {
     const { path: file, words } = requestShape.parse(request);
-    const status = await stat(file).catch(() => null); // reading the file says what is wrong with it
+    const status = await stat(file).catch(() => null); // reading the file reports the error
     const key = `${status?.ctimeMs} ${status?.size} ${file}`;
     const reading = known.get(key) ?? readSample(file);
     known.set(key, reading);

@@ -1,6 +1,6 @@
 /**
- * The data process: reads files of whoever gave them, imports, commits, encrypts, decrypts and checks, makes the statements of proofs, and serves
- * pages and series of tables. It holds no keys of a person; the key of one file, or the seed of one commitment, comes with the work that needs it.
+ * The data process parses untrusted files. It imports, encrypts, decrypts and checks data, prepares proofs, and serves rows and charts.
+ * It holds no key of a person. Each call brings the file key or seed that it needs.
  */
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import { inspectTable } from '../../core/adapters/import/inspect.ts';
@@ -18,7 +18,7 @@ import { ReadingsLeft } from './readings-left.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { morePaths, path } from './work-shapes.ts';
 
-/** Requests of windows, with what main has put in place of a file's token, or beside it. */
+/** Requests from windows, after main has resolved file tokens and added its own fields. */
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'table.rows': contract['table.rows'].request.extend({ home: path }),
@@ -29,7 +29,6 @@ const windowShapes = {
 /** Datasets that stay open for the next page. */
 const TABLES_MAX = 6;
 
-/** Starts it. It has no configuration. */
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
   const hash = await loadPoseidon();
   const tables = new Map<string, Promise<DataTable>>();
@@ -57,7 +56,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       tables.delete(path);
       await table.then(
         (opened) => opened.close(),
-        () => undefined, // whoever asked for it has the error
+        () => undefined, // the caller gets the error
       );
     }
   }

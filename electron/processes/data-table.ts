@@ -1,4 +1,4 @@
-/** Rows and series of datasets for windows, however many rows there are. Memory is bounded by what is asked for. */
+/** Serves the rows and chart series of datasets. Memory use depends on the request, not on the dataset's size. */
 import { holdsTable } from '../../core/adapters/datasets/table-folder.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { type Statistics, statisticsOf } from '../../core/dataset/table/statistics.ts';
@@ -25,16 +25,15 @@ export interface OpenCells {
   close(): Promise<void>;
 }
 
-/** What part of which column is drawn, in how many buckets. */
+/** The column and range to draw, and the number of buckets. */
 export interface SeriesRequest {
   readonly source: number;
-  /** Milliseconds, or row numbers from 1 where there is no time; null from the first, or to the last row. */
+  /** Milliseconds, or row numbers from 1 if there is no time column. Null means no bound. */
   readonly from: number | null;
   readonly to: number | null;
   readonly buckets: number;
 }
 
-/** An open dataset whose rows can be looked at. */
 export class DataTable {
   readonly #cells: OpenCells;
 
@@ -55,7 +54,7 @@ export class DataTable {
     return { totalRows, columns: [...columns], offset, rows };
   }
 
-  /** The least and the greatest values of a column along its time, or its rows. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
+  /** Returns a column's minimum and maximum in each bucket of time or rows. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
   async series(request: SeriesRequest, signal: AbortSignal): Promise<SeriesView> {
     const { totalRows, columns } = this.#cells;
     const column = columns.find(({ source }) => source === request.source);
@@ -80,7 +79,7 @@ export class DataTable {
       const places = time === undefined ? undefined : await this.#cells.numbers(time, row, rows);
       for (const [index, value] of values.entries()) {
         const place = places === undefined ? row + index + 1 : (places[index] ?? Number.NaN);
-        // Fewer rows than buckets are drawn one by one.
+        // With fewer rows than buckets, each row gets its own bucket.
         const next = end - first <= buckets ? row + index - first : Math.min(Math.floor((place - from) / width), buckets - 1);
         if (next !== bucket) {
           bucket = next;
@@ -120,7 +119,7 @@ function widen({ minimum, maximum }: SeriesView, value: number | null): void {
   maximum[last] = Math.max(maximum[last] ?? value, value);
 }
 
-/** The first row whose place satisfies the condition, which holds for all rows after one for which it holds; `totalRows` when none does. */
+/** Finds the first row that satisfies a monotonic condition. Returns `totalRows` if there is none. */
 async function firstRow(totalRows: number, at: (row: number) => Promise<number>, holds: (place: number) => boolean): Promise<number> {
   let [low, high] = [0, totalRows];
   while (low < high) {

@@ -1,4 +1,4 @@
-/** The process that reads and writes the files of data. */
+/** Entry point of the data process. */
 import { startData } from './data-service.ts';
 import { runService } from './service-process.ts';
 

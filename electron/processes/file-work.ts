@@ -1,9 +1,7 @@
 /**
- * The work on datasets of version 1 that a vault has done in the data process: the methods of `FirstDatasets`, by their names. This table says what each
- * takes and what it writes; nothing else names them.
- *
- * Invariant: a call has these shapes on both sides. What is no part of them, such as the keys in a workflow's record, stays in the vault; a folder
- * or an id of another shape never reaches the disk.
+ * Lists the methods of `FirstDatasets` (version 1) that a vault calls in the data process, with their argument schemas.
+ * Invariant: both sides parse the arguments. Extra fields, such as keys, stay in the vault, and malformed folders or ids never reach
+ * the disk.
  */
 import { z } from 'zod';
 import { hexOfLength } from '../../core/sharing/enrolment.ts';
@@ -25,11 +23,10 @@ type GivenTo<Name extends FileWorkName> =
 
 interface FileWork<Given extends readonly unknown[]> {
   readonly takes: { readonly [Place in keyof Given]: z.ZodType<Given[Place]> };
-  /** The received data whose files it writes: such work is done in the order in which it was asked for. */
+  /** Names the received data that the method writes. Writes to the same data run in request order. */
   readonly writes?: (...given: Given) => string;
 }
 
-/** The table. */
 export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>> } = {
   description: { takes: [place] },
   unpack: {
@@ -47,9 +44,9 @@ export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>
 
 export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0) });
 
-/** What is asked for before any work: to settle what a crash left in a home. */
+/** A vault's first request, which cleans up its home after a crash. */
 export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id).max(100_000) });
-/** One piece of work. `given` is checked by its entry in the table. */
+/** One call. {@link givenTo} validates its arguments. */
 export const workShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),
@@ -57,7 +54,7 @@ export const workShape = z.strictObject({
 });
 export type WorkRequest = z.input<typeof workShape>;
 
-/** What a piece of work is given, checked by its entry in the table. */
+/** Validates a method's arguments. */
 export function givenTo(name: FileWorkName, given: readonly unknown[]): unknown[] {
   return z.tuple(fileWork[name].takes as unknown as [z.ZodType]).parse(given);
 }

@@ -1,4 +1,4 @@
-/** The cells of a dataset of version 1: numbers and times from its canonical integers, text from the original file through an index of its rows. */
+/** Reads the cells of a dataset of version 1. Numbers and times come from its stored integers, and text from the original file. */
 
 import type { TransferOptions } from '../../core/sharing/service-ports.ts';
 import { readStored, storedValues, viewOf } from '../../core/version-1/canonical-column.ts';
@@ -76,7 +76,7 @@ export class FirstCells implements OpenCells {
         onProgress: ({ bytesRead, bytesTotal }) => onProgress?.(bytesRead, bytesTotal),
       });
     this.#index = index;
-    // One that failed or was cancelled is built again by the next who asks; this one's asker gets the error.
+    // If building the index fails, this caller gets the error and the next one retries.
     index.catch(() => {
       if (this.#index === index) this.#index = undefined;
     });

@@ -1,4 +1,4 @@
-/** A validator that joins a network of others: made where its home is still empty, and asked where it stands. */
+/** Creates a validator for an existing network, and reads its status. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -7,13 +7,13 @@ import { createValidator, genesisOf } from '../../core/services/validator-creati
 import { type NetworkAuthority, readNetworkFile } from '../../core/sharing/network-file.ts';
 import type { JoinedValidatorView } from '../views.ts';
 
-/** It answers from the same process. */
+/** A short timeout is enough, because the validator runs in this process. */
 const answerMs = 5_000;
 
-/** What a validator is made from: the text of its network's file, and where the others reach it. */
+/** The text of the network file, and the host at which other validators reach this one. */
 export const joiningSchema = z.strictObject({ networkFile: z.string(), host: z.string().max(255) });
 
-/** Makes the validator, unless an earlier start of this process has. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
+/** Creates the validator's home unless it exists. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
 export async function makeJoiningValidator(home: string, key: Uint8Array, joining: z.infer<typeof joiningSchema>): Promise<void> {
   if (existsSync(join(home, 'service.json'))) return;
   const { networkFile, host } = joining;
@@ -27,7 +27,7 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
   });
 }
 
-/** Where the validator at this address stands. @throws AppError `SERVICE_*` */
+/** Returns the status of the validator at `url`. @throws AppError `SERVICE_*` */
 export async function standingOf(url: string, authority?: NetworkAuthority): Promise<JoinedValidatorView['standing']> {
   const { key, height, groups, isMute, peers } = await new ValidatorClient(url, answerMs, authority).status();
   const group = groups.findIndex((members) => members.includes(key));

@@ -1,7 +1,4 @@
-/**
- * Services of one kind of a network that this installation made, as a process: `validator.ts`, `pkg.ts` and `proxy.ts` are this with
- * their kind. The services themselves are core/services/service-home.ts, the same as on the command line.
- */
+/** Runs validators, a PKG or a proxy in a utility process. The command line uses the same services (core/services/service-home.ts). */
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -15,7 +12,7 @@ const configSchema = z.strictObject({
   homes: z.array(z.string().min(1).max(4096)).min(1).max(64),
   /** Unlocks the homes. */
   key: z.instanceof(Uint8Array),
-  /** Of a validator that joins a network: what it is made from at the first start. */
+  /** Set for a joining validator, which creates its home at the first start. */
   joining: z.unknown().optional(),
 });
 
@@ -24,7 +21,7 @@ export function runNetworkService(kind: ServiceName): void {
   runService((config, surroundings) => startNetworkService(kind, config, surroundings));
 }
 
-/** Starts services of this kind with the configuration `{homes, key}`; of a proxy and a PKG there is one. */
+/** Starts one service for each home in `{homes, key}`. Only validators share a process. */
 export async function startNetworkService(kind: ServiceName, config: unknown, { main, log }: Surroundings): Promise<StartedService> {
   const { homes, key, joining } = configSchema.parse(config);
   const running: Running[] = [];
@@ -33,11 +30,11 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
   };
   const giveUp = async (error: unknown): Promise<void> => {
     main.tell('failed', viewOfError(error));
-    // What cannot be put away any more was the failure, which main knows now.
+    // Main already has the original error, so a failure to stop is only logged.
     await stop().catch((after: unknown) => log(`stopping failed too: ${after instanceof Error ? after.message : String(after)}`));
     setImmediate(() => process.exit(1));
   };
-  // Loaded where it is asked for: a process that runs another service does not read this code.
+  // Loaded on demand, because other services do not need it.
   const joiningValidator = () => import('./joining-validator.ts');
   try {
     if (joining !== undefined) {
@@ -83,7 +80,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
         copyLedger: async ({ folder }: { readonly folder: string }) => first?.copyLedger?.(folder),
       }),
     },
-    // The operator asks its proxies what they hold.
+    // The operator's process asks proxies for their storage use.
     peerHandlers: handlers,
     stop,
   };

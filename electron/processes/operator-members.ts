@@ -1,4 +1,4 @@
-/** What the operator's process answers about members: applications, starting coins and settlement. */
+/** The operator's handlers for applications, starting coins and settlement. */
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { Member, NetworkOperator } from '../../core/services/network-operator.ts';
@@ -18,7 +18,7 @@ interface MemberPorts {
   readonly signal: AbortSignal;
 }
 
-/** The handlers. Main calls `sendStartingCoins` after each start or unlock, and when a member has enrolled. */
+/** Main calls `sendStartingCoins` after each start or unlock, and when a member has enrolled. */
 export function memberHandlers({ operator, changed, log, signal }: MemberPorts) {
   let retry: NodeJS.Timeout | undefined;
   signal.addEventListener('abort', () => clearTimeout(retry));

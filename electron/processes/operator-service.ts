@@ -1,6 +1,6 @@
 /**
- * The operator of an own network: makes it, decides applications, sends coins, and shows its validators, their pace, blocks
- * and what lies at the proxies. It may be started before the network exists, in order to make it.
+ * The operator's service creates a network, decides applications, sends coins, and reports on validators, blocks and storage. It can
+ * start before the network exists.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -26,7 +26,7 @@ import { storageViews } from './operator-storage.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { path } from './work-shapes.ts';
 
-/** Part of the making of a network that proving keys take where they are missing. */
+/** The share of the progress bar for creating missing proving keys. */
 const provingKeysPart = 0.7;
 /** Blocks of one page. */
 const blocksPage = 50;
@@ -39,20 +39,20 @@ const createSchema = contract['ownNetwork.create'].request.extend({
   tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
 });
 
-/** Starts it with the configuration `{home, key}`. */
+/** The configuration is `{home, key}`. */
 export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
   const { home, key } = configSchema.parse(config);
   const lock = { key };
   let opened: Promise<{ readonly operator: NetworkOperator; readonly inspection: NetworkInspection }> | undefined;
 
-  // An upgrade opens the operator's home itself, while a window may be asking how the network stands.
+  // An upgrade opens the operator's home itself, so it must not overlap with a window's status call.
   const inTurn = takeTurns();
   const open = async () => {
     const { network } = readNetworkFile(await networkFileText(home));
     const inspection = inspectNetwork(network, await readGenesisFile(join(home, 'genesis.json')));
     return { inspection, operator: await openNetworkOperator(home, network, lock) };
   };
-  /** Opened once, when first needed; what failed is tried again at the next call. */
+  /** Opens on first use. After a failure, the next call retries. */
   const operating = () => {
     opened ??= inTurn(open).catch((error: unknown) => {
       opened = undefined;
@@ -130,7 +130,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
 }
 
-/** Makes the network, with progress; repeated after an interruption, it goes on. */
+/** Creates the network, or resumes an interrupted creation. */
 async function create(home: string, key: Uint8Array, log: Surroundings['log'], value: unknown, { signal, onProgress }: CallContext) {
   const { name, proxies, threshold, host, tls } = createSchema.parse(value);
   let stage: ProgressView = { step: 'network-keys', fraction: 0 };
@@ -176,7 +176,7 @@ async function blockView(inspection: NetworkInspection, number: number): Promise
   };
 }
 
-/** Who signed a block, checked here. */
+/** Verifies a block's signatures and returns the signers. */
 async function checkBlock(inspection: NetworkInspection, number: number): Promise<ResponseOf<'ownNetwork.checkBlock'>> {
   const { hash, block, certificate, committee, signers } = await inspection.verify(number);
   return {

@@ -1,4 +1,4 @@
-/** The process of the operator of an own network. */
+/** Entry point of the operator's process. */
 import { startOperator } from './operator-service.ts';
 import { runService } from './service-process.ts';
 

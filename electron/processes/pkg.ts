@@ -1,4 +1,4 @@
-/** The private key generator of an own network: applications, enrolments, identity keys. */
+/** Entry point of the PKG's process. */
 import { runNetworkService } from './network-service.ts';
 
 runNetworkService('pkg');

@@ -1,7 +1,4 @@
-/**
- * The prover as a service: makes and verifies proofs for whoever is connected. A job that takes this process with it is an error of the jobs that
- * were being done; the next finds the process that main starts in its place.
- */
+/** The prover service makes and verifies proofs for its peers. A crash fails only the running jobs, and main restarts the process. */
 import { z } from 'zod';
 import { type ProofJob, ProofJobs } from '../../core/adapters/proving/proof-jobs.ts';
 import { hexOfLength } from '../../core/sharing/enrolment.ts';
@@ -22,7 +19,6 @@ const jobShape = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('engine') }),
 ]);
 
-/** Starts it. It has no configuration and keeps nothing. */
 export async function startProver(): Promise<StartedService> {
   const stopping = new AbortController();
   const jobs = new ProofJobs();

@@ -1,4 +1,4 @@
-/** The process in which proofs are made. */
+/** Entry point of the prover's process. */
 import { startProver } from './prover-service.ts';
 import { runService } from './service-process.ts';
 

@@ -1,4 +1,4 @@
-/** One semi-trusted proxy of an own network: ciphertexts, shares, fragments. */
+/** Entry point of a proxy's process. */
 import { runNetworkService } from './network-service.ts';
 
 runNetworkService('proxy');

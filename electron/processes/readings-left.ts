@@ -1,7 +1,4 @@
-/**
- * Proofs of readings that go on while Vouchsafe is locked (docs/decisions/locking-leaves-networks-running.md). They need the readings and the seed of their
- * datasets, and no key.
- */
+/** Continues proofs of readings while the app is locked (docs/desktop-app.md). They need a dataset's readings and seed, but no key. */
 import { z } from 'zod';
 import { proveAhead } from '../../core/adapters/datasets/readings-ahead.ts';
 import { TableDatasets } from '../../core/adapters/datasets/table-datasets.ts';
@@ -32,7 +29,7 @@ export class ReadingsLeft {
     this.#log = log;
   }
 
-  /** What a vault may ask before it ends. */
+  /** Calls from a vault that is about to stop. */
   readonly peerHandlers = {
     'readings.prove': (value: unknown) => {
       const { home, datasets, files } = requestShape.parse(value);
@@ -44,7 +41,7 @@ export class ReadingsLeft {
       this.#work = this.#work.then(async () => {
         for (const facts of datasets)
           await proveAhead(tools, facts, this.#hash, signal).catch((error: unknown) => {
-            // The vault proves what is missing after the unlock.
+            // The vault makes the missing proofs after the unlock.
             if (!signal.aborted) this.#log(`proofs of readings wait for the unlock: ${String(error)}`);
           });
       });
@@ -52,7 +49,7 @@ export class ReadingsLeft {
     },
   } satisfies Handlers;
 
-  /** What main may ask. */
+  /** Calls from main. */
   readonly handlers = {
     'readings.ended': async () => {
       await this.#work;

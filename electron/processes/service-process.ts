@@ -1,6 +1,6 @@
 /**
- * What every utility process does: waits for its one `start`, then answers calls until main lets it go. Main sends the
- * configuration once; keys in it are nowhere else in this process' input.
+ * The life cycle of a utility process: wait for `start`, then answer calls until main stops it. Main sends the configuration, including
+ * its keys, only once.
  */
 import { runProxyScriptsWith } from '../../core/adapters/http/web-proxy-settings.ts';
 import { AppError } from '../../core/base/app-error.ts';
@@ -9,22 +9,21 @@ import { keepMemoryOutOfCoreFiles } from '../core-files.ts';
 import { type Handlers, Link, type Port } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 
-/** How a service sees main, and services that main has connected it with. */
+/** A service's connections to main and to its peers. */
 export interface Surroundings {
   readonly main: Link;
-  /** Resolves when main has connected the other service; each time anew after the other was restarted. */
+  /** Resolves to the current connection to a peer, and waits while that peer starts or restarts. */
   readonly peer: (kind: string) => Promise<Link>;
   /** One line of text for the log of this service; never a secret. */
   readonly log: (line: string) => void;
 }
 
-/** A started service. */
 export interface StartedService {
-  /** What main may ask. */
+  /** Calls from main. */
   readonly handlers: Handlers;
-  /** What a process that main has connected may ask: nothing unless it is said here. One of them reads foreign files. */
+  /** Calls from peers. None are allowed by default, because the data process parses untrusted files. */
   readonly peerHandlers?: Handlers;
-  /** Ends what runs and closes what is open; the process exits after. */
+  /** Stops all work and releases resources before the process exits. */
   stop(): Promise<void>;
 }
 
@@ -56,14 +55,14 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     const kind = (event.data as { readonly connect?: unknown } | null)?.connect;
     if (port === undefined || typeof kind !== 'string') return;
     const link = new Link(port, service?.peerHandlers ?? {}, log);
-    // Whoever waits for the first connection gets it; later callers get the newest, for the other may have been restarted.
+    // Waiting callers get this connection. Later callers get the newest one, because the peer may restart.
     expected(kind).resolve(link);
     const newest = Promise.withResolvers<Link>();
     newest.resolve(link);
     peers.set(kind, newest);
     port.on('close', () => {
       link.close(peerEnded(kind));
-      // Whoever asks from now on waits for the one that main starts in its place.
+      // Later callers wait for the restarted peer.
       if (peers.get(kind) === newest) peers.delete(kind);
     });
     port.start();
@@ -85,8 +84,8 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     main.answer({ ...service.handlers, stop });
   };
   const stop = async () => {
-    // A start that goes on has opened things that must be closed.
-    await starting?.catch(() => undefined); // one that failed has closed them, and told main why
+    // Wait for a start in progress, so its resources can be closed.
+    await starting?.catch(() => undefined); // a failed start has cleaned up and reported its error
     await service?.stop();
     setImmediate(() => process.exit(0));
   };
@@ -97,7 +96,7 @@ function peerEnded(kind: string): AppError {
     'SERVICE_ENDED',
     {
       what: say`The part of Vouchsafe that does this work (${serviceWords(kind)}) has ended.`,
-      consequence: 'This step was not finished. What was saved before is safe.',
+      consequence: 'This step was not finished. Your saved data is safe.',
       remedy: 'It is started again by itself; repeat the step.',
     },
     { data: { service: kind } },

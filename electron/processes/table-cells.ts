@@ -9,7 +9,7 @@ import { clipped, tableColumnView } from './data-columns.ts';
 import type { OpenCells } from './data-table.ts';
 import { CELL_LENGTH_MAX } from './first-cells.ts';
 
-/** Blocks that stay in memory: those of a screen full of columns. */
+/** Enough cached blocks for a screen full of columns. */
 const BLOCKS_MAX = 64;
 
 type Block = BigInt64Array | readonly string[];

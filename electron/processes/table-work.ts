@@ -1,4 +1,4 @@
-/** The work on tables that a vault has done in the data process: the asynchronous methods of `TableDatasets`. What file-work.ts says of files holds here. */
+/** Lists the asynchronous methods of `TableDatasets` that a vault calls in the data process. The invariant of file-work.ts applies. */
 
 import { z } from 'zod';
 import type { TableDatasets } from '../../core/adapters/datasets/table-datasets.ts';
@@ -50,7 +50,6 @@ interface TableWork<Given extends readonly unknown[]> {
   readonly writes?: (...given: Given) => string;
 }
 
-/** The table. */
 export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   finishImport: { takes: [id], writes: (datasetId) => datasetId },
@@ -75,14 +74,14 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   export: { takes: [offerIdText, z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() })] },
 };
 
-/** One piece of work. `given` is checked by its entry in the table. */
+/** One call. {@link givenToTable} validates its arguments. */
 export const tableWorkShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(tableWork) as [TableWorkName, ...TableWorkName[]]),
   given: z.array(z.unknown()),
 });
 
-/** What a piece of work is given, checked by its entry in the table. */
+/** Validates a method's arguments. */
 export function givenToTable(name: TableWorkName, given: readonly unknown[]): unknown[] {
   return z.tuple(tableWork[name].takes as unknown as [z.ZodType]).parse(given);
 }

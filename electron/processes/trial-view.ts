@@ -1,4 +1,4 @@
-/** A request that was tried on a table, as windows see it. */
+/** Converts the result of checking a table against a request to its view. */
 import type { Column } from '../../core/dataset/table/table.ts';
 import { isMet, type TriedSlot } from '../../core/proofs/conditions/trial.ts';
 import type { DryRunView } from '../views.ts';

@@ -1,6 +1,6 @@
 /**
- * Seals and opens the sealing key under a passphrase, in a process that lives for one of these: Argon2id takes half a
- * second, which main's event loop does not have, and the passphrase ends with the process.
+ * A short-lived process that seals or opens the sealing key with a passphrase. Argon2id would block main for half a second. Exiting
+ * also releases this copy of the passphrase.
  */
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';

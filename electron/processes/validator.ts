@@ -1,4 +1,4 @@
-/** A validator of an own network: blocks, contracts and JSON-RPC of the chain. */
+/** Entry point of a validator process. */
 import { runNetworkService } from './network-service.ts';
 
 runNetworkService('validator');

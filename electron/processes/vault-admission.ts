@@ -10,7 +10,7 @@ const LOOK_MS = 5_000;
 /** A refusal can still become an approval, but it rarely does. */
 const LOOK_REFUSED_MS = 60_000;
 
-/** Enrols the first pseudonyms of an approved profile. Gives whether it had none. */
+/** Enrols the first pseudonyms of an approved profile. Returns false if it already has some. */
 export async function enrolFirst({ participant, changed }: Vault): Promise<boolean> {
   const isNew = await participant.enrolFirst();
   changed('identity', 'people');

@@ -1,7 +1,4 @@
-/**
- * What a vault answers about requests, offers and received data. New ones are of version 2. Trades that began by version 1 end by its rules, so a question
- * about one of them goes to the modules for these (vault-first-*).
- */
+/** The vault's handlers for requests, offers and received data. Calls about trades of version 1 go to the vault-first-* modules. */
 
 import type { Hex } from '../../core/base/bytes.ts';
 import { askFor } from '../../core/services/buying.ts';
@@ -117,7 +114,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     'offer.get': async ({ offerId }) => ((await isFirst(offerId)) ? undefined : await saleGet(vault, offerId)) ?? offerGet(vault, offerId),
     'offer.step': async ({ offerId, step }) => ((await isFirst(offerId)) ? offerStep(vault, offerId, step) : saleTakeBack(vault, offerId)),
     'purchase.fetch': ({ offerId }, context) => goOn(offerId, {}, context),
-    // Who buys pays once the program has received and checked the data. Purchases of version 1 ask again.
+    // Buying also confirms once the data is checked. In version 1 the user confirms separately.
     'purchase.accept': async ({ offerId, terms, described }, context) => {
       if (described !== undefined) await noteOfferRead(participant, offerId, described as Hex);
       if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);
@@ -135,7 +132,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
   };
 }
 
-/** Writes beside a saved file where it comes from. */
+/** Writes a note on the data's origin beside a saved file. */
 async function withNote(
   { participant }: Vault,
   { offerId, note }: { readonly offerId: string; readonly note: RequestOf<'received.save'>['note'] },
@@ -149,7 +146,7 @@ async function withNote(
   return saved;
 }
 
-/** Publishes a draft of version 1 as a request that asks for the same. */
+/** Publishes a draft of version 1 as an equivalent request. */
 async function publishFirstDraft(vault: Vault, requestId: Hex, context: CallContext): Promise<RequirementView> {
   const draft = await ownWork(vault, requestId);
   const requirement = draft === undefined || draft.state === 'published' ? null : requirementOfDocument(draft.document);

@@ -1,4 +1,4 @@
-/** What a vault answers about the catalogue, terms of use, and earlier trades on the market. */
+/** The vault's handlers for the catalogue, terms of use and past trades. */
 
 import type { Hex } from '../../core/base/bytes.ts';
 import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';

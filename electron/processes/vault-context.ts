@@ -1,4 +1,4 @@
-/** What every part of a vault works with. */
+/** State and functions that all parts of a vault share. */
 
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -23,7 +23,7 @@ export interface Vault {
   readonly chain: ChainMemory;
   /** `dataset.json` of a dataset, which never changes; undefined when its files are not here. */
   readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
-  /** Tells windows what to ask for again. */
+  /** Tells windows which topics to reload. */
   readonly changed: (...topics: Topic[]) => void;
 }
 
@@ -32,18 +32,18 @@ export function isOwn({ participant }: Vault, address: Hex): boolean {
   return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
-/** Why an entry of the agenda does not go on, as windows see it. */
+/** The error that blocks an agenda entry, or null. */
 export function obstacleOf({ agenda }: Vault, name: EntryName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
 }
 
-/** A time of the chain as windows get it. Others choose some of them, which no calendar may have. */
+/** Converts a chain time for the window. Other members can choose times outside the range of valid dates. */
 export function secondsView(seconds: bigint): number {
   return Number(seconds < secondsMax ? seconds : secondsMax);
 }
 
-/** Gives what `ask` gives, or `otherwise` while the chain does not answer. */
+/** Returns the result of `ask`, or `otherwise` if the chain is unreachable. */
 export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, otherwise: Other): Promise<Answer | Other> {
   try {
     return await ask();
@@ -53,7 +53,7 @@ export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, oth
   }
 }
 
-/** A call's context as the agenda watches it. */
+/** Adapts a call's cancellation and progress for the agenda. */
 export function watchOf({ signal, onProgress }: CallContext): {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: EntryProgress) => void;

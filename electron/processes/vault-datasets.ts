@@ -1,4 +1,4 @@
-/** Own datasets as windows see and change them. */
+/** The vault's handlers for the profile's datasets. */
 
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -74,22 +74,21 @@ export async function datasetCopy(vault: Vault, datasetId: Hex, requestId: Hex):
   return viewOf(vault, work, 0);
 }
 
-/** Shares a dataset: from here on it goes on by itself. */
+/** Starts encrypting and recording a dataset. The agenda finishes the work. */
 export async function datasetPublish(vault: Vault, datasetId: Hex, context: CallContext): Promise<DatasetView> {
   requireUpgraded(vault.participant);
-  // Data of version 1 is shared as a dataset of its own.
+  // Data of version 1 is imported again as a new dataset.
   const work = await tableOfDataset(vault.participant, datasetId, { signal: context.signal });
   if (work.state !== 'ready') await vault.agenda.attend(name(work.datasetId), watchOf(context));
   return datasetGet(vault, work.datasetId);
 }
 
-/** Stops going on with a dataset. */
 export async function datasetPause(vault: Vault, datasetId: Hex): Promise<DatasetView> {
   await vault.agenda.pause(name(datasetId));
   return datasetGet(vault, datasetId);
 }
 
-/** Deletes a dataset that nobody else can know of. @throws AppError `DATASET_ON_CHAIN` */
+/** Deletes a dataset that has not been published. @throws AppError `DATASET_ON_CHAIN` */
 export async function datasetRemove(vault: Vault, datasetId: Hex): Promise<Record<string, never>> {
   await removeDataset(vault.participant, datasetId, () => vault.agenda.remove(name(datasetId)));
   vault.changed('datasets', 'outbox');
@@ -113,7 +112,7 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
     ...(file ?? noFile),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
-    // After that only the keys for proving are fetched, which an offer does as well; the tasks tell what became of it.
+    // A ready dataset only fetches proving keys, which an offer retries. The task list shows such a failure.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(vault, name(datasetId)),
     removable: await isRemovable(vault.participant, work),
     owner: work.owner,
@@ -126,10 +125,9 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
   };
 }
 
-/** What a dataset is besides its state. */
 type FileFacts = Pick<DatasetView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
 
-/** Of a dataset whose files are gone. */
+/** For a dataset whose files are missing. */
 const noFile: FileFacts = { fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [] };
 
 async function fileOfTable({ participant }: Vault, datasetId: Hex): Promise<FileFacts | undefined> {

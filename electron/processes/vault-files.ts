@@ -1,4 +1,4 @@
-/** The vault's side of work on files and proofs: it asks the data process and the prover, and sends them no key but that of one file. */
+/** The vault's client for the data process and the prover. The only key that it sends is the key of a single file. */
 
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import type { TableWorkshop } from '../../core/adapters/datasets/table-datasets.ts';
@@ -11,7 +11,7 @@ import { linkRunner } from './data-files.ts';
 import { fileWork, givenTo } from './file-work.ts';
 import { givenToTable, tableWork } from './table-work.ts';
 
-/** The heavy work of a vault in other processes. `peer` gives the newest connection to one. */
+/** Runs a vault's heavy work in other processes. `peer` returns the current connection. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {
   return {
     prover: (filesOf) =>
@@ -62,7 +62,7 @@ function remoteFirstFiles(home: string, data: () => Promise<Link>): FirstWorksho
   return remoteMethods('files.work', home, fileWork, givenTo, data) as unknown as FirstWorkshop;
 }
 
-/** What the data process tells of its progress, as whoever asked hears it. */
+/** Forwards the data process's progress to the caller. */
 function heardBy(onProgress: TransferOptions['onProgress']): (value: unknown) => void {
   return (value) => {
     const { done, total } = value as { done: number; total: number };

@@ -1,4 +1,4 @@
-/** Requirements of version 1 as windows see them: their trades go on until they end, and no new ones are made. */
+/** Views of requirements of version 1. Their trades can finish, but no new ones start. */
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { requirements } from '../../core/version-1/buying.ts';
@@ -12,13 +12,13 @@ import { isOwn, obstacleOf, secondsView, type Vault, whileOnline } from './vault
 
 const name = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
-/** One's own requirements, drafts among them, the newest deadline first. */
+/** Lists the profile's requirements and drafts, latest deadline first. */
 export async function ownRequirements(vault: Vault): Promise<RequirementView[]> {
   const works = (await requirements(vault.participant)).sort((left, right) => right.terms.deadline - left.terms.deadline);
   return Promise.all(works.map((work) => viewOfOwn(vault, work)));
 }
 
-/** One requirement, of whoever. @throws AppError `REQUIREMENT_UNKNOWN` */
+/** Returns any member's requirement. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function requirementGet(vault: Vault, requestId: Hex): Promise<RequirementView> {
   const work = await ownWork(vault, requestId);
   if (work !== undefined) return viewOfOwn(vault, work);
@@ -35,7 +35,6 @@ export async function requirementReclaim(vault: Vault, requestId: Hex): Promise<
   return { blockNumber };
 }
 
-/** One's own requirement of version 1. */
 export function ownWork({ participant }: Vault, requestId: Hex): Promise<RequirementWork | undefined> {
   return participant.documents.load(requirementDocumentName(requestId), requirementWorkSchema);
 }

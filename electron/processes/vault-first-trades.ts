@@ -1,4 +1,4 @@
-/** Trades of version 1, which go on until they end: as windows see them and act on them, from whichever side this profile is. */
+/** The vault's handlers for trades of version 1, as owner or buyer. */
 
 import { replacing } from '../../core/adapters/system/atomic-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
@@ -24,13 +24,12 @@ import { columnView } from './data-columns.ts';
 import { isOwn, obstacleOf, progressOf, secondsView, type Vault, watchOf, whileOnline } from './vault-context.ts';
 import { timeNow } from './vault-requests.ts';
 
-/** Goes on with an own offer. */
 export async function offerContinue(vault: Vault, offerId: string, context: CallContext): Promise<OfferView> {
   await vault.agenda.attend({ kind: 'offer', id: offerId }, watchOf(context));
   return offerGet(vault, offerId);
 }
 
-/** Every trade of this profile, those that wait for it first. */
+/** Lists the profile's trades. Those that need its action come first. */
 export async function offerList(vault: Vault): Promise<OfferView[]> {
   const { participant, chain } = vault;
   const ids = new Set([...(await offers(participant)), ...(await purchases(participant))].map(({ offerId }) => offerId));
@@ -75,13 +74,13 @@ export async function offerGet(vault: Vault, offerId: string): Promise<OfferView
   );
 }
 
-/** Takes one of the steps outside the straight path. */
+/** Takes an exceptional step, such as a refund or a revocation. */
 export async function offerStep(vault: Vault, offerId: string, step: TradeStep): Promise<{ blockNumber: number }> {
   const { blockNumber } = await trade(vault.participant, step, offerId);
   return { blockNumber };
 }
 
-/** Goes on with a purchase under what the user has decided. */
+/** Continues a purchase as far as the user has agreed. */
 export async function purchaseGoOn(
   vault: Vault,
   offerId: string,
@@ -94,7 +93,7 @@ export async function purchaseGoOn(
   return offerGet(vault, offerId);
 }
 
-/** What was received, with the newest first. */
+/** Lists received data, newest first. */
 export async function receivedList(vault: Vault): Promise<ReceivedView[]> {
   const found: ReceivedView[] = [];
   for (const work of await purchases(vault.participant)) {
@@ -125,7 +124,7 @@ async function ownerOf({ participant }: Vault, offerId: string, work: PurchaseWo
   return offer?.owner ?? `0x${'00'.repeat(20)}`;
 }
 
-/** Computes what was received anew and compares it with the chain, line by line. */
+/** Recomputes the hashes of received data and compares each with the chain. */
 export async function receivedCheck(
   vault: Vault,
   offerId: string,
@@ -159,7 +158,7 @@ export async function receivedCheck(
   return { checks: lines.map(([what, local, onChain]) => ({ what, local, chain: onChain, holds: local === onChain })) };
 }
 
-/** Copies a received file, in place of one that the user has agreed to replace: that one stays until the copy is whole. */
+/** Copies a received file. An existing file is replaced only when the copy is complete. */
 export async function receivedSave(
   vault: Vault,
   offerId: string,
@@ -176,14 +175,14 @@ function hasData(work: PurchaseWork | undefined): boolean {
   return work?.state === 'received' || work?.state === 'ended';
 }
 
-/** The trades of these ids that are this profile's. */
+/** Skips trades in which this profile has no part. */
 async function viewsOf(vault: Vault, offerIds: Iterable<string>): Promise<OfferView[]> {
   const own = new Map((await datasets(vault.participant)).map((work) => [work.datasetId, work]));
   const views = await Promise.all([...offerIds].map((offerId) => viewOf(vault, offerId, own)));
   return views.filter((view) => view !== undefined);
 }
 
-/** A trade from this profile's side; undefined when it is neither side of it, or nothing is known. */
+/** Returns undefined if the trade is unknown or this profile has no part in it. */
 async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, DatasetWork>): Promise<OfferView | undefined> {
   const { participant, chain } = vault;
   const { documents } = participant;
@@ -232,7 +231,7 @@ function amountsOf(
   requirement: MarketRequirement | null,
   work: OfferWork | undefined,
 ): Pick<OfferView, 'price' | 'deposit'> {
-  // An offer that is over holds nothing; what it was about stands in the requirement.
+  // An ended offer holds no money, so the amounts come from the requirement.
   return {
     price: String(requirement?.terms.price ?? offer?.price ?? 0n),
     deposit: work?.bond ?? String(requirement?.terms.bond ?? offer?.ownerBond ?? 0n),

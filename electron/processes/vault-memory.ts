@@ -1,6 +1,6 @@
 /**
- * What was read from the chain since its last block: windows ask often and for the same. A read that fails is not remembered. What can never
- * change is kept for good.
+ * Caches chain reads until the next block, because windows repeat their calls. Failed reads are not cached, and final results stay
+ * cached.
  */
 
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -13,18 +13,17 @@ import { rememberRequirement } from '../../core/version-1/requirements-seen.ts';
 
 const noId: Hex = `0x${'00'.repeat(32)}`;
 
-/** Reads of the chain that are asked once a block. */
 export class ChainMemory {
   readonly #participant: Participant;
   readonly #known = new Map<string, Promise<unknown>>();
-  /** Offers that nothing changes any more. */
+  /** Offers that have reached a final state. */
   readonly #over = new Map<string, MarketOffer>();
 
   constructor(participant: Participant) {
     this.#participant = participant;
   }
 
-  /** Forgets what a new block, or a transaction of our own, may have changed. */
+  /** Clears the cache after a new block or one of our own transactions. */
   forget(): void {
     this.#known.clear();
   }
@@ -75,7 +74,7 @@ export class ChainMemory {
     return this.once(`credit ${account}`, () => this.#participant.credit(account));
   }
 
-  /** Not remembered: others give coins in blocks that are heard of seconds later, and who has some must not be told that he has none. */
+  /** Not cached. New blocks are noticed seconds late, and a user who just got coins must see them. */
   balance(account: Hex): Promise<bigint> {
     return this.#participant.market.balance(account);
   }
@@ -90,7 +89,7 @@ export class ChainMemory {
     return this.#timeline(0n, noId, datasetId);
   }
 
-  /** Every event that names a requirement first: its publication, and what became of its escrow. */
+  /** The requirement's own events: its publication and the changes to its locked money. */
   timelineOfRequirement(requestId: Hex): Promise<TimelineEntry[]> {
     return this.#timeline(BigInt(requestId), noId, noId);
   }
@@ -100,7 +99,7 @@ export class ChainMemory {
     return this.once(`timeline ${offerId} ${requestId} ${datasetId}`, () => this.#participant.market.timeline(subject));
   }
 
-  /** Asks once a block. */
+  /** Caches the result of `ask` until the next block. */
   once<Answer>(question: string, ask: () => Promise<Answer>): Promise<Answer> {
     const known = this.#known.get(question) as Promise<Answer> | undefined;
     if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-/** Tells the user what it waits for has happened: a request matches, an offer arrived or was bought, a trade was paid. Each is told once. */
+/** Notifies the user of matching requests, new offers, sales and payments. Each event is reported once. */
 import { type Said, type Sentence, say } from '../../core/base/sentence.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
 import { type AboutView, matchingVerdicts, type OfferView } from '../views.ts';
@@ -8,14 +8,14 @@ import { roleNames } from './vault-people.ts';
 import { openRequests } from './vault-requests.ts';
 import { saleList } from './vault-sales.ts';
 
-/** What main shows as a notice of the system. */
+/** A system notification, which main shows. */
 export interface Notice {
   readonly about: AboutView;
   readonly title: Said;
   readonly body: Said;
 }
 
-/** The words of a notice, by what a trade has come to from which side. */
+/** Notification texts by side and trade state. */
 const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
   'consumer open': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
   'consumer verified': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
@@ -36,7 +36,7 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'owner refunded': [say`A sale ended without payment`, say`The buyer has the price back because time ran out.`],
 };
 
-/** Compares what trades have come to with what was seen before. */
+/** Detects changes by comparing each trade with its last known state. */
 export class VaultNotices {
   readonly #tell: (notice: Notice) => void;
   #seen: Map<string, OfferView['chainState']> | undefined;
@@ -46,7 +46,7 @@ export class VaultNotices {
     this.#tell = tell;
   }
 
-  /** Looks at every trade and request; what had happened before the first look is no news. */
+  /** Checks every trade and request. The first check only records their states. */
   async look(vault: Vault): Promise<void> {
     await this.#lookAtTrades(vault);
     const { participant } = vault;

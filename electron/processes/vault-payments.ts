@@ -6,7 +6,7 @@ import { secondsView, type Vault } from './vault-context.ts';
 import { offerList } from './vault-first-trades.ts';
 import { offerOnChain, saleList } from './vault-sales.ts';
 
-/** The lists show an offer as `none` while the chain is away. It is asked for again here, so a statement is never silently short. */
+/** Lists show an offer as `none` while the chain is unreachable. Such offers are read again, so a statement never omits a payment. */
 const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
 
 /** The newest first. @throws AppError `CHAIN_UNREACHABLE` */

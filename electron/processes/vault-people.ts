@@ -1,4 +1,4 @@
-/** What happened, with whom, under which pseudonyms, in which network: as windows see it. */
+/** The vault's handlers for history, people, identity and network status. */
 
 import { z } from 'zod';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
@@ -50,7 +50,7 @@ export async function activityList(vault: Vault): Promise<ActivityView[]> {
   return activityViews(vault, entries);
 }
 
-/** What happened on the chain to one dataset and the offers of it. */
+/** The chain events of one dataset and its offers. */
 export async function datasetActivity(vault: Vault, datasetId: Hex): Promise<ActivityView[]> {
   const { participant, chain } = vault;
   const entries = [...(await chain.timelineOfDataset(datasetId))];
@@ -82,7 +82,7 @@ async function activityViews({ participant }: Vault, entries: readonly TimelineE
   return views;
 }
 
-/** Writes everything that happened into a file. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Saves the history as CSV. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function activityExport(vault: Vault, path: string): Promise<{ path: string }> {
   const { name, chain } = vault.participant.network;
   const csv = activityCsv({ name, chainId: chain.chainId }, await activityList(vault));
@@ -130,7 +130,7 @@ function isNobody(address: string): boolean {
   return /^0x0+$/.test(address);
 }
 
-/** Gives an address a name that only this profile knows; an empty one takes it away. */
+/** Sets a private name for an address. An empty name removes it. */
 export async function personName(vault: Vault, address: Hex, name: string): Promise<Record<string, never>> {
   const names = await namesOf(vault);
   if (name === '') names.delete(address);
@@ -144,7 +144,7 @@ async function namesOf({ participant }: Vault): Promise<Map<Hex, string>> {
   return new Map((await participant.documents.load(peopleDocument, peopleSchema))?.names ?? []);
 }
 
-/** Who this profile is to the network. */
+/** The profile's membership and pseudonyms. */
 export async function identityGet(vault: Vault): Promise<IdentityView> {
   const { participant, chain } = vault;
   const { applicationId, roles } = participant.applied;
@@ -167,15 +167,15 @@ export async function identityGet(vault: Vault): Promise<IdentityView> {
   };
 }
 
-/** Whether the chain says that none of the profile's pseudonyms may begin anything any more. */
+/** Whether all of the profile's pseudonyms are revoked on the chain. */
 async function areRevoked({ participant, chain }: Vault): Promise<boolean> {
   return (await Promise.all(participant.pseudonyms.map(({ address }) => chain.isRevoked(address)))).every(Boolean);
 }
 
-/** What the PKG says of the application, or said last. */
+/** The application's current or last known status. */
 async function applicationStatus({ participant }: Vault, isRevoked: boolean): Promise<z.infer<typeof statusSchema>> {
   const known = await participant.documents.load(statusDocument, statusSchema);
-  // An enrolled profile asks no more: the chain tells what its pseudonyms may do. The PKG alone tells why they were revoked.
+  // An enrolled profile relies on the chain. It asks the PKG only for the reason of a revocation.
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   try {
@@ -199,7 +199,6 @@ export async function identityApply(
   return identityGet(vault);
 }
 
-/** Has pseudonyms enrolled. */
 export async function identityEnrol(vault: Vault, count: number, { onProgress }: CallContext): Promise<IdentityView> {
   onProgress({ step: 'enrol', fraction: null });
   await vault.participant.enrol(count);
@@ -207,24 +206,23 @@ export async function identityEnrol(vault: Vault, count: number, { onProgress }:
   return identityGet(vault);
 }
 
-/** Pays out what the market has credited to a pseudonym. */
+/** Pays out a pseudonym's balance in the market. */
 export async function identityWithdraw({ participant }: Vault, index: number, to: string): Promise<{ blockNumber: number }> {
   const { blockNumber } = await participant.withdraw(participant.keysOf(index).account, to);
   return { blockNumber };
 }
 
-/** The roles of a profile that windows know. */
+/** Omits roles that the window does not show. */
 export function roleNames(roles: number): RoleName[] {
   return (['owner', 'consumer'] as const).filter((role) => (roles & entityRoles[role]) !== 0);
 }
 
-/** How the network answers now. */
 export async function networkStatus({ participant }: Vault): Promise<NetworkStatusView> {
   const { network, clock } = participant;
   const block = await whileOnline(() => participant.blockClock.newest(), undefined);
   const askedMs = clock.nowMs();
   const chainSeconds = block === undefined ? undefined : await whileOnline(() => participant.blockClock.nowSeconds(), undefined);
-  // The chain answered somewhere between the question and the answer.
+  // Estimate the local time of the chain's answer as the middle of the round trip.
   const localSeconds = Math.round((askedMs + clock.nowMs()) / 2000);
   const [answering, makesBlocks] = await Promise.all([
     participant.servicesThatAnswer(),
@@ -249,7 +247,7 @@ export async function networkStatus({ participant }: Vault): Promise<NetworkStat
 const outboxPrefix = 'outbox-';
 const outboxEntry = z.looseObject({ final: z.unknown() }).nullable();
 
-/** Steps that are on their way to the chain, and those that wait until they can be. */
+/** Lists pending transactions and the steps that wait to be sent. */
 export async function outboxList({ participant, agenda }: Vault): Promise<ResponseOf<'outbox.list'>> {
   const waiting = agenda
     .views()

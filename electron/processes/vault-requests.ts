@@ -1,4 +1,4 @@
-/** Requests of version 2 as windows see and change them: one's own, and those of others that are open. */
+/** The vault's handlers for requests of version 2, both the profile's own and those of other members. */
 
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -18,7 +18,7 @@ import { isOwn, obstacleOf, secondsView, type Vault, watchOf, whileOnline } from
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
-/** A request with its words, asked once a block; undefined if there is none, or its words do not say what it asks. */
+/** Cached for one block. Undefined if the request is unknown or its description does not match its conditions. */
 export function knownRequest({ participant, chain }: Vault, requestId: Hex): Promise<KnownRequest | undefined> {
   return chain.once(`request ${requestId}`, () =>
     requestNamed(participant, requestId).catch((error: unknown) => {
@@ -34,21 +34,21 @@ export function offersOf({ participant, chain }: Vault, requestId: Hex): Promise
   return chain.once(`sales ${requestId}`, () => participant.trade.offerIds({ requestId }));
 }
 
-/** The time of the chain, or this machine's while the chain is away. */
+/** The chain's time, or the local time while the chain is unreachable. */
 export async function timeNow({ participant, chain }: Vault): Promise<bigint> {
   // The chain's time is cached until the next block, and an idle chain makes none.
   const cached = await whileOnline(() => chain.timeSeconds(), 0n);
   return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
 }
 
-/** Requests that can be answered now, the newest first, with how one's own datasets stand to each. */
+/** Lists open requests, newest first, with how well the profile's datasets match each. */
 export async function openRequests(vault: Vault): Promise<{ requirement: RequirementView; matches: MatchView[] }[]> {
   const { participant, chain } = vault;
   const online = await whileOnline(async () => {
     const ids = await chain.once('request ids', () => participant.trade.requestIds());
     return (await Promise.all(ids.map((requestId) => knownRequest(vault, requestId)))).filter((known) => known !== undefined).reverse();
   }, undefined);
-  // While the chain is away, what was open when it was seen last may be tried all the same.
+  // While offline, use the requests that were last seen open.
   const all = online ?? (await requestsSeen(participant));
   const now = await timeNow(vault);
   const own = await datasets(participant);
@@ -68,7 +68,7 @@ export async function openRequests(vault: Vault): Promise<{ requirement: Require
   );
 }
 
-/** One's own requests, drafts among them, the newest deadline first. */
+/** Lists the profile's requests and drafts, latest deadline first. */
 export async function ownRequests(vault: Vault): Promise<RequirementView[]> {
   const works = (await requests(vault.participant)).sort((left, right) => right.terms.deadline - left.terms.deadline);
   return Promise.all(works.map((work) => viewOfOwn(vault, work)));
@@ -78,7 +78,7 @@ function ownWork({ participant }: Vault, requestId: Hex): Promise<RequestWork | 
   return participant.documents.load(requestDocument(requestId), requestWorkSchema);
 }
 
-/** One request, of whoever; undefined if it is none of version 2. */
+/** Returns any member's request, or undefined if it is not of version 2. */
 export async function requestGet(vault: Vault, requestId: Hex): Promise<RequirementView | undefined> {
   const work = await ownWork(vault, requestId);
   if (work !== undefined) return viewOfOwn(vault, work);
@@ -86,12 +86,12 @@ export async function requestGet(vault: Vault, requestId: Hex): Promise<Requirem
   return known && viewOfKnown(vault, known);
 }
 
-/** What keeps a requirement from being asked, in words; null when nothing does. */
+/** Reports why a requirement cannot be published, or null if it can. */
 export async function requestCheck({ participant }: Vault, words: RequirementWordsView): Promise<{ problem: Said | null }> {
   return { problem: (await requirementProblem(participant, words))?.sentences.what ?? null };
 }
 
-/** Drafts a request and publishes it: from here on it goes on by itself. */
+/** Saves a request and starts publishing it. The agenda finishes the work. */
 export async function requestPublish(
   vault: Vault,
   asked: {
@@ -111,7 +111,7 @@ export async function requestPublish(
   return requestContinue(vault, requestId, context);
 }
 
-/** Goes on with a request that is not published yet. */
+/** Resumes publishing a request. */
 export async function requestContinue(vault: Vault, requestId: Hex, context: CallContext): Promise<RequirementView> {
   await vault.agenda.attend(entryOf(requestId), watchOf(context));
   return (await requestGet(vault, requestId)) as RequirementView;

@@ -1,4 +1,4 @@
-/** Offers and purchases of version 2 as windows see them and act on them, from whichever side this profile is. */
+/** The vault's handlers for offers and purchases of version 2. */
 
 import { existsSync } from 'node:fs';
 import type { ExportTarget } from '../../core/adapters/export/export-table.ts';
@@ -28,12 +28,12 @@ import { knownRequest, offersOf, timeNow } from './vault-requests.ts';
 
 const nobody: Hex = `0x${'00'.repeat(20)}`;
 
-/** An offer as the market has it, asked once a block. */
+/** Cached for one block. */
 export function offerOnChain({ participant, chain }: Vault, offerId: string): Promise<TradeOffer | null> {
   return chain.once(`sale ${offerId}`, () => participant.trade.offer(BigInt(offerId)));
 }
 
-/** The columns that answer, as the owner describes them; null if they are not those that were proved. */
+/** The owner's description of the offered columns, or null if it does not match the proof. */
 function answerOnChain({ participant, chain }: Vault, offerId: string, requirement: Requirement): Promise<OfferView['answer']> {
   return chain.once(`answer ${offerId}`, async () => {
     const { words, answer } = await participant.trade.offerWords(BigInt(offerId));
@@ -42,7 +42,7 @@ function answerOnChain({ participant, chain }: Vault, offerId: string, requireme
   });
 }
 
-/** Tries a request on an own dataset: nothing leaves this machine. `columns` answer its slots; those with the titles asked for unless given. */
+/** Checks a dataset against a request, locally. `columns` defaults to the columns whose titles the request names. */
 export async function saleDryRun(
   vault: Vault,
   requestId: Hex,
@@ -57,7 +57,7 @@ export async function saleDryRun(
   return trialView(tryColumns(requirement, known, columns ?? columnsAsked(requirement, known)), known);
 }
 
-/** Offers an own dataset: from here on it goes on by itself, to the end of the trade. */
+/** Offers a dataset. The agenda then follows the trade to its end. */
 export async function saleMake(
   vault: Vault,
   { requestId, datasetId, columns }: { readonly requestId: Hex; readonly datasetId: Hex; readonly columns: readonly number[] | null },
@@ -93,12 +93,12 @@ export async function requestOffers(vault: Vault, requestId: Hex): Promise<Offer
   return viewsOf(vault, (await offersOf(vault, requestId)).map(String));
 }
 
-/** One trade; undefined if it is none of version 2, or not this profile's. */
+/** Returns undefined unless the trade is of version 2 and belongs to this profile. */
 export async function saleGet(vault: Vault, offerId: string): Promise<OfferView | undefined> {
   return (await viewsOf(vault, [offerId]))[0];
 }
 
-/** Goes on with a purchase under what the user has decided. */
+/** Continues a purchase as far as the user has agreed. */
 export async function boughtGoOn(
   vault: Vault,
   offerId: string,
@@ -155,7 +155,7 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
   };
 }
 
-/** A folder under its own name is whole and was compared with the chain. */
+/** The folder gets its final name only after it is complete and checked against the chain. */
 function isReceived({ participant }: Vault, offerId: string): boolean {
   return existsSync(participant.receivedFolder(offerId));
 }
@@ -176,7 +176,7 @@ function waitsFor(side: OfferView['side'], turn: Turn | null, bought: BoughtWork
 
 // Received data
 
-/** What was received, with the newest first. */
+/** Lists received data, newest first. */
 export async function boughtReceived(vault: Vault): Promise<ReceivedView[]> {
   const { participant } = vault;
   const found: ReceivedView[] = [];
@@ -199,7 +199,7 @@ export async function boughtReceived(vault: Vault): Promise<ReceivedView[]> {
   return found.reverse();
 }
 
-/** Computes what was received anew and compares it with the chain, line by line. */
+/** Recomputes the hashes of received data and compares each with the chain. */
 export async function boughtCheck(
   vault: Vault,
   offerId: string,
@@ -209,7 +209,7 @@ export async function boughtCheck(
   return { checks: lines.map(({ what, local, chain }) => ({ what, local, chain, holds: local === chain })) };
 }
 
-/** Writes received data to a file, in place of one that the user has agreed to replace: that one stays until the copy is whole. */
+/** Saves received data. An existing file is replaced only when the copy is complete. */
 export async function boughtSave(
   vault: Vault,
   offerId: string,
@@ -220,7 +220,7 @@ export async function boughtSave(
   return { path };
 }
 
-/** Writes received data as a table for other programs, in place of a file that the user has agreed to replace. */
+/** Exports received data as a table, replacing an existing file. */
 export async function boughtExport(
   vault: Vault,
   offerId: string,
@@ -231,7 +231,7 @@ export async function boughtExport(
   return { path: target.path };
 }
 
-// What happened
+// History
 
 /** The events of this profile's trades of version 2. */
 export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<TimelineEntry[]> {

@@ -1,8 +1,7 @@
 /**
- * The vault of one profile: its keys, and the workflows that need them. It answers windows through main, and goes by itself on with what the user
- * has asked for. Heavy work and foreign files are the data process' affair.
- *
- * Invariant: no answer holds a key; the phrase leaves only for main's own question, which shows it in the secret window.
+ * The vault holds one profile's keys and runs its workflows, also in the background. The data process handles heavy work and untrusted
+ * files.
+ * Invariant: no answer contains a key. Only main can ask for the recovery phrase, for the secret window.
  */
 import { z } from 'zod';
 import { onSlowService } from '../../core/adapters/http/slow-services.ts';
@@ -57,10 +56,10 @@ const configShape = z.strictObject({
 /** Milliseconds that a step waits for a process that is being started again. */
 const PEER_WAIT_MS = 30_000;
 
-/** Channels whose request has a path in place of a file's token, or of what the user is asked for. */
+/** Channels whose request gets a path from main, from a file token or a dialog. */
 const withPath: readonly ChannelName[] = ['dataset.import', 'watch.begin', 'received.save', 'received.export', 'activity.export'];
 
-/** Channels of everything but the profile itself. */
+/** Areas whose channels the vault does not answer. */
 type OtherArea = 'app' | 'lock' | 'profile' | 'backup' | 'file' | 'table' | 'ownNetwork' | 'validator';
 export type VaultChannel = Exclude<ChannelName, `${OtherArea}.${string}`>;
 export type Answers = {
@@ -70,7 +69,7 @@ export type Answers = {
   ) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 };
 
-/** Starts it, making the home first where `create` says so. */
+/** Creates the home first if the configuration has `create`. */
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { home, key, artifactFolder, create } = configShape.parse(config);
   const { main, log } = surroundings;
@@ -95,7 +94,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
   }
 }
 
-/** Whether the operator has upgraded the network, so that the home is to be opened again. */
+/** Whether the operator has upgraded the network, which requires reopening the home. */
 async function renewed(participant: Participant, log: (line: string) => void): Promise<boolean> {
   try {
     return await participant.renewNetwork();
@@ -121,7 +120,7 @@ async function serve(
   const shown = new Map<string, Shown>();
   const notices = new VaultNotices((notice) => main.tell('notice', notice));
   const fault = (error: unknown) => log(`fault: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
-  // Steps of the agenda finish their own transactions; of a payment that was on its way only the outbox knows.
+  // Agenda steps finish their own transactions. A pending payment exists only in the outbox.
   const closing = new AbortController();
   let wasOnline = false;
   let finishing = Promise.resolve();
@@ -129,7 +128,7 @@ async function serve(
     try {
       await participant.outbox.finish(closing.signal);
     } catch (error) {
-      // Without the chain it is tried again when that is back; closing lets the next start do it.
+      // This is retried when the chain is reachable again, or at the next start.
       if (!closing.signal.aborted && !isAppError(error, 'CHAIN_UNREACHABLE')) fault(error);
     }
     changed('offers', 'requirements', 'identity', 'activity', 'outbox');
@@ -165,7 +164,7 @@ async function serve(
       return known;
     },
   };
-  // Settles what a crash left, before anything uses the files.
+  // Finish crash recovery before anything uses the files.
   await participant.tables;
   agenda.begin();
   awaitAdmission(vault, main, log, closing.signal).catch(fault);
@@ -201,7 +200,7 @@ async function serve(
   };
 }
 
-/** Before this process ends: has the data process go on with proofs of readings, which need no key. Gives whether there are any. */
+/** Hands pending proofs of readings to the data process before the vault stops. Returns whether there are any. */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
   const asked = new Set(agenda.views().flatMap(({ entry }) => (entry.kind === 'dataset' && !entry.paused ? [entry.id] : [])));
   const open = (await datasets(participant)).filter((work) => work.version === 2 && work.state === 'ready' && asked.has(work.datasetId));
@@ -212,7 +211,7 @@ async function leaveReadings(participant: Participant, agenda: Agenda, data: () 
   return { left: true };
 }
 
-/** Every channel that the vault answers. What changes something is followed by a word to the windows, whatever became of it. */
+/** Handlers that change data notify the windows afterwards, even on failure. */
 function handlersOf(vault: Vault, watched: WatchedFiles): Handlers {
   const { changed } = vault;
   const answers = { ...answersOf(vault, watched), ...watched.answers };
@@ -276,11 +275,11 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
   };
 }
 
-/** Checks a request by the contract, with a path where main has put one. */
+/** Validates a request against the contract, allowing the path that main adds. */
 function requestOf(name: VaultChannel, value: unknown): unknown {
   const request: z.ZodObject = contract[name].request;
   if (!withPath.includes(name)) return request.parse(value);
-  // The token is checked and taken away by main.
+  // Main has checked and removed the token.
   return ('file' in request.shape ? request.omit({ file: true, more: true }).extend({ morePaths }) : request).extend({ path }).parse(value);
 }
 
@@ -300,7 +299,7 @@ function notStarted(kind: string): AppError {
     'SERVICE_ENDED',
     {
       what: say`The part of Vouchsafe that does this work (${serviceWords(kind)}) does not start.`,
-      consequence: 'This step was not done. What was saved before is safe.',
+      consequence: 'This step was not done. Your saved data is safe.',
       remedy: 'Look at its state in Settings and start it there; then repeat the step.',
     },
     { data: { service: kind } },

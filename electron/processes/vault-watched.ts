@@ -11,17 +11,15 @@ import type { TaskView, WatchedFolderView } from '../views.ts';
 import type { Vault } from './vault-context.ts';
 import type { Answers } from './vault-service.ts';
 
-/** Files that a window gets. */
 const FILES_SHOWN = 500;
 
-/** What the rest of a vault asks of it. */
 export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
   readonly answers: Pick<Answers, Extract<keyof Answers, `watch.${string}`>>;
   /** Without effect unless the task is an import of this folder. */
   cancelTask(id: string): void;
 }
 
-/** Opens it and begins to look at the folder, if there is one. */
+/** Starts watching the folder, if one is set. */
 export async function openWatched(vault: Vault, main: Link, onFault: (error: unknown) => void): Promise<WatchedFiles> {
   const { home } = vault.participant;
   const states = new Map<string, string>();

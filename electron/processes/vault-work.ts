@@ -1,4 +1,4 @@
-/** What goes on by itself in a vault: the steps of what its user has asked for, and what windows are told of them. */
+/** Runs the steps of a vault's agenda in the background, and reports them to the windows. */
 
 import { createHash } from 'node:crypto';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -18,7 +18,7 @@ import { viewOfError } from '../link.ts';
 import type { AboutView, TaskView } from '../views.ts';
 import { progressOf, type Topic } from './vault-context.ts';
 
-/** Goes on with one entry of the agenda; tells `changed` after every step. */
+/** Continues one agenda entry, and calls `changed` after every step. */
 export async function goOn(
   participant: Participant,
   { kind, id, decided }: AgendaEntry,
@@ -47,14 +47,14 @@ export async function goOn(
   return state === 'ended' || state === 'closed' || waitsForUser ? 'done' : 'waits';
 }
 
-/** Whether an entry is about something of version 2. Of version 1, offers and purchases go on. */
+/** In version 1, only offers and purchases can be continued. */
 async function isOfVersion2(participant: Participant, { kind, id }: EntryName): Promise<boolean> {
   if (kind === 'dataset' || kind === 'requirement') return true;
   if ((await participant.documents.list(kind === 'offer' ? saleDocument(id) : boughtDocument(id))).length > 0) return true;
   return kind === 'purchase' && tradesByVersion2(participant) && (await participant.documents.list(purchaseDocument(id))).length === 0;
 }
 
-/** Goes on with one entry of version 2. */
+/** Continues one entry of version 2. */
 async function goOnTrading(
   participant: Participant,
   { kind, id, decided }: Pick<AgendaEntry, 'kind' | 'id' | 'decided'>,
@@ -73,7 +73,7 @@ async function goOnTrading(
     return 'done';
   }
   if (kind === 'requirement') {
-    // Drafts of version 1 wait for their author.
+    // Drafts of version 1 wait for the user.
     if ((await participant.documents.list(requestDocument(id))).length === 0) return 'done';
     begin('prove');
     await publishRequest(participant, id as Hex, watch);
@@ -92,21 +92,18 @@ const topicsByKind: Readonly<Record<AgendaEntry['kind'], readonly Topic[]>> = {
   purchase: ['offers', 'received', 'outbox', 'activity', 'identity'],
 };
 
-/** What of a profile an entry changes. */
+/** The topics that windows must reload after an entry changes. */
 export function topicsOf(kind: AgendaEntry['kind']): readonly Topic[] {
   return topicsByKind[kind];
 }
 
 type Work = Omit<TaskView, 'startedAtMs' | 'endedAtMs'>;
-/** What the drawer was told last. */
+/** The last report to the tasks drawer. */
 export interface Shown {
   readonly state: Work['state'];
 }
 
-/**
- * A record of work for the tasks drawer, when there is news. Work that somebody attends is shown as what was called; a look that finds nothing to do
- * is not shown.
- */
+/** Builds a report for the tasks drawer if something changed. It omits idle checks, and work that already appears as a window's call. */
 export function workOf(participant: Participant, name: EntryName, view: EntryView | null, shown: Map<string, Shown>): Work | undefined {
   const id = workId(participant, name);
   const before = shown.get(id);

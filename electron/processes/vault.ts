@@ -1,4 +1,4 @@
-/** The process of one unlocked profile: the only one with that person's keys. */
+/** Entry point of a vault, the process that holds one unlocked profile's keys. */
 import { runService } from './service-process.ts';
 import { startVault } from './vault-service.ts';
 

@@ -1,8 +1,8 @@
-/** Shapes that both tables of work on files use. */
+/** Schemas that file-work.ts and table-work.ts share. */
 import { z } from 'zod';
 
 export const path = z.string().min(1).max(4096);
-/** Of files that are read as one with the first. */
+/** Further files that are joined with the first. */
 export const morePaths = z.array(path).max(499).exactOptional();
 export const bytes = (least: number, most: number) =>
   z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length >= least && value.length <= most, 'must be bytes');
