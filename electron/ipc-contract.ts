@@ -3,7 +3,7 @@
  * derive from this table; a message whose shape is not here does not pass, in either direction.
  *
  * Invariant: no shape has a place for a key, a phrase or a passphrase, except in `secretContract`, which only the secret
- * window may use: a window of its own without history, whose process ends with it (docs/decisions/secrets-have-their-own-window.md).
+ * window may use: a window of its own without history, whose process ends with it (docs/desktop-app.md).
  */
 
 import { z } from 'zod';

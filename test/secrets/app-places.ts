@@ -85,7 +85,7 @@ export const appPlaces: readonly AllowedPlace[] = [
   {
     file: /^memory\/[^/]+\/main$/,
     secret: /^(the passphrase|words of the phrase of the (owner|consumer))$/,
-    reason: 'passed through main; JavaScript cannot erase a string (docs/decisions/secrets-have-their-own-window.md)',
+    reason: 'passed through main; JavaScript cannot erase a string (docs/desktop-app.md)',
     mustHold: true,
   },
 

@@ -1,0 +1,63 @@
+/** Checks that the links, paths and npm commands in the documentation exist, and that code cites existing pages. */
+import { existsSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { projectFiles, projectRoot, readProjectFile } from './project.ts';
+
+const files = [...readdirSync(projectRoot), ...projectFiles()];
+const pages = files.filter((file) => /^(?:docs\/.*|[A-Z]+)\.md$/.test(file));
+const exists = (file: string) => existsSync(path.join(projectRoot, file));
+
+/** Returns the first group of each match, with its file. A pattern without any match fails the test. */
+function mentions(pattern: RegExp, among = pages): { file: string; text: string }[] {
+  const found = among.flatMap((file) => [...readProjectFile(file).matchAll(pattern)].map(([, text = '']) => ({ file, text })));
+  expect(found).not.toEqual([]);
+  return found;
+}
+
+/** The anchors that GitHub gives to the headings of a page. */
+function anchorsOf(page: string): string[] {
+  const prose = readProjectFile(page).replace(/^```.*?^```/gms, '');
+  return [...prose.toLowerCase().matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+    title.replace(/[^\p{L}\d _-]/gu, '').replaceAll(' ', '-'),
+  );
+}
+
+function links(among = pages) {
+  return mentions(/\]\((?![a-z]+:)([^)\s]+)\)/g, among).map(({ file, text }) => {
+    const [relative, anchor] = text.split('#');
+    return { file, target: relative ? path.posix.join(path.posix.dirname(file), relative) : file, anchor };
+  });
+}
+
+test('every link leads to an existing file and heading', () => {
+  expect(links().filter(({ target, anchor }) => !exists(target) || (anchor && !anchorsOf(target).includes(anchor)))).toEqual([]);
+});
+
+test('the README or an entry page links to every page', () => {
+  const entries = ['README.md', 'docs/user.md', 'docs/operator.md', 'docs/developer.md', 'docs/protocol.md'];
+  const linked = new Set(links(entries).map(({ target }) => target));
+  expect(pages.filter((page) => !linked.has(page))).toEqual([]);
+});
+
+test('every path in the documentation exists', () => {
+  const paths = mentions(/(?<![\w/.@-])((?:circuits|contracts|core|docs|electron|renderer|resources|scripts|test)\/[\w/.*-]*[\w*])/g);
+  // An installed app has a `resources` folder too.
+  const inCheckout = paths.filter(({ text }) => !/^resources\/(?:app\.asar|artifacts)/.test(text));
+  expect(inCheckout.filter(({ text }) => !exists(text) && !files.some((file) => path.posix.matchesGlob(file, text)))).toEqual([]);
+});
+
+test('every source file that the documentation names without a folder exists', () => {
+  const names = new Set(files.map((file) => path.posix.basename(file)));
+  expect(mentions(/`(\w[\w.-]*\.(?:tsx?|mjs|sol|circom|cpp))`/g).filter(({ text }) => !names.has(text))).toEqual([]);
+});
+
+test('every npm command in the documentation exists', () => {
+  const { scripts } = JSON.parse(readProjectFile('package.json'));
+  expect(mentions(/npm run (?:--silent )?(\w+(?::\w+)?)/g).filter(({ text }) => !Object.hasOwn(scripts, text))).toEqual([]);
+});
+
+test('every page that the code cites exists', () => {
+  const code = files.filter((file) => /\.(?:tsx?|mjs|sol|circom|grit|sh|yml)$/.test(file));
+  expect(mentions(/(?<![\w/])(docs\/[\w/-]+\.md)/g, code).filter(({ text }) => !exists(text))).toEqual([]);
+});
