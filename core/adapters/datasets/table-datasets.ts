@@ -190,7 +190,8 @@ export class TableDatasets {
     const folder = this.ownFolder(datasetId);
     const path = join(folder, commitmentName);
     // The file is written atomically and derived from this folder's table, so it can be reused.
-    if (existsSync(path)) return JSON.parse(await readFile(path, 'utf8'), revived) as Commitment;
+    const cached = await readCache(path);
+    if (cached !== undefined) return cached as Commitment;
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const commitment = await withTable(folder, async (table, document) =>
       commitTable(
@@ -304,10 +305,7 @@ export class TableDatasets {
 
   /** Returns the stored proof of a segment. */
   async provedReadings(datasetId: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
-    const path = this.#proofPath(datasetId, position, segment);
-    if (!existsSync(path)) return undefined;
-    const read = provedStatementSchema.safeParse(JSON.parse(await readFile(path, 'utf8')));
-    return read.success ? read.data : undefined;
+    return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, position, segment))).data;
   }
 
   /** Stores a proof, because another market may need it too. */
@@ -378,4 +376,15 @@ function noNumberColumn(name: string): AppError {
     consequence: 'Nothing was imported.',
     remedy: 'See its columns with `vouchsafe dataset inspect`.',
   });
+}
+
+/** Reads a cached result. Returns undefined if the file is missing or is not JSON, and the caller computes the result again. */
+async function readCache(path: string): Promise<unknown> {
+  if (!existsSync(path)) return undefined;
+  try {
+    return JSON.parse(await readFile(path, 'utf8'), revived);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
