@@ -196,7 +196,16 @@ export async function sendAndWait(
   try {
     const receipt = await finalReceipt(provider, await signWith(wallet, request), confirmations);
     if (receipt?.status === 1) return receipt;
-    throw rejected('the transaction', receipt === null ? 'another transaction used its nonce' : 'it was reverted', undefined);
+    const reason = receipt === null ? 'another transaction used its nonce' : 'it was reverted';
+    throw new AppError(
+      'CHAIN_TRANSACTION_REJECTED',
+      {
+        what: say`The transaction failed: ${reason}.`,
+        consequence: 'It had no effect, but the chain may have charged a fee.',
+        remedy: 'Correct the cause given above, then repeat the step.',
+      },
+      { data: { reason, method: 'the transaction' } },
+    );
   } catch (error) {
     if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error);
     throw chainFailure(error);
