@@ -30,18 +30,18 @@ export interface CircuitDescription {
   readonly wasm: string;
 }
 
-/** The folder of a compiled circuit. */
+/** Returns the folder of a compiled circuit. */
 export function circuitFolder(name: string): string {
   return path.join(projectRoot, outputFolder, name);
 }
 
-/** The description of a compiled circuit, or null if it is not compiled. */
+/** Reads the description of a compiled circuit, or null if it is not compiled. */
 export function readDescription(name: string): CircuitDescription | null {
   const file = path.join(circuitFolder(name), 'circuit.json');
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as CircuitDescription) : null;
 }
 
-/** Whether the compiled circuit matches the current sources. */
+/** Returns whether the compiled circuit matches the current sources. */
 export function isCompiled(name: string): boolean {
   return readDescription(name)?.sources === sourcesHash(circuitNamed(name));
 }
@@ -133,12 +133,12 @@ function runCompiler(compilerArguments: readonly string[]): Promise<void> {
     child.on('close', (code) => {
       process.off('exit', end);
       if (code === 0) resolve();
-      else reject(new Error(`circom ended with code ${code}:\n${output}`));
+      else reject(new Error(`circom exited with code ${code}:\n${output}`));
     });
   });
 }
 
-/** The circuits' copy of the constants in core/dataset/table/constants.ts. */
+/** Generates the circom source for the constants that the circuits share with core/dataset/table/constants.ts. */
 function constantsSource(): string {
   const shared = {
     TAG_ROOT: table.TAG_ROOT,

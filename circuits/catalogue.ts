@@ -9,14 +9,14 @@ export interface CircuitEntry {
   readonly name: string;
   readonly statement: StatementName;
   readonly parameters: readonly number[];
-  /** How far the compiler simplifies: O2 unless a test needs every signal kept (O0). */
+  /** The compiler's optimization level. The default is O2. Tests that need every signal use O0. */
   readonly optimization?: 'O0' | 'O2';
 }
 
-/** All circuits; those called `small-*` are instances for tests. */
+/** All circuits. The `small-*` circuits are only for tests. */
 const circuits = catalogue.circuits as readonly CircuitEntry[];
 
-/** The circuits of every network. */
+/** The circuits that every network needs. */
 export const defaultCircuits: readonly string[] = ['requirement', 'readings'];
 
 export function circuitNamed(name: string): CircuitEntry {
@@ -25,7 +25,7 @@ export function circuitNamed(name: string): CircuitEntry {
   return circuit;
 }
 
-/** The text of the main component of a circuit. */
+/** Generates the circom source of a circuit's main component. */
 export function mainSource(circuit: CircuitEntry): string {
   const statement = catalogue.statements[circuit.statement];
   return [

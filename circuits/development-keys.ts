@@ -19,7 +19,7 @@ import type { KeyJob } from './proving-key-thread.ts';
 /** The keys of one circuit. */
 export interface DevelopmentKeys {
   readonly circuit: string;
-  /** Always true: the set-up had a single party. */
+  /** Always true, because a single party ran the trusted setup. */
   readonly development: true;
   /** SHA-256 of the circuit's r1cs file. */
   readonly r1cs: string;
@@ -37,25 +37,28 @@ interface KeyRecord {
 
 const recordsFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', 'build', 'keys');
 
-/** The cache paths for the keys of a compiled circuit. */
-function placesOf(circuit: string) {
+/** Returns the cache paths for the keys of a compiled circuit. */
+function cachePathsOf(circuit: string) {
   const r1cs = readDescription(circuit)?.r1cs;
   if (r1cs === undefined) throw new Error(`${circuit} was not compiled`);
   const folder = path.join(process.env['XDG_CACHE_HOME'] || path.join(os.homedir(), '.cache'), 'vouchsafe', 'keys');
   return { r1cs, folder, provingKeyPath: path.join(folder, `${r1cs}.zkey`), recordPath: path.join(folder, `${r1cs}.json`) };
 }
 
-/** Whether the circuit is compiled and its keys are cached. */
+/** Returns whether the circuit is compiled and its keys are cached. */
 export function areKeysMade(circuit: string): boolean {
   if (!isCompiled(circuit)) return false;
-  const { provingKeyPath, recordPath } = placesOf(circuit);
+  const { provingKeyPath, recordPath } = cachePathsOf(circuit);
   return existsSync(recordPath) && existsSync(provingKeyPath);
 }
 
-/** Returns a circuit's development keys, and compiles and generates them if needed. This takes a few seconds for 100,000 constraints. */
+/**
+ * Returns a circuit's development keys. Compiles the circuit and generates the keys if needed, which takes a few seconds for 100,000
+ * constraints.
+ */
 export async function developmentKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
   await buildCircuits([circuit], report);
-  const { r1cs, folder, provingKeyPath, recordPath } = placesOf(circuit);
+  const { r1cs, folder, provingKeyPath, recordPath } = cachePathsOf(circuit);
   if (!areKeysMade(circuit)) {
     report(`making the DEVELOPMENT keys of ${circuit}`);
     mkdirSync(folder, { recursive: true });

@@ -1,6 +1,6 @@
 /**
- * Generates DEVELOPMENT keys in one process at a time. Other processes wait and relay its progress. One of them takes over if it dies.
- * Run as a program, this file prepares the default circuits.
+ * Generates DEVELOPMENT keys under a lock. Other processes wait and relay the lock holder's progress. If the holder dies, a waiting
+ * process takes over. When run as a program, this file prepares the default circuits.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -19,10 +19,10 @@ export async function preparedKeys(circuit: string, report: (text: string) => vo
   if (areKeysMade(circuit)) return developmentKeys(circuit);
   // The lock is in the user's cache, because the checkout may be read-only.
   const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'vouchsafe');
-  const turns = path.join(cache, 'circuits');
-  mkdirSync(turns, { recursive: true });
-  const reports = path.join(turns, `${circuit}.log`);
-  const turn = await ownTurn(path.join(turns, `${circuit}.lock`), reports, report);
+  const lockFolder = path.join(cache, 'circuits');
+  mkdirSync(lockFolder, { recursive: true });
+  const reports = path.join(lockFolder, `${circuit}.log`);
+  const lock = await acquireLock(path.join(lockFolder, `${circuit}.lock`), reports, report);
   try {
     writeFileSync(reports, '');
     removeLeftovers(path.join(cache, 'keys'));
@@ -32,25 +32,25 @@ export async function preparedKeys(circuit: string, report: (text: string) => vo
       report(line);
     });
   } finally {
-    turn.release();
+    lock.release();
   }
 }
 
 /** Waits for the lock, and relays the progress that its holder writes to `reports`. */
-async function ownTurn(lock: string, reports: string, report: (text: string) => void): Promise<HomeLock> {
-  for (let heard = 0; ; await wait(retryMs)) {
+async function acquireLock(lock: string, reports: string, report: (text: string) => void): Promise<HomeLock> {
+  for (let relayed = 0; ; await wait(retryMs)) {
     try {
       return lockFile(lock);
     } catch (error) {
       if (!isHeldByAnother(error)) throw error;
     }
     const lines = readFileSync(reports, { encoding: 'utf8', flag: 'a+' }).split('\n').slice(0, -1);
-    for (const line of lines.slice(heard)) report(line);
-    heard = lines.length;
+    for (const line of lines.slice(relayed)) report(line);
+    relayed = lines.length;
   }
 }
 
-/** Makes several circuits, two at a time: the compiler uses one core and up to 1 GB of memory for each. */
+/** Runs `make` for two circuits at a time. The limit exists because each compilation uses one core and up to 1 GB of memory. */
 export async function twoAtATime(circuits: readonly string[], make: (circuit: string) => Promise<unknown>): Promise<void> {
   const waiting = circuits.values();
   const makeNext = async (): Promise<void> => {

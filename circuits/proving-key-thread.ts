@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { SECRET_BYTES, writeProvingKey } from './proving-key-writer.ts';
 
-/** The r1cs file to read, and the file to write. */
+/** The paths of the r1cs file to read and the proving key to write. */
 export interface KeyJob {
   readonly constraints: string;
   readonly provingKey: string;

@@ -1,12 +1,15 @@
 /**
- * Makes a Groth16 key pair by a single party and writes it as snarkjs' "zkey" file. Anyone who knows the secrets of the set-up can
- * forge proofs, so such keys are for development networks only. Other networks need a ceremony.
+ * Runs a single-party Groth16 setup and writes the keys in the "zkey" format of snarkjs. Anyone who knows the setup's secrets can forge
+ * proofs, so these keys are for development networks only. Other networks need a ceremony.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { invert } from '@noble/curves/abstract/modular.js';
 import type { VerifyingKey } from '../core/proofs/verifying-key.ts';
 
-/** 64 bytes for each of tau, alpha, beta and delta, little-endian. They are reduced, so random bytes give uniform field elements. */
+/**
+ * The secrets tau, alpha, beta and delta take 64 little-endian bytes each. Each is reduced modulo the field order, so random bytes give
+ * uniform field elements.
+ */
 export const SECRET_BYTES = 4 * 64;
 
 const PAGE_BYTES = 65536;

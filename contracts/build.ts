@@ -29,7 +29,7 @@ export interface CompiledContract {
   readonly abi: readonly object[];
   /** Creation code, without constructor arguments. */
   readonly bytecode: string;
-  /** Code on chain, immutables as zeros. */
+  /** The deployed bytecode. Immutables are zeroed. */
   readonly deployedBytecode: string;
   /** Offset and length of each immutable. */
   readonly immutables: readonly (readonly [number, number])[];
@@ -67,7 +67,10 @@ interface CompilerOutput {
   >;
 }
 
-/** Compiles unless it is up to date. Returns whether it compiled. Throws with the compiler's messages; a warning counts as an error. */
+/**
+ * Compiles the contracts if the output is out of date, and returns whether it did so. Throws if the compiler reports an error or a
+ * warning.
+ */
 export async function buildContracts(): Promise<boolean> {
   const stamp = `${JSON.stringify({ inputs: inputsHash() })}\n`;
   if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp) return false;
@@ -113,7 +116,7 @@ async function compile(): Promise<Record<string, CompiledContract>> {
   );
 }
 
-/** Hash of everything that the output depends on. */
+/** Hashes everything that the output depends on. */
 function inputsHash(): string {
   const hash = createHash('sha256').update(JSON.stringify(settings));
   for (const folder of ['contracts', 'contracts/interfaces', 'contracts/libraries']) {

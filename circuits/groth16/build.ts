@@ -29,7 +29,7 @@ export function programNames(): string[] {
     .map((name) => path.parse(name).name);
 }
 
-/** SHA-256 of a program's source and its included files. */
+/** Returns the SHA-256 of a program's source and its included files. */
 export function hashOfSources(name: string): Uint8Array {
   const hash = createHash('sha256');
   const known = new Set<string>();
@@ -58,7 +58,7 @@ function compile(name: string): Uint8Array {
     const made = path.join(work, 'module.wasm');
     const runtime = path.join(runCompiler(['-print-resource-dir']), 'lib', 'wasi', 'libclang_rt.builtins-wasm32.a');
     runCompiler([...options, `${name}.cpp`, runtime, '-o', made]);
-    // A custom section: 0, its length, the length of its name, the name, the content.
+    // Append a WebAssembly custom section. Its layout is: section id 0, section length, name length, name, content.
     const content = Buffer.concat([Buffer.from([sourcesSection.length]), Buffer.from(sourcesSection), hashOfSources(name)]);
     return Buffer.concat([readFileSync(made), Buffer.from([0, content.length]), content]);
   } finally {

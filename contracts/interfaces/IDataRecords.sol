@@ -3,14 +3,14 @@ pragma solidity 0.8.37;
 
 /// @title The data records (paper, section 6.5, figure 3)
 /// @notice Stores an owner's commitment to a dataset. The datasetId derives from the owner's address, so no other account can claim it.
-/// Invariant: each datasetId has one permanent record, and so one header. Re-encryption keys do not depend on the header, so earlier buyers
-/// could open a second one.
+/// Invariant: each datasetId has one permanent record, and therefore one encryption header. Earlier buyers could decrypt a second header,
+/// because re-encryption keys do not depend on the header.
 interface IDataRecords {
   /// @notice All fields are zero if there is no record.
   struct DataRecord {
-    address owner; // the pseudonym that signed it
+    address owner; // the pseudonym that signed the record
     uint256 datasetRoot; // commitment, a field element
-    bytes32 headerHash; // SHA-256 of the encoded ctx, C1, C2, C4
+    bytes32 headerHash; // SHA-256 of the encoded context and encryption header (ctx, C1, C2, C4)
     bytes32 ciphertextHash; // SHA-256 of the encrypted file
     uint64 ciphertextSize; // bytes
     uint64 recordedAt; // Unix seconds as the owner states them
@@ -30,17 +30,17 @@ interface IDataRecords {
 
   /// @notice The owner did not sign exactly these fields, on this chain, for this contract.
   error SignatureInvalid();
-  /// @notice The signer is not enrolled as an owner, or no longer.
+  /// @notice The signer has no valid enrolment as an owner.
   error OwnerNotLive(address owner);
-  /// @notice The dataset has its record already; re-keyed data gets a new datasetId.
+  /// @notice The dataset is already recorded. Data that is encrypted with a new key needs a new datasetId.
   error DatasetAlreadyRecorded(bytes32 datasetId);
-  /// @notice The root is not a field element, or zero.
+  /// @notice The root is zero or outside the scalar field.
   error DatasetRootInvalid(uint256 datasetRoot);
   /// @notice A hash is zero or the ciphertext is empty.
   error RecordInvalid();
 
   /// @notice Records a dataset. `owner` must have signed the EIP-712 struct `DataRecord`. Anyone may submit it.
-  /// @param salt chosen by the owner: datasetId = uint256(keccak256(abi.encode(owner, salt))) >> 8, 31 bytes after a zero byte
+  /// @param salt chosen by the owner. The datasetId is uint256(keccak256(abi.encode(owner, salt))) >> 8, so its first byte is zero.
   function record(
     bytes32 salt,
     address owner,
@@ -52,9 +52,9 @@ interface IDataRecords {
     bytes calldata signature
   ) external;
 
-  /// @notice The record of a dataset.
+  /// @notice Returns the record of a dataset.
   function dataRecord(bytes32 datasetId) external view returns (DataRecord memory);
 
-  /// @notice The EIP-712 struct hash of a dataset's record, or 0 if there is none. Buyers of version 1 pass it to `accept`.
+  /// @notice Returns the EIP-712 struct hash of a dataset's record, or 0 if there is none. Buyers of version 1 pass it to `accept`.
   function recordHash(bytes32 datasetId) external view returns (bytes32);
 }

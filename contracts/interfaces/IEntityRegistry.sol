@@ -11,7 +11,7 @@ interface IEntityRegistry {
     bytes32 requestKey; // Ed25519, signs HTTP requests
     bytes32 messageKey; // X25519, receives sealed messages
     uint32 roles; // bits of libraries/Roles.sol
-    uint64 expiry; // last second at which it is live, Unix time
+    uint64 expiry; // last second at which the enrolment is valid, in Unix time
     uint256 secretCommitment; // reserved, always 0
   }
 
@@ -39,15 +39,15 @@ interface IEntityRegistry {
 
   /// @notice The enrolment account did not sign exactly these fields, on this chain, for this contract.
   error SignatureInvalid();
-  /// @notice The enrolment names no pseudonym, an empty key, no role or an unknown role.
+  /// @notice The pseudonym or a key is zero, or the roles are empty or unknown.
   error EnrolmentInvalid();
-  /// @notice The enrolment has expired, or does not extend the stored one (a replay).
+  /// @notice The enrolment has expired, or expires no later than the stored enrolment. The second check prevents replays.
   error EnrolmentStale(uint64 expiry, uint64 floor);
-  /// @notice A revoked pseudonym is not enrolled again; the PKG enrols a fresh one.
+  /// @notice A revoked pseudonym cannot be enrolled or revoked again. The member needs a new pseudonym.
   error PseudonymRevoked(address pseudonym);
-  /// @notice Only the enrolment account revokes without a signature.
+  /// @notice Only the enrolment account may revoke without a signature.
   error NotEnrolmentAccount(address caller);
-  /// @notice The constructor was given no enrolment account or no parameters' hash.
+  /// @notice The enrolment account or the parameters hash passed to the constructor is zero.
   error ParametersInvalid();
 
   /// @notice Enrols or renews a pseudonym. Anyone may submit the PKG's signed enrolment.
@@ -59,18 +59,18 @@ interface IEntityRegistry {
   /// @notice Revokes a pseudonym by the PKG's signature over `Revocation(address pseudonym)`. Anyone may submit it.
   function revoke(address pseudonym, bytes calldata signature) external;
 
-  /// @notice The PKG's chain address, fixed at deployment.
+  /// @notice Returns the PKG's chain address, fixed at deployment.
   function enrolmentAccount() external view returns (address);
 
-  /// @notice SHA-256 of the encoded public parameters of the re-encryption scheme, fixed at deployment.
+  /// @notice Returns the SHA-256 of the re-encryption scheme's encoded public parameters, fixed at deployment.
   function parametersHash() external view returns (bytes32);
 
-  /// @notice Whether the network runs on single-party development keys. Cannot change.
+  /// @notice Returns whether the network runs on single-party development keys. Cannot change.
   function development() external view returns (bool);
 
-  /// @notice The stored state of a pseudonym.
+  /// @notice Returns the stored state of a pseudonym.
   function entity(address pseudonym) external view returns (Entity memory);
 
-  /// @notice Whether the pseudonym is enrolled with every role bit of `role`, not expired and not revoked.
+  /// @notice Returns whether the pseudonym is enrolled with every role bit of `role`, not expired and not revoked.
   function isLive(address pseudonym, uint32 role) external view returns (bool);
 }

@@ -7,7 +7,7 @@ import {IProofVerifier} from './IProofVerifier.sol';
 /// @notice The deployer registers the network's verifying keys and then seals the list. Verification works only after sealing, and a sealed
 /// list cannot change.
 interface IGroth16Verifier is IProofVerifier {
-  /// @notice A verifying key; points of G2 have the imaginary parts first (EIP-197). `ic` has one point more than there are public signals.
+  /// @notice A verifying key. G2 points have their imaginary parts first (EIP-197). `ic` has one point per public signal, plus one.
   struct VerifyingKey {
     uint256[2] alpha;
     uint256[2][2] beta;
@@ -16,16 +16,16 @@ interface IGroth16Verifier is IProofVerifier {
     uint256[2][] ic;
   }
 
-  /// @notice A verifying key was put on the list. `keyHash` as in {verifyingKeyHash}.
+  /// @notice A verifying key was registered. {verifyingKeyHash} defines `keyHash`.
   event VerifyingKeyRegistered(bytes32 indexed circuitId, bytes32 indexed keyHash, uint256 publicSignals, address data);
-  /// @notice The list is closed.
+  /// @notice The list was sealed.
   event Sealed();
 
-  /// @notice Only the deployer fills the list.
+  /// @notice Only the deployer may register keys or seal the list.
   error NotDeployer(address caller);
-  /// @notice The list is closed.
+  /// @notice The list is sealed and cannot change.
   error AlreadySealed();
-  /// @notice The list is still open: nothing verifies yet.
+  /// @notice Proofs cannot be verified until the list is sealed.
   error NotSealed();
   /// @notice The circuit has a key already.
   error CircuitAlreadyRegistered(bytes32 circuitId);
@@ -35,9 +35,9 @@ interface IGroth16Verifier is IProofVerifier {
   error PublicSignalCountInvalid(uint256 points);
   /// @notice A point is the point at infinity, not canonical, not on its curve or not in its subgroup.
   error PointInvalid();
-  /// @notice delta is gamma or its negative: such a key (a set-up without contribution) lets anyone forge.
+  /// @notice delta equals gamma or its negative, so anyone could forge proofs. A setup without contributions produces such a key.
   error DeltaEqualsGamma();
-  /// @notice The number of public signals is not the circuit's.
+  /// @notice The circuit expects a different number of public signals.
   error PublicSignalsMismatch(uint256 given, uint256 expected);
   /// @notice A public signal is not below the scalar field's order, so it would alias a smaller value.
   error PublicSignalOutOfField(uint256 index);
@@ -45,15 +45,15 @@ interface IGroth16Verifier is IProofVerifier {
   /// @notice Puts a verifying key on the list.
   function register(bytes32 circuitId, VerifyingKey calldata key) external;
 
-  /// @notice Closes the list.
+  /// @notice Seals the list permanently.
   function seal() external;
 
-  /// @notice The account that may register keys until the list is sealed.
+  /// @notice Returns the account that may register keys until the list is sealed.
   function deployer() external view returns (address);
 
-  /// @notice Whether the list is closed.
+  /// @notice Returns whether the list is sealed.
   function isSealed() external view returns (bool);
 
-  /// @notice keccak256 of the key's words (alpha, beta, gamma, delta, ic in order, 32 bytes each, EIP-197 order); 0 when unknown.
+  /// @notice Returns the keccak256 of alpha, beta, gamma, delta and ic, encoded as in EIP-197. Returns 0 for an unknown circuit.
   function verifyingKeyHash(bytes32 circuitId) external view returns (bytes32);
 }

@@ -11,7 +11,8 @@ interface IMisbehaviourRecords {
     Amnesia
   }
 
-  /// @notice For amnesia, height and view refer to the forgotten COMMIT.
+  /// @notice One recorded offence. Amnesia means that a validator ignored its own earlier COMMIT. Height and view then refer to that
+  /// COMMIT.
   struct Misbehaviour {
     bytes32 accused;
     Kind kind;
@@ -33,7 +34,7 @@ interface IMisbehaviourRecords {
     bytes proof
   );
 
-  /// @notice Only a transaction that validators checked may record.
+  /// @notice The caller is a contract. Only direct transactions may record, because validators check only those.
   error NotATransaction();
   /// @notice The same misbehaviour is recorded already.
   error AlreadyRecorded(bytes32 id);
@@ -41,9 +42,9 @@ interface IMisbehaviourRecords {
   /// @notice Records a proof (docs/formats.md, "Proofs of misbehaviour").
   function record(bytes32 accused, Kind kind, uint64 epoch, uint64 height, uint64 view_, bytes calldata proof) external;
 
-  /// @notice Number of records.
+  /// @notice Returns the number of records.
   function count() external view returns (uint256);
 
-  /// @notice Up to `max` records, oldest first, starting at the zero-based index `from`.
+  /// @notice Returns up to `max` records, oldest first, starting at the zero-based index `from`.
   function records(uint256 from, uint256 max) external view returns (Misbehaviour[] memory);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @notice A Groth16 proof on BN254 as EIP-197 reads it: `b` holds x then y, each with the imaginary part first.
+/// @notice A Groth16 proof on BN254, encoded as in EIP-197. `b` holds x and then y, each with the imaginary part first.
 struct Proof {
   uint256[2] a;
   uint256[2][2] b;
@@ -11,7 +11,7 @@ struct Proof {
 /// @title The market's interface to a proof system
 /// @notice Never identify a proof by its bytes: anyone can turn it into a different valid proof, such as (-A, -B, C).
 interface IProofVerifier {
-  /// @notice Whether the proof shows the circuit's statement for these public signals.
+  /// @notice Returns whether the proof is valid for the circuit and these public signals.
   /// @param circuitId keccak256 of the circuit's name
   function verify(bytes32 circuitId, uint256[] calldata publicSignals, Proof calldata proof) external view returns (bool);
 }

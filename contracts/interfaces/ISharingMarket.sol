@@ -15,7 +15,7 @@ import {Proof} from './IProofVerifier.sol';
 ///   Disputed    arbiters           (reserved, never entered)
 ///   Paid, Refunded, Expired, Revoked are final: no money is left in the offer.
 ///
-/// Invariants: the contract's balance is the sum of the requirements' escrow, the offers' prices and bonds, and the credits; money
+/// Invariants: the contract's balance is the sum of the requirements' escrow, the offers' prices and bonds, and the credits. Money
 /// leaves only by {withdraw}.
 interface ISharingMarket {
   enum RequirementState {
@@ -38,7 +38,7 @@ interface ISharingMarket {
     Revoked
   }
 
-  /// @notice One column that a requirement names; values in the stored form u. All zero when unused.
+  /// @notice The conditions on one column. Bounds are stored values (docs/version-1.md). All fields are zero if the slot is unused.
   struct Slot {
     uint256 colHash;
     uint64 lo;
@@ -54,7 +54,7 @@ interface ISharingMarket {
     uint64 timeFrom;
     uint64 timeTo;
     uint64 minSpan;
-    uint8 width; // bits of a value
+    uint8 width; // bits per value
     uint256[4] keywords;
     uint64[4] meanHi;
     Slot[4] slots;
@@ -63,14 +63,14 @@ interface ISharingMarket {
   /// @notice The conditions of trade, fixed when the requirement is published.
   struct Terms {
     uint128 price; // wei per offer
-    uint128 bond; // wei: the owner's for an offer, and the consumer's for {notDelivered}; at least 1, at most the price
+    uint128 bond; // from 1 wei up to the price. The owner pays it with {offer}, the consumer with {notDelivered}.
     uint64 deadline; // Unix seconds: offers are made, proved and accepted until then
     uint32 grantWindow; // seconds from acceptance
     uint32 deliverWindow; // seconds from the grant, and again from {notDelivered}
     uint32 confirmWindow; // seconds from delivery or posting
-    address currency; // 0: the chain's own coin, the only one so far
-    uint64 exclusiveUntil; // Unix seconds; 0: not exclusive, the only choice so far
-    bytes32 arbitersHash; // names the arbiters of later disputes; 0: none
+    address currency; // must be 0, which means the native coin
+    uint64 exclusiveUntil; // must be 0, which means not exclusive
+    bytes32 arbitersHash; // reserved for identifying arbiters, or 0
   }
 
   /// @notice The parts of a requirement that later steps check. Its fields are in the publication event.
@@ -80,18 +80,18 @@ interface ISharingMarket {
     uint8 slotCount;
     uint8 width;
     uint128 escrow; // wei not locked for any offer
-    uint256 requirementHash; // h'
+    uint256 requirementHash; // hash of the conditions (h' in the paper)
     Terms terms;
   }
 
-  /// @notice One offer. Amounts are 0 again once the state is final: the money is in the credits.
+  /// @notice One offer. When it reaches a final state, its amounts are credited to the parties and reset to 0.
   struct Offer {
     OfferState state;
     address owner;
-    uint64 deadline; // the offer's own: proofs and acceptance until then
+    uint64 deadline; // last second to prove and accept this offer
     uint64 dueAt; // last second for the next party to act
     uint64 provedRows; // rows of the segments proved so far
-    uint32 provedSegments; // their number
+    uint32 provedSegments; // number of segments proved so far
     bytes32 requestId;
     bytes32 datasetId;
     uint256 datasetRoot;
@@ -102,11 +102,11 @@ interface ISharingMarket {
     uint128 consumerBond; // wei, from {notDelivered}
   }
 
-  /// @notice The grant of an offer. All zero: none.
+  /// @notice The re-encryption grant of an offer. All fields are zero if there is no grant.
   struct Grant {
     bytes32 grantHash; // SHA-256 of the encoded grantCtx, t, n, proxies, K1, W, R
-    uint8 threshold; // t
-    uint8 proxies; // n
+    uint8 threshold; // number of proxies needed to decrypt (t)
+    uint8 proxies; // total number of proxies (n)
     uint64 liveUntil; // Unix seconds
     bool revoked;
   }
@@ -217,19 +217,19 @@ interface ISharingMarket {
   event Credited(address indexed account, uint256 amount);
   event Withdrawn(address indexed account, address indexed to, uint256 amount);
 
-  /// @notice The caller is not enrolled for this role, or no longer.
+  /// @notice The account has no valid enrolment for this role.
   error NotLive(address account, uint32 role);
-  /// @notice Only another account may take this step.
+  /// @notice The caller may not take this step.
   error NotAllowed(address caller);
   /// @notice The offer's state does not allow this step.
   error WrongState(uint256 offerId, OfferState state);
-  /// @notice There is no open requirement of this id.
+  /// @notice There is no open requirement with this id.
   error RequirementNotOpen(bytes32 requestId);
   /// @notice The publisher used this salt before.
   error RequirementAlreadyPublished(bytes32 requestId);
-  /// @notice The same offer exists.
+  /// @notice An offer with this id already exists.
   error OfferAlreadyMade(uint256 offerId);
-  /// @notice Price, bond, window, deadline, currency or exclusivity is outside what the market takes.
+  /// @notice The price, bond, window, deadline, currency or exclusivity is not allowed.
   error TermsInvalid();
   /// @notice The time for this step has passed.
   error TooLate(uint64 dueAt);
@@ -237,9 +237,9 @@ interface ISharingMarket {
   error TooEarly(uint64 dueAt);
   /// @notice The call sent the wrong amount.
   error WrongPayment(uint256 given, uint256 expected);
-  /// @notice The requirement's words are longer than the market takes.
+  /// @notice The requirement's JSON description (`words`) is too long.
   error WordsTooLong(uint256 length, uint256 max);
-  /// @notice The requirement's escrow does not cover one more price.
+  /// @notice The requirement's escrow does not cover the price of another offer.
   error EscrowTooSmall(uint256 escrow, uint256 price);
   /// @notice The dataset is not recorded for the caller.
   error DatasetNotRecorded(bytes32 datasetId);
@@ -250,30 +250,30 @@ interface ISharingMarket {
 
   /// @notice The owner did not sign these public signals and this deadline, on this chain, for this market.
   error SignatureInvalid();
-  /// @notice The proof does not show the statement for these public signals.
+  /// @notice The proof is not valid for these public signals.
   error ProofInvalid();
-  /// @notice R is not R' = 1 or h is not h': another requirement, or not satisfied.
+  /// @notice The proof is for another requirement, or the data does not meet the requirement (h != h' or R != 1 in the paper).
   error RequirementMismatch();
-  /// @notice datasetRoot or datasetId is another dataset's.
+  /// @notice datasetRoot or datasetId belongs to another dataset.
   error WrongDataset();
   /// @notice The proof is bound to another offer, market, chain, template or deadline.
   error WrongBinding();
-  /// @notice The proof names another owner.
+  /// @notice The proof is for another owner.
   error WrongOwner();
   /// @notice The segment was accepted before.
   error SegmentAlreadyProved(uint256 segmentIndex);
   /// @notice The index or the number of segments is beyond the template's capacity.
   error SegmentOutOfRange(uint256 segmentIndex);
-  /// @notice A segment before segmentCount has not been proved, or one after it has.
+  /// @notice The proved segments are not exactly the first segmentCount segments.
   error SegmentsIncomplete(uint256 segmentIndex);
   /// @notice The segments' rows do not add up to totalRows.
   error RowsMismatch(uint256 proved, uint256 total);
-  /// @notice The challenge or evaluation does not match the stored partials.
+  /// @notice The challenge or evaluation does not match the partial values stored for the segments.
   error PartialsMismatch();
 
   /// @notice The record, header, ciphertext, price or arbiters in the acceptance differ from the chain.
   error AcceptanceMismatch();
-  /// @notice threshold, number of proxies, grantHash or life time of the grant is out of range.
+  /// @notice The grant's threshold, number of proxies, hash or lifetime is out of range.
   error GrantInvalid();
   /// @notice The delivery does not match the recorded hashes, or has fewer fragments than the threshold.
   error DeliveryMismatch();
@@ -284,10 +284,10 @@ interface ISharingMarket {
   /// @notice The grant is revoked already.
   error AlreadyRevoked();
 
-  /// @notice Publishes a requirement with its proof and escrow (the payment: at least one price). The contract builds the public
-  /// signals from the fields itself, with R' = 1, and computes the binding.
-  /// @param requirementHash h', Poseidon of the fields
-  /// @param words the requirement in readable form. The contract does not interpret it. Readers must check it against the fields.
+  /// @notice Publishes a requirement with its proof. `msg.value` becomes the escrow, and must cover the price of at least one offer. The
+  /// contract derives the proof's public signals itself.
+  /// @param requirementHash the Poseidon hash of the fields (h' in the paper)
+  /// @param words the requirement as readable JSON. The contract does not interpret it. Readers must check it against the fields.
   /// @return requestId keccak256(abi.encode(publisher, salt))
   function publish(
     bytes32 salt,
@@ -301,10 +301,10 @@ interface ISharingMarket {
   /// @notice Adds escrow, so that more offers can be accepted. Publisher only.
   function fund(bytes32 requestId) external payable;
 
-  /// @notice After the requirement's deadline: credits the unused escrow to the publisher and closes the requirement. Anyone may call.
+  /// @notice Closes the requirement and credits the unused escrow to the publisher. Anyone may call this after the deadline.
   function reclaim(bytes32 requestId) external;
 
-  /// @notice Offers the caller's recorded dataset; the payment is the bond.
+  /// @notice Offers the caller's recorded dataset. `msg.value` must equal the bond.
   /// @return offerId uint256(keccak256(abi.encode(requestId, datasetId, owner, salt)))
   function offer(
     bytes32 requestId,
@@ -314,12 +314,12 @@ interface ISharingMarket {
     uint64 deadline
   ) external payable returns (uint256 offerId);
 
-  /// @notice Proves one or more segments. Checks the owner's signature, the proof, R and h, and then the remaining signals. Anyone may
-  /// submit them. The signer is the payee.
+  /// @notice Submits the proofs of one or more segments. Checks the owner's signature, the proof, the result and requirement hash, and
+  /// then the remaining signals. Anyone may call this, but only the signer can be paid.
   function submitSegments(uint256 offerId, SegmentSubmission[] calldata submissions) external;
 
-  /// @notice Proves the whole dataset, with the same order of checks. All segments must be proved first, because the challenge depends on
-  /// them.
+  /// @notice Submits the proof of the whole dataset, with the same checks as {submitSegments}. All segments must be proved first, because
+  /// the challenge depends on them.
   function submitAggregate(
     uint256 offerId,
     uint256[11] calldata publicSignals,
@@ -330,7 +330,7 @@ interface ISharingMarket {
   /// @notice The consumer accepts a verified offer. This locks the price.
   function accept(uint256 offerId, Acceptance calldata acceptance) external;
 
-  /// @notice Records the owner's grant, by the owner's signature. Anyone may submit it.
+  /// @notice Records a grant that the owner has signed. Anyone may submit it.
   function grant(
     uint256 offerId,
     bytes32 grantHash,
@@ -353,14 +353,14 @@ interface ISharingMarket {
   /// @notice The consumer confirms the data. The owner is credited the price, and both get their bonds back.
   function confirm(uint256 offerId) external;
 
-  /// @notice After confirmWindow of silence following delivery: price and both bonds are credited to the owner. Anyone may call.
+  /// @notice Credits the price and both bonds to the owner. Anyone may call this once confirmWindow has passed without a confirmation.
   function claim(uint256 offerId) external;
 
   /// @notice Credits the price and the consumer's bond to the consumer, after grantWindow or deliverWindow has expired. The consumer also
   /// gets the owner's bond if the owner did not grant or did not answer {notDelivered}. Otherwise the owner gets it back. Anyone may call.
   function refund(uint256 offerId) external;
 
-  /// @notice After the offer's deadline without acceptance: the bond is credited to the owner. Anyone may call.
+  /// @notice Credits the bond to the owner of an offer that was not accepted. Anyone may call this after the offer's deadline.
   function expire(uint256 offerId) external;
 
   /// @notice The owner revokes the offer. Before acceptance, its bond is returned. Before delivery, the consumer gets the price and both
@@ -376,19 +376,19 @@ interface ISharingMarket {
 
   function grantOf(uint256 offerId) external view returns (Grant memory);
 
-  /// @notice Whether proxies may re-encrypt now: the grant is not revoked or expired, and no refund is under way.
+  /// @notice Returns whether proxies may re-encrypt now: the grant is not revoked or expired, and no refund is under way.
   function isGrantLive(uint256 offerId) external view returns (bool);
 
-  /// @notice Bit i of word w: segment 256 w + i is proved.
+  /// @notice Returns a bitmap of the proved segments. Bit i of `bitmap[w]` is set if segment 256 * w + i is proved.
   function provedSegments(uint256 offerId) external view returns (uint256[2] memory bitmap);
 
-  /// @notice The stored partial of a proved segment; 0 otherwise.
+  /// @notice Returns the partial value stored for a segment, or 0 if the segment is not proved.
   function partialOf(uint256 offerId, uint256 segmentIndex) external view returns (uint256);
 
-  /// @notice Wei that the account can withdraw.
+  /// @notice Returns the amount in wei that the account can withdraw.
   function creditOf(address account) external view returns (uint256);
 
-  /// @notice The contracts that it was deployed with.
+  /// @notice These three functions return the addresses of the contracts that the market uses.
   function registry() external view returns (address);
 
   function records() external view returns (address);

@@ -11,14 +11,14 @@ contract CodeDataHolder {
   }
 }
 
-/// @title Words kept as the code of a contract: written once, never changed, cheap to read
+/// @title Stores an array of 32-byte words as contract code, which is immutable and cheap to read
 library CodeData {
   /// @notice Stores the words and returns the holder's address.
   function store(uint256[] memory words) internal returns (address) {
     return address(new CodeDataHolder(words));
   }
 
-  /// @notice The words stored at `holder`.
+  /// @notice Returns the words stored at `holder`.
   function load(address holder) internal view returns (uint256[] memory words) {
     words = new uint256[]((holder.code.length - 1) / 32);
     assembly ('memory-safe') {

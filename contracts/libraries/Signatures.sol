@@ -6,7 +6,7 @@ import {ECDSA} from '@openzeppelin/contracts/utils/cryptography/ECDSA.sol';
 /// @title Signatures by pseudonyms
 /// @notice Only ECDSA is accepted, because every pseudonym has a key. Contract signatures (EIP-1271) are not.
 library Signatures {
-  /// @notice Whether `account` signed the EIP-712 digest.
+  /// @notice Returns whether `account` signed the EIP-712 digest.
   function isBy(address account, bytes32 digest, bytes calldata signature) internal pure returns (bool) {
     (address signer, ECDSA.RecoverError failure, ) = ECDSA.tryRecoverCalldata(digest, signature);
     return failure == ECDSA.RecoverError.NoError && signer == account;

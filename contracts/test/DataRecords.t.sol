@@ -7,7 +7,7 @@ import {vm} from './Cheatcodes.sol';
 import {Scene} from './Scene.sol';
 
 contract DataRecordsTest is Scene {
-  function testHoldsWhatTheOwnerSigned() public {
+  function testStoresTheSignedRecord() public {
     vm.expectEmit(address(records));
     emit IDataRecords.DataRecorded(dataset, owner, ROOT, headerHash, ciphertextHash, 4096, START);
     record(DATASET_SALT, OWNER_KEY, ROOT);
@@ -24,7 +24,7 @@ contract DataRecordsTest is Scene {
     vm.assertEq(records.recordHash('nothing'), bytes32(0));
   }
 
-  function testTakesOneRecordForADataset() public {
+  function testRefusesASecondRecordForADataset() public {
     record(DATASET_SALT, OWNER_KEY, ROOT);
     bytes memory again = signFor(address(records), OWNER_KEY, recordStructHash(dataset, owner, ROOT));
     vm.expectRevert(abi.encodeWithSelector(IDataRecords.DatasetAlreadyRecorded.selector, dataset));
@@ -32,7 +32,7 @@ contract DataRecordsTest is Scene {
   }
 
   /// @dev A dataset's id is visible before it is recorded, in the header at the proxies and in the pending transaction.
-  function testNobodyElseTakesAnIdThatWasSeen() public {
+  function testPreventsFrontRunningOfADatasetId() public {
     enrol(stranger, 1);
     bytes memory byAnother = signFor(address(records), STRANGER_KEY, recordStructHash(dataset, stranger, ROOT));
     vm.expectRevert(IDataRecords.SignatureInvalid.selector);

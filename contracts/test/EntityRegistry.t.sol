@@ -7,7 +7,7 @@ import {vm} from './Cheatcodes.sol';
 import {Scene} from './Scene.sol';
 
 contract EntityRegistryTest is Scene {
-  function testHoldsWhatWasEnrolled() public view {
+  function testStoresTheEnrolment() public view {
     IEntityRegistry.Entity memory entity = registry.entity(owner);
     vm.assertEq(entity.requestKey, keccak256(abi.encode('request key', owner)));
     vm.assertEq(entity.messageKey, keccak256(abi.encode('message key', owner)));
@@ -19,7 +19,7 @@ contract EntityRegistryTest is Scene {
     vm.assertTrue(registry.development());
   }
 
-  function testIsLiveOnlyForItsRolesUntilItsExpiry() public {
+  function testAPseudonymIsLiveOnlyForItsRolesAndUntilExpiry() public {
     enrol(stranger, 1 | 2);
     vm.assertTrue(registry.isLive(stranger, 1));
     vm.assertTrue(registry.isLive(stranger, 3));
@@ -84,7 +84,7 @@ contract EntityRegistryTest is Scene {
     expectInvalid(enrolment);
   }
 
-  function testRenewsForwardOnly() public {
+  function testARenewalMustExtendTheExpiry() public {
     IEntityRegistry.Enrolment memory first = enrolmentOf(stranger, 1, START + 1 days);
     IEntityRegistry.Enrolment memory second = enrolmentOf(stranger, 2, START + 2 days);
     bytes memory signatureOfFirst = signEnrolment(first, PKG_KEY);
@@ -98,14 +98,14 @@ contract EntityRegistryTest is Scene {
     registry.enrol(second, signatureOfSecond);
   }
 
-  function testRefusesAnEnrolmentThatHasEnded() public {
+  function testRefusesAnExpiredEnrolment() public {
     IEntityRegistry.Enrolment memory enrolment = enrolmentOf(stranger, 1, START);
     bytes memory signature = signEnrolment(enrolment, PKG_KEY);
     vm.expectRevert(abi.encodeWithSelector(IEntityRegistry.EnrolmentStale.selector, START, START));
     registry.enrol(enrolment, signature);
   }
 
-  function testRevokesForGood() public {
+  function testRevocationIsPermanent() public {
     vm.expectEmit(address(registry));
     emit IEntityRegistry.Revoked(owner);
     vm.prank(pkg);
@@ -130,7 +130,7 @@ contract EntityRegistryTest is Scene {
     registry.enrol(enrolment, signature);
   }
 
-  function testRevokesOnlyByThePkg() public {
+  function testOnlyThePkgCanRevoke() public {
     vm.expectRevert(abi.encodeWithSelector(IEntityRegistry.NotEnrolmentAccount.selector, owner));
     vm.prank(owner);
     registry.revoke(consumer);

@@ -7,9 +7,9 @@ import {Proof} from '../interfaces/IProofVerifier.sol';
 import {vm} from './Cheatcodes.sol';
 import {Trapdoor} from './Trapdoor.sol';
 
-/// @notice Keys whose discrete logarithms are known, so that a valid proof can be made here for any public signals: alpha = 2 G1,
-/// beta = 2 G2, gamma = 3 G2, delta = 5 G2, ic[i] = (i + 1) G1. With A = a G1 and B = 7 G2 a proof has
-/// C = (7 a - 4 - 3 L) / 5 G1, where L is the sum of the public signals' logarithms.
+/// @notice The tests use keys with known discrete logarithms, so they can forge a valid proof for any public signals.
+/// Key: alpha = 2 G1, beta = 2 G2, gamma = 3 G2, delta = 5 G2, ic[i] = (i + 1) G1.
+/// Proof: A = a G1, B = 7 G2, C = (7 a - 4 - 3 L) / 5 G1, where L is 1 plus the sum of (i + 2) * signal[i].
 contract Groth16VerifierTest {
   uint256 private constant SCALAR_FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
   uint256 private constant BASE_FIELD = 21888242871839275222246405745257275088696311157297823662689037894645226208583;
@@ -76,7 +76,7 @@ contract Groth16VerifierTest {
       if (i < 2) proof.a[i] += BASE_FIELD;
       else if (i < 6) proof.b[(i - 2) / 2][i % 2] += BASE_FIELD;
       else proof.c[i - 6] += BASE_FIELD;
-      // A precompiled contract takes all gas that it is given when it refuses a point.
+      // Limit the gas, because a precompile consumes all available gas when it refuses a point.
       vm.assertFalse(verifier.verify{gas: 1_000_000}(CIRCUIT, signals, proof));
     }
   }
@@ -86,7 +86,7 @@ contract Groth16VerifierTest {
     vm.assertFalse(verifier.verify(CIRCUIT, countUp(9), proof));
   }
 
-  function testRefusesAnotherNumberOfSignals() public {
+  function testRefusesTheWrongNumberOfSignals() public {
     Proof memory proof = Trapdoor.prove(countUp(9), 11);
     vm.expectRevert(abi.encodeWithSelector(IGroth16Verifier.PublicSignalsMismatch.selector, 8, 9));
     verifier.verify(CIRCUIT, countUp(8), proof);
@@ -110,7 +110,7 @@ contract Groth16VerifierTest {
     vm.assertTrue(open.verify(CIRCUIT, countUp(9), proof));
   }
 
-  function testTakesKeysFromTheDeployerUntilItIsSealed() public {
+  function testAcceptsKeysOnlyFromTheDeployerAndBeforeSealing() public {
     Groth16Verifier open = new Groth16Verifier();
     IGroth16Verifier.VerifyingKey memory key = Trapdoor.keyFor(2);
     vm.prank(address(0xbad));
@@ -129,7 +129,7 @@ contract Groth16VerifierTest {
     open.seal();
   }
 
-  function testNamesAKeyByTheHashOfItsWords() public view {
+  function testReturnsTheHashOfTheEncodedKey() public view {
     IGroth16Verifier.VerifyingKey memory key = Trapdoor.keyFor(9);
     bytes memory words = abi.encode(key.alpha, key.beta, key.gamma, key.delta);
     for (uint256 i = 0; i < key.ic.length; i++) words = abi.encodePacked(words, key.ic[i][0], key.ic[i][1]);
@@ -169,7 +169,7 @@ contract Groth16VerifierTest {
     key.gamma = [[uint256(0), 0], [uint256(0), 0]];
     expectKeyRefused(key, IGroth16Verifier.PointInvalid.selector);
     key = Trapdoor.keyFor(2);
-    // On the twist, outside the subgroup of order r.
+    // This point is on the twist curve, but outside the subgroup of order r.
     key.delta = [
       [uint256(0), 1],
       [

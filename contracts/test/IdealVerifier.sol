@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {IProofVerifier, Proof} from '../interfaces/IProofVerifier.sol';
 
-/// @notice An ideal proof system for the market's tests: a proof holds for exactly the circuit and the public signals it was made for.
+/// @notice A fake proof system for the market's tests. A proof is valid only for the circuit and public signals that it was made for.
 contract IdealVerifier is IProofVerifier {
   function prove(bytes32 circuitId, uint256[] memory publicSignals) external pure returns (Proof memory proof) {
     proof.a[0] = uint256(keccak256(abi.encode(circuitId, publicSignals)));

@@ -36,7 +36,7 @@ export function parseDecimal(text: string, mark: DecimalMark): Decimal | null {
 /** A fixed-point integer and its rounding error. */
 export interface FixedPoint {
   readonly integer: bigint;
-  /** |value - integer / 10^scale|, exactly. */
+  /** The exact rounding error: |value - integer / 10^scale|. */
   readonly error: Decimal;
 }
 
@@ -56,7 +56,7 @@ export function toFixedPoint(value: Decimal, scale: number): FixedPoint | null {
   return { integer: value.digits < 0n ? -rounded : rounded, error: { digits: error, exponent: value.exponent } };
 }
 
-/** The fewest decimal places that hold the value exactly. */
+/** Returns the fewest decimal places that hold the value exactly. */
 export function decimalPlaces(value: Decimal): number {
   if (value.digits === 0n) return 0;
   let places = -value.exponent;
@@ -93,7 +93,7 @@ function sign(value: bigint): bigint {
   return value > 0n ? 1n : value < 0n ? -1n : 0n;
 }
 
-/** The power of ten just above the leading digit. */
+/** Returns the smallest n for which |value| < 10^n. */
 function leadingPower(value: Decimal): number {
   return (value.digits < 0n ? -value.digits : value.digits).toString().length + value.exponent;
 }

@@ -7,7 +7,7 @@ export function normalizeKeyword(keyword: string): string {
   return keyword.normalize('NFC').toLowerCase().normalize('NFC').trim();
 }
 
-/** Whether a text is a keyword in its normal form. */
+/** Returns whether a text is a keyword in its normal form. */
 export function isKeyword(text: string): boolean {
   return (
     text.length >= 1 && text.length <= KEYWORD_LENGTH_MAX && text === normalizeKeyword(text) && text.isWellFormed() && !/\p{Cc}/u.test(text)

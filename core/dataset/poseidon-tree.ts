@@ -7,7 +7,7 @@ import type { FieldHash } from './field.ts';
 
 /** Hashes up to 16 nodes into their parent. Missing nodes count as 0. */
 export function hashChildren(hash: FieldHash, nodes: readonly bigint[]): bigint {
-  assert(nodes.length <= TREE_ARITY, 'a node has at most 16 children');
+  assert(nodes.length <= TREE_ARITY, 'a node must have at most 16 children');
   return hash.hash(fillChildren(nodes));
 }
 
@@ -18,7 +18,7 @@ export function fillChildren(nodes: readonly bigint[]): bigint[] {
 
 /** Returns the root of the smallest tree that holds the leaves. A single leaf is its own root. */
 export function treeRoot(hash: FieldHash, leaves: readonly bigint[]): bigint {
-  assert(leaves.length > 0, 'a tree has a leaf');
+  assert(leaves.length > 0, 'a tree must have at least one leaf');
   let level = leaves;
   while (level.length > 1) level = parentLevel(hash, level);
   return level[0] as bigint;
@@ -26,7 +26,7 @@ export function treeRoot(hash: FieldHash, leaves: readonly bigint[]): bigint {
 
 /** Returns all levels of a tree of the given depth, from the leaves to the root, without padding. */
 export function treeLevels(hash: FieldHash, leaves: readonly bigint[], depth: number): readonly (readonly bigint[])[] {
-  assert(leaves.length > 0 && leaves.length <= TREE_ARITY ** depth, 'the leaves fit the tree');
+  assert(leaves.length > 0 && leaves.length <= TREE_ARITY ** depth, 'the leaves must fit the tree');
   const levels = [leaves];
   for (let step = 0; step < depth; step++) levels.push(parentLevel(hash, levels[step] as readonly bigint[]));
   return levels;
@@ -36,7 +36,8 @@ function parentLevel(hash: FieldHash, level: readonly bigint[]): bigint[] {
   const parents: bigint[] = [];
   for (let first = 0; first < level.length; first += TREE_ARITY) {
     const children = fillChildren(level.slice(first, first + TREE_ARITY));
-    // Regular times and constant readings repeat the previous group, and hashing is most of the work of recording.
+    // Reuse the previous hash if the children are the same, which is common for regular times and constant readings. Hashing is the
+    // slowest part of recording a dataset.
     const repeats = children.every((child, index) => child === level[first - TREE_ARITY + index]);
     parents.push(repeats ? (parents.at(-1) as bigint) : hash.hash(children));
   }

@@ -11,12 +11,12 @@ import type { MarketOffer } from './market.ts';
 import { type PurchaseWork, purchaseDocument, purchaseMachine, purchaseWorkSchema } from './purchase-workflow.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
 
-/** The home's own requirements. */
+/** Returns the requirements that this home has drafted or published. */
 export function requirements(home: FirstHome): Promise<RequirementWork[]> {
   return home.records(requirementDocumentName('0x'), requirementWorkSchema);
 }
 
-/** The offers made for a requirement, as the chain has them. @throws AppError `REQUIREMENT_UNKNOWN` */
+/** Reads the offers for a requirement from the chain. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function offersFor({ market }: FirstHome, requestId: Hex): Promise<MarketOffer[]> {
   if ((await market.requirement(requestId)) === null) throw unknownHere('REQUIREMENT_UNKNOWN', say`requirement`, requestId);
   const found = await Promise.all((await market.offerIds({ requestId })).map((offerId) => market.marketOffer(offerId)));
@@ -33,9 +33,9 @@ export async function beginPurchase(home: FirstHome, offerId: bigint): Promise<P
   const pseudonym = pseudonyms.find(({ address }) => address === offer.consumer);
   if (pseudonym === undefined)
     throw new AppError('OFFER_NOT_YOURS', {
-      what: 'The offer answers a requirement of somebody else.',
+      what: "The offer is for another buyer's request.",
       consequence: 'Nothing was fetched and nothing was paid.',
-      remedy: 'Use the home that published the requirement.',
+      remedy: 'Use the home that published the request.',
     });
   const { requestId, datasetId } = offer;
   const work: PurchaseWork = {
@@ -50,7 +50,7 @@ export async function beginPurchase(home: FirstHome, offerId: bigint): Promise<P
   return work;
 }
 
-/** The home's purchases. */
+/** Returns the home's purchases. */
 export function purchases(home: FirstHome): Promise<PurchaseWork[]> {
   return home.records(purchaseDocument(''), purchaseWorkSchema);
 }

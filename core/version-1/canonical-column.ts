@@ -1,6 +1,6 @@
 /**
- * A column's canonical form: consecutive little-endian values of width/8 bytes each (docs/version-1.md, "Data and commitment"). Each
- * pack of the commitment is the next 224 bits of the column, or 192 bits for 64-bit values.
+ * A column's canonical form: consecutive little-endian values of width/8 bytes each (docs/version-1.md, "Data and commitment"). The
+ * commitment splits a column into packs of one field element each. A pack holds 224 bits of the column, or 192 bits for 64-bit values.
  */
 
 import { assert } from '../base/assert.ts';
@@ -13,12 +13,12 @@ export interface ColumnReader {
   read(position: number, firstRow: number, rows: number): Promise<Uint8Array>;
 }
 
-/** Bytes of one stored value. */
+/** Returns the size of one stored value in bytes. */
 export function storedBytes(width: ColumnWidth): number {
   return width / 8;
 }
 
-/** Bytes of a whole column. */
+/** Returns the size of a whole column in bytes. */
 export function columnLength(width: ColumnWidth, rows: number): number {
   return rows * storedBytes(width);
 }
@@ -37,24 +37,24 @@ export function readStored(view: DataView, width: ColumnWidth, index: number): b
   return view.getBigUint64(8 * index, true);
 }
 
-/** The stored values in a column's bytes. */
+/** Decodes all stored values in a column's bytes. */
 export function storedValues(width: ColumnWidth, bytes: Uint8Array): bigint[] {
   const view = viewOf(bytes);
   return Array.from({ length: bytes.length / storedBytes(width) }, (_, index) => readStored(view, width, index));
 }
 
-/** Values that one pack holds: 14, 7 or 3. */
+/** Returns the number of values per pack: 14, 7 or 3. */
 export function valuesPerPack(width: ColumnWidth): number {
   return Math.floor(PACK_BITS / width);
 }
 
 /**
- * The packs of one segment, absent rows as padding.
- * @param bytes the column's bytes of the segment's rows, at most SEGMENT_ROWS
+ * Returns the packs of one segment. A short segment is padded with zeros.
+ * @param bytes one segment of the column, with at most SEGMENT_ROWS rows
  */
 export function segmentPacks(width: ColumnWidth, bytes: Uint8Array): bigint[] {
   const padded = new Uint8Array(columnLength(width, SEGMENT_ROWS));
-  assert(bytes.length <= padded.length && bytes.length % storedBytes(width) === 0, 'a segment holds whole rows, at most SEGMENT_ROWS');
+  assert(bytes.length <= padded.length && bytes.length % storedBytes(width) === 0, 'a segment must hold whole rows, at most SEGMENT_ROWS');
   padded.set(bytes);
   const view = viewOf(padded);
   const packBytes = valuesPerPack(width) * storedBytes(width);

@@ -1,7 +1,7 @@
 /**
- * Converts between a cell's text and its stored value u (docs/version-1.md). Numbers and times are stored as integer + 2^(B-1),
- * categories as a truncated hash.
- * Invariant: u lies in [1, 2^B), and is 1 only for an empty cell.
+ * Converts between a cell's text and its stored value (docs/version-1.md). In a column of B bits, numbers and times are stored as
+ * integer + 2^(B-1). Categories are stored as a truncated hash.
+ * Invariant: a stored value lies in [1, 2^B), and is 1 only for an empty cell.
  */
 
 import { fromBigEndian } from '../base/bytes.ts';
@@ -22,7 +22,7 @@ import { normalizeLabel } from './labels.ts';
 import type { ColumnWidth, PromisedColumn } from './schema.ts';
 import { storedEnd, storedInteger, storedOffset } from './stored-integer.ts';
 
-/** How the cells of a file are written. */
+/** The number and time formats of a file. */
 export interface CellReading {
   readonly decimalMark: DecimalMark;
   readonly time: TimeReading;
@@ -31,11 +31,11 @@ export interface CellReading {
 /** Why a cell cannot be stored. */
 export type CellProblem = 'not-a-number' | 'not-a-timestamp' | 'missing-time' | 'out-of-range' | 'reserved-category';
 
-/** A cell's stored value and rounding error, or the reason there is none. */
+/** A cell's stored value and rounding error, or the reason why the cell cannot be stored. */
 export type CellVerdict =
   { readonly ok: true; readonly stored: bigint; readonly error: Decimal } | { readonly ok: false; readonly problem: CellProblem };
 
-/** The stored value of a cell's text. Surrounding white space does not count. */
+/** Converts a cell's text to its stored value. Ignores surrounding white space. */
 export function encodeCell(column: PromisedColumn, cell: string, reading: CellReading): CellVerdict {
   const text = cell.trim();
   if (text === '') return column.type === 'time' ? refused('missing-time') : { ok: true, stored: STORED_MISSING, error: DECIMAL_ZERO };
@@ -48,7 +48,7 @@ export function encodeCell(column: PromisedColumn, cell: string, reading: CellRe
   return value === null ? refused('not-a-number') : offsetInteger(column.width, toFixedPoint(value, column.scale));
 }
 
-/** The stored value of a category. Requirements use the same value. */
+/** Returns the stored value of a category. Requirements use the same value. */
 export function categoryStored(value: string): bigint {
   return fromBigEndian(taggedDigest('vouchsafe:category:1', new Encoder().text(normalizeLabel(value)).finish()).subarray(0, 8));
 }
@@ -63,7 +63,7 @@ export function formatStored(column: Pick<PromisedColumn, 'type' | 'scale' | 'wi
   return Number.isNaN(date.getTime()) ? `${integer} ms` : date.toISOString();
 }
 
-/** The smallest and the largest value that a column of numbers or times can hold. */
+/** Returns the smallest and the largest value that a column of numbers or times can hold. */
 export function columnRange(column: PromisedColumn): { readonly low: string; readonly high: string } {
   return { low: formatStored(column, STORED_MIN), high: formatStored(column, storedEnd(column.width) - 1n) };
 }

@@ -16,7 +16,7 @@ import { type ColumnWidth, columnHash, keywordTags, promisedColumns, type Schema
 /** The inputs of a dataset root other than the cells. */
 export interface DatasetFacts {
   readonly schema: Schema;
-  /** 1 to ROWS_MAX. */
+  /** Between 1 and ROWS_MAX. */
   readonly totalRows: number;
   readonly keywords: readonly string[];
   /** SHA-256 of the original file, 32 bytes. */
@@ -27,25 +27,25 @@ export interface DatasetFacts {
   readonly datasetId: Hex;
 }
 
-/** The committed form of one promised column. */
+/** The commitment to one column. */
 export interface ColumnCommitment {
   readonly colHash: bigint;
   readonly width: ColumnWidth;
   readonly root: bigint;
-  /** The root of each segment's packs. These are unsalted, so they must stay as secret as the values. */
+  /** The Merkle root of each segment's packed values. These roots are unsalted, so they must stay as secret as the values. */
   readonly trees: readonly bigint[];
-  /** The tree over the segment leaves, leaves first, `[root]` last; absent nodes are left out. */
+  /** The levels of the tree over the segments, from the leaves to `[root]`, without padding. */
   readonly levels: readonly (readonly bigint[])[];
 }
 
-/** Everything needed to open a segment besides its values and the seed. */
+/** A dataset's root and its intermediate hashes. Opening a segment also needs the segment's values and the seed. */
 export interface Commitment {
   readonly datasetRoot: bigint;
   readonly columnsRoot: bigint;
   readonly tagsRoot: bigint;
-  /** In the order of the promised columns. */
+  /** The committed columns, in file order. */
   readonly columns: readonly ColumnCommitment[];
-  /** The keywords' field elements, strictly ascending, absent ones left out. */
+  /** The keyword hashes in strictly ascending order, without padding. */
   readonly tags: readonly bigint[];
   readonly fileHashHigh: bigint;
   readonly fileHashLow: bigint;
@@ -65,21 +65,20 @@ export function segmentCountOf(totalRows: number): number {
   return Math.ceil(totalRows / SEGMENT_ROWS);
 }
 
-/** Rows of one segment: SEGMENT_ROWS for every segment but the last. */
+/** Returns the number of rows in a segment. Only the last segment can have fewer than SEGMENT_ROWS. */
 export function segmentRows(totalRows: number, segmentIndex: number): number {
   return Math.min(SEGMENT_ROWS, totalRows - segmentIndex * SEGMENT_ROWS);
 }
 
-/** The salt of one leaf, never shared between leaves. */
+/** Derives the salt of a leaf. Every leaf has a different salt. */
 export function leafSalt(seed: Uint8Array, position: number, segmentIndex: number): bigint {
   return prf(seed, 'vouchsafe:salt:1', new Encoder().uint(position, 2).uint(segmentIndex, 4).finish());
 }
 
 /**
- * Commits to a dataset.
- * @param columns the canonical integers, valid stored values only
- * @param seed 32 random bytes, secret to the owner and the receivers
- * @throws the signal's reason when it is aborted, and what `columns` throws
+ * Commits to a dataset. Passes on errors from `columns`. If cancelled, throws `signal.reason`.
+ * @param columns supplies the stored values, which must be valid
+ * @param seed 32 random bytes, known only to the owner and the buyers
  */
 export async function commitDataset(
   facts: DatasetFacts,
@@ -89,9 +88,9 @@ export async function commitDataset(
   options: { readonly signal?: AbortSignal | undefined; readonly onProgress?: ((progress: CommitProgress) => void) | undefined } = {},
 ): Promise<Commitment> {
   const promised = promisedColumns(facts.schema);
-  assert(facts.totalRows >= 1 && facts.totalRows <= ROWS_MAX, 'a dataset has 1 to ROWS_MAX rows');
-  assert(promised.length >= 1 && promised.length <= COLUMNS_MAX, 'a dataset has 1 to COLUMNS_MAX promised columns');
-  assert(seed.length === 32, 'the seed has 32 bytes');
+  assert(facts.totalRows >= 1 && facts.totalRows <= ROWS_MAX, 'a dataset must have 1 to ROWS_MAX rows');
+  assert(promised.length >= 1 && promised.length <= COLUMNS_MAX, 'a dataset must have 1 to COLUMNS_MAX committed columns');
+  assert(seed.length === 32, 'the seed must have 32 bytes');
   const segmentCount = segmentCountOf(facts.totalRows);
   const drafts = promised.map((column) => ({
     width: column.width,
@@ -119,7 +118,7 @@ export async function commitDataset(
 function sealDataset(facts: DatasetFacts, segmentCount: number, columns: readonly ColumnCommitment[], hash: FieldHash): Commitment {
   const fileHash = bytesOf(facts.fileHash, 32);
   const datasetIdBytes = bytesOf(facts.datasetId, 32);
-  assert(datasetIdBytes[0] === 0, 'the first byte of a datasetId is zero');
+  assert(datasetIdBytes[0] === 0, 'the first byte of a datasetId must be zero');
   const columnsRoot = hashChildren(
     hash,
     columns.map((column) => column.root),
@@ -162,6 +161,6 @@ function segmentLeaf(hash: FieldHash, colHash: bigint, segmentIndex: number, row
 
 function bytesOf(hex: Hex, length: number): Uint8Array {
   const bytes = fromHex(hex);
-  assert(bytes.length === length, `the value has ${length} bytes`);
+  assert(bytes.length === length, `the value must have ${length} bytes`);
   return bytes;
 }

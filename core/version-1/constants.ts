@@ -1,15 +1,15 @@
 /** The constants of version 1 (docs/version-1.md, "Data and commitment"). */
 import { TREE_ARITY } from '../dataset/constants.ts';
 
-/** Rows of every segment but the last. */
+/** Rows per segment. The last segment may have fewer. */
 export const SEGMENT_ROWS = 1008;
 /** Depth of a column's tree over its segments. */
 export const SEGMENT_TREE_DEPTH = 4;
-/** Equals the number of leaves in a column's tree. */
+/** Maximum segments in a column, which is the number of leaves in the column's tree. */
 export const SEGMENTS_MAX = TREE_ARITY ** SEGMENT_TREE_DEPTH;
 /** Maximum rows in a dataset. */
 export const ROWS_MAX = SEGMENTS_MAX * SEGMENT_ROWS;
-/** Maximum promised columns in a dataset. */
+/** Maximum committed columns in a dataset. */
 export const COLUMNS_MAX = 16;
 /** Maximum keywords of a dataset. */
 export const TAGS_MAX = 16;
@@ -33,5 +33,5 @@ export const TAG_REQUIREMENT = 3n;
 
 /** Stored value of an empty cell. */
 export const STORED_MISSING = 1n;
-/** Smallest stored value of a present cell. */
+/** Smallest stored value of a non-empty cell. */
 export const STORED_MIN = 2n;

@@ -83,7 +83,7 @@ export async function importCsv(
   }
 }
 
-/** Encodes the records and writes them batch by batch; returns how many there are. */
+/** Encodes the records and writes them in batches. Returns the number of rows. */
 async function writeRows(writer: DatasetFolderWriter, encoder: RowEncoder, records: AsyncIterable<CsvRecord>): Promise<number> {
   const batches = encoder.columns.map(({ width }) => ({ width, bytes: new Uint8Array(BATCH_ROWS * storedBytes(width)) }));
   let rows = 0;
@@ -174,7 +174,7 @@ function cellRefused(line: number, { problem, column, text }: RowRefusal): AppEr
     ],
     'missing-time': [say`the time is missing`, say`Fill in the time or remove the row.`],
     'out-of-range': [
-      say`${cell} is outside ${low} to ${high}, which ${column.width} bits hold with ${column.scale} decimal places`,
+      say`${cell} is outside ${low} to ${high}, the range of ${column.width} bits with ${column.scale} decimal places`,
       say`Choose a larger width or fewer decimal places.`,
     ],
     'reserved-category': [say`"${cell}" cannot be used as a category`, say`Spell the value in another way.`],
@@ -188,7 +188,7 @@ function cellRefused(line: number, { problem, column, text }: RowRefusal): AppEr
       say`Import the column as text.`,
     ],
     'category-collision': [
-      say`"${cell}" cannot be told from another value of the column`,
+      say`"${cell}" cannot be distinguished from another value of the column`,
       say`Spell one of the two values in another way.`,
     ],
   }[problem] as [Sentence, Sentence];

@@ -21,7 +21,7 @@ const NEWLINE = 0x0a;
 const RECORD_LENGTH_MAX = 1_000_000;
 
 /**
- * Text of a file as UTF-8 with `\n` between lines and no byte-order mark, so that lines are counted alike everywhere.
+ * Decodes a UTF-8 file. Removes the byte order mark and converts line endings to `\n`, so line numbers are the same on every system.
  * @throws AppError `DATASET_NOT_TEXT` for UTF-16, a binary file or malformed UTF-8
  */
 export async function* csvText(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<string> {
@@ -33,13 +33,9 @@ export async function* csvText(chunks: AsyncIterable<Uint8Array> | Iterable<Uint
     if (start) refuseUtf16(chunk);
     start = false;
     const zero = chunk.indexOf(0);
-    if (zero >= 0)
-      throw notText(
-        line + newlines(chunk.subarray(0, zero)),
-        say`it holds zero bytes, which no CSV file does: it is a binary file, or UTF-16`,
-      );
+    if (zero >= 0) throw notText(line + newlines(chunk.subarray(0, zero)), say`it contains NUL bytes, so it is a binary file or UTF-16`);
     const text = carriageReturn + decode(decoder, line, chunk);
-    // A carriage return at the end may be the first half of a line end that continues in the next chunk.
+    // Hold back a trailing carriage return, because it may be the first half of a CRLF.
     carriageReturn = text.endsWith('\r') ? '\r' : '';
     const lines = text.slice(0, text.length - carriageReturn.length).replace(/\r\n?/g, '\n');
     for (let at = lines.indexOf('\n'); at >= 0; at = lines.indexOf('\n', at + 1)) line++;
@@ -57,7 +53,10 @@ function decode(decoder: TextDecoder, line: number, chunk?: Uint8Array): string 
   }
 }
 
-/** Returns the index of the malformed line in a chunk. Line 0 is only the fallback, because it may begin in the middle of a character. */
+/**
+ * Returns the index of the first line in a chunk that is not valid UTF-8. Line 0 cannot be checked, because it may begin inside a
+ * character. So 0 is returned if all other lines are valid.
+ */
 function malformedLine(chunk: Uint8Array): number {
   const first = chunk.indexOf(NEWLINE) + 1;
   let line = 1;
@@ -93,8 +92,8 @@ function notText(line: number, reason: Sentence, cause?: unknown): AppError {
 }
 
 /**
- * Yields the rows. Each must have as many cells as the first. @throws AppError `DATASET_CSV_MALFORMED` with the line, and errors of
- * `text`
+ * Yields the rows. Every row must have as many cells as the first row. Passes on errors from `text`.
+ * @throws AppError `DATASET_CSV_MALFORMED` with the line number
  */
 export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>, delimiter: string): AsyncGenerator<CsvRecord> {
   let lastLine = 0;
@@ -110,10 +109,10 @@ export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>
       return { line: firstLine(cells, lines), cells };
     },
   };
-  // The types of csv-parse allow custom records only with named columns. Its code has no such limit.
+  // The cast is needed because the types of csv-parse allow custom records only with named columns. At runtime there is no such limit.
   const parser = parse(options as unknown as Options);
   const source = Readable.from(text);
-  // The parser carries the error to the loop below.
+  // The callback can ignore errors, because the parser throws them in the loop below.
   pipeline(source, parser, () => {});
   try {
     for await (const record of parser) yield record as CsvRecord;

@@ -9,7 +9,7 @@ import type { FileReading } from './description.ts';
 
 const READ_CHUNK_BYTES = 1024 * 1024;
 /** Rows between two indexed offsets. */
-const ROWS_PER_PLACE = 256;
+const ROWS_PER_OFFSET = 256;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
@@ -18,18 +18,18 @@ const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 export class CsvRowIndex {
   readonly #file: string;
   readonly #reading: FileReading;
-  /** Offsets of data rows 0, ROWS_PER_PLACE, 2 * ROWS_PER_PLACE, ... */
-  readonly #places: readonly number[];
+  /** Offsets of data rows 0, ROWS_PER_OFFSET, 2 * ROWS_PER_OFFSET, ... */
+  readonly #offsets: readonly number[];
 
-  private constructor(file: string, reading: FileReading, places: readonly number[]) {
+  private constructor(file: string, reading: FileReading, offsets: readonly number[]) {
     this.#file = file;
     this.#reading = reading;
-    this.#places = places;
+    this.#offsets = offsets;
   }
 
-  /** Reads the file once. `bytesTotal` is its size. */
+  /** Builds the index in one pass over the file. `bytesTotal` is the file's size. */
   static async build(file: string, reading: FileReading, bytesTotal: number, options: ImportOptions = {}): Promise<CsvRowIndex> {
-    const places: number[] = [];
+    const offsets: number[] = [];
     let row = reading.header ? -1 : 0;
     let offset = 0;
     let inQuotes = false;
@@ -46,23 +46,23 @@ export class CsvRowIndex {
         }
         if (begin < 0) {
           begin = offset + index;
-          if (row >= 0 && row % ROWS_PER_PLACE === 0) places.push(begin);
+          if (row >= 0 && row % ROWS_PER_OFFSET === 0) offsets.push(begin);
         }
         if (byte === QUOTE) inQuotes = !inQuotes;
       }
       offset += chunk.length;
       options.onProgress?.({ bytesRead: offset, bytesTotal });
     }
-    return new CsvRowIndex(file, reading, places);
+    return new CsvRowIndex(file, reading, offsets);
   }
 
-  /** The cells of up to `count` rows from data row `first`, which counts from 0. */
+  /** Returns up to `count` data rows, starting at the zero-based index `first`. */
   async rows(first: number, count: number): Promise<readonly (readonly string[])[]> {
-    const block = Math.floor(first / ROWS_PER_PLACE);
-    const start = this.#places[block];
+    const block = Math.floor(first / ROWS_PER_OFFSET);
+    const start = this.#offsets[block];
     if (start === undefined || count < 1) return [];
-    const skip = first - block * ROWS_PER_PLACE;
-    const next = this.#places[Math.ceil((first + count) / ROWS_PER_PLACE)];
+    const skip = first - block * ROWS_PER_OFFSET;
+    const next = this.#offsets[Math.ceil((first + count) / ROWS_PER_OFFSET)];
     const bytes = createReadStream(this.#file, { start, ...(next === undefined ? {} : { end: next - 1 }) }) as AsyncIterable<Uint8Array>;
     const found: (readonly string[])[] = [];
     let row = 0;

@@ -1,4 +1,4 @@
-/** The files of a home's datasets of version 1: imported and received folders, ciphertexts. */
+/** Decrypts, checks and copies the version 1 datasets that are stored in a home folder. */
 import { createReadStream, existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { copyToNewFile } from '../adapters/datasets/copy-to-new-file.ts';
@@ -17,7 +17,6 @@ import { type DatasetDocument, DatasetFolder } from './dataset-folder.ts';
 import { receivePayload } from './dataset-payload.ts';
 import type { DatasetPlace, FirstWorkshop, Recomputed } from './dataset-work.ts';
 
-/** The dataset folders and ciphertexts under one home. */
 export class FirstDatasets implements FirstWorkshop {
   readonly #home: string;
   readonly #hash: FieldHash;
@@ -43,7 +42,7 @@ export class FirstDatasets implements FirstWorkshop {
     options: TransferOptions,
   ): Promise<void> {
     const folder = datasetPaths.received(this.#home, work.offerId);
-    // The folder gets its final name only when it is complete and checked.
+    // An existing folder needs no more work, because it gets its final name only after all checks have passed.
     if (existsSync(folder)) return;
     const payloadPath = `${folder}.payload`;
     const { onProgress, signal } = options;
@@ -66,7 +65,7 @@ export class FirstDatasets implements FirstWorkshop {
           {
             what: verdict.detail,
             consequence: 'Nothing was kept and nothing was confirmed: the price stays locked.',
-            remedy: 'The owner is at fault. Do not confirm; once disputes are open, raise one with this as the reason.',
+            remedy: "The owner is at fault. Do not confirm the purchase, and tell the network's operator.",
           },
           { data: { problem: verdict.problem } },
         );
@@ -98,7 +97,7 @@ export class FirstDatasets implements FirstWorkshop {
     const folder = await this.#received(work.offerId);
     try {
       const { document } = folder;
-      assert(document.received !== null, 'a received folder holds the seed and keywords of its manifest');
+      assert(document.received !== null, 'a received folder must hold the seed and keywords of its manifest');
       const { datasetId, owner } = work;
       const { schema, rows, file, received } = document;
       const facts = { schema, totalRows: rows, keywords: received.keywords, fileHash: file.sha256, owner, datasetId };

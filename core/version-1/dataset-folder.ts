@@ -1,6 +1,6 @@
 /**
- * A dataset on disk: the original file, the canonical integers of each promised column, and `dataset.json`.
- * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
+ * A dataset on disk: the original file, the canonical integers of each committed column, and `dataset.json`. The folder is written
+ * under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -41,11 +41,11 @@ const documentShape = z.strictObject({
 
 /** `dataset.json`: the description, with hashes and statistics. */
 export interface DatasetDocument extends DatasetDescription {
-  /** SHA-256 of each promised column's canonical integers. */
+  /** SHA-256 of each committed column's canonical integers. */
   readonly columnHashes: readonly Hex[];
-  /** For each promised column; stored values as decimal texts. */
+  /** One entry per committed column. Minimum and maximum are stored values, written as decimal strings. */
   readonly statistics: readonly { readonly missing: number; readonly minimum: string | null; readonly maximum: string | null }[];
-  /** For each promised column; null in a dataset that was received, not imported. */
+  /** One entry per committed column. Null for a received dataset. */
   readonly rounding: readonly { readonly rounded: number; readonly largestError: string }[] | null;
   /** The inputs for recomputing the root of a received dataset. Null for an imported one. */
   readonly received: { readonly seed: Hex; readonly keywords: readonly string[] } | null;
@@ -66,7 +66,7 @@ export class DatasetFolderWriter {
   }
 
   /**
-   * Starts a folder; the remains of an earlier attempt are removed.
+   * Creates the temporary folder, after removing any files from an earlier attempt.
    * @throws AppError `DATASET_FOLDER_EXISTS`, `DATASET_STORAGE_FAILED`
    */
   static async create(folder: string, columnCount: number): Promise<DatasetFolderWriter> {
@@ -88,7 +88,7 @@ export class DatasetFolderWriter {
     await storage(this.#folder, () => append(this.#source, bytes));
   }
 
-  /** Appends canonical integers to a promised column. */
+  /** Appends canonical integers to a committed column. */
   async writeColumn(position: number, bytes: Uint8Array): Promise<void> {
     await storage(this.#folder, () => append(this.#column(position), bytes));
   }
@@ -103,7 +103,7 @@ export class DatasetFolderWriter {
     return join(this.#partial, SOURCE_NAME);
   }
 
-  /** Size and SHA-256 of the original file; nothing may be written to it afterwards. */
+  /** Returns the size and SHA-256 of the original file. Do not call `writeSource` afterwards. */
   sealSource(): { readonly size: number; readonly sha256: Hex } {
     return { size: this.#source.size, sha256: toHex(this.#source.hash.digest()) };
   }
@@ -133,7 +133,7 @@ export class DatasetFolderWriter {
 
   #column(position: number): HashedFile {
     const column = this.#columns[position];
-    assert(column !== undefined, 'the column exists');
+    assert(column !== undefined, 'the column must exist');
     return column;
   }
 }
@@ -193,10 +193,10 @@ export class DatasetFolder implements ColumnReader {
           const file = await open(join(path, columnName(position)), 'r');
           columns.push(file);
           if ((await file.stat()).size !== columnLength(column.width, document.rows))
-            throw damaged(path, say`the column "${column.name}" has another length`);
+            throw damaged(path, say`the column "${column.name}" has the wrong length`);
         }
         if ((await stat(join(path, SOURCE_NAME))).size !== document.file.size)
-          throw damaged(path, say`the original file has another length`);
+          throw damaged(path, say`the original file has the wrong length`);
       });
     } catch (error) {
       for (const file of columns) await file.close();
@@ -208,7 +208,7 @@ export class DatasetFolder implements ColumnReader {
   async read(position: number, firstRow: number, rows: number): Promise<Uint8Array> {
     const column = promisedColumns(this.document.schema)[position];
     const file = this.#columns[position];
-    assert(column !== undefined && file !== undefined, 'the column exists');
+    assert(column !== undefined && file !== undefined, 'the column must exist');
     const length = columnLength(column.width, rows);
     const bytes = await storage(this.path, () => readExactly(file, firstRow * storedBytes(column.width), length));
     if (bytes.length !== length) throw damaged(this.path, say`the column "${column.name}" ends early`);
@@ -216,16 +216,16 @@ export class DatasetFolder implements ColumnReader {
   }
 
   /**
-   * All canonical integers of a promised column.
-   * @throws AppError `DATASET_FOLDER_DAMAGED` at the end, if they are not those that were written
+   * Yields the bytes of a committed column.
+   * @throws AppError `DATASET_FOLDER_DAMAGED` after the last chunk, if the column's hash has changed
    */
   columnBytes(position: number): AsyncIterable<Uint8Array> {
     return this.#verified(columnName(position), this.document.columnHashes[position]);
   }
 
   /**
-   * The original file.
-   * @throws AppError `DATASET_FOLDER_DAMAGED` at the end, if it is not the one that was imported
+   * Yields the bytes of the original file.
+   * @throws AppError `DATASET_FOLDER_DAMAGED` after the last chunk, if the file's hash has changed
    */
   sourceBytes(): AsyncIterable<Uint8Array> {
     return this.#verified(SOURCE_NAME, this.document.file.sha256);

@@ -36,7 +36,7 @@ interface FolderPayload {
   bytes(): AsyncIterable<Uint8Array>;
 }
 
-/** The payload of an imported dataset. */
+/** Returns the payload of an imported dataset. */
 export function folderPayload(folder: DatasetFolder, seed: Hex, keywords: readonly string[]): FolderPayload {
   const manifest = payloadManifest(folder.document, seed, keywords);
   return { manifest, length: payloadLength(manifest), bytes: () => payloadBytes(manifest, folder) };
@@ -44,20 +44,20 @@ export function folderPayload(folder: DatasetFolder, seed: Hex, keywords: readon
 
 /** The values from the chain that a payload must match. */
 export interface ExpectedDataset {
-  /** Bytes of the payload. */
+  /** The payload's size in bytes. */
   readonly length: number;
   readonly owner: Hex;
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
 }
 
-/** The received dataset, or why it is not the expected one. */
+/** The received dataset, or the reason for refusing it. */
 export type ReceivedPayload =
   { readonly ok: true; readonly datasetRoot: bigint; readonly fileHash: Hex; readonly document: DatasetDocument } | PayloadRefusal;
 
 /**
- * Writes a payload into a new dataset folder. A refused payload leaves nothing behind.
- * @throws folder errors, errors of `bytes`, or the signal's reason
+ * Writes a payload into a new dataset folder. A refused payload leaves nothing behind. Passes on errors from reading `bytes` and from
+ * writing the folder. If cancelled, throws `signal.reason`.
  */
 export async function receivePayload(
   bytes: AsyncIterable<Uint8Array>,
@@ -80,17 +80,17 @@ export async function receivePayload(
     if (!reading.ok) return reading;
     const { manifest, statistics } = reading;
     const { sha256 } = begun().sealSource();
-    if (sha256 !== manifest.file.sha256) return refusal('file-differs', say`the original file is not the one that its manifest names`);
+    if (sha256 !== manifest.file.sha256) return refusal('file-differs', say`the original file does not match the hash in the manifest`);
     const facts = { ...manifest, totalRows: manifest.rows, fileHash: sha256, owner: expected.owner, datasetId: expected.datasetId };
     const { datasetRoot } = await commitDataset(facts, fromHex(manifest.seed), writtenColumns(begun(), manifest), hash, options);
     if (datasetRoot !== expected.datasetRoot)
-      return refusal('root-differs', say`its cells are not those that the owner committed to on the chain`);
+      return refusal('root-differs', say`its cells do not match the owner's commitment on the chain`);
     const contradiction = await contradictionOfFile(begun(), manifest, `${folder}.imported`, options.signal);
     if (contradiction !== null)
       return {
         ok: false,
         problem: 'file-contradicts-cells',
-        detail: say`The payload is refused: its original file does not give the promised cells: ${contradiction}`,
+        detail: say`The payload is refused: its original file does not match the committed cells: ${contradiction}`,
       };
     const { schema, reading: fileReading, rows, file, seed, keywords } = manifest;
     const document = await begun().finish({

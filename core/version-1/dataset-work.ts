@@ -7,7 +7,7 @@ import type { FileLabel } from '../crypto/file-stream.ts';
 import type { TransferOptions } from '../sharing/service-ports.ts';
 import type { DatasetDocument } from './dataset-folder.ts';
 
-/** Identifies an own or a received dataset. */
+/** Identifies a dataset that the user owns or has received. */
 export type DatasetPlace = { readonly kind: 'own'; readonly datasetId: Hex } | { readonly kind: 'received'; readonly offerId: string };
 
 /** Hashes recomputed from the received data on disk. */
@@ -20,7 +20,7 @@ export interface Recomputed {
 }
 
 export interface FirstWorkshop {
-  /** `dataset.json` of a dataset; undefined when it is not here. */
+  /** Reads a dataset's `dataset.json`. Returns undefined if the dataset is not in this home. */
   description(place: DatasetPlace): Promise<DatasetDocument | undefined>;
   /** Decrypts an offer's payload, checks it against the chain and writes it to its own folder. Idempotent. */
   unpack(
@@ -32,6 +32,6 @@ export interface FirstWorkshop {
   ): Promise<void>;
   /** Copies a received original file to a new file. Fails if it has changed since it was checked. */
   saveReceived(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }>;
-  /** Hashes and commits to received data again. @throws AppError `PURCHASE_NOT_RECEIVED` */
+  /** Recomputes the hashes and the root of a received dataset. @throws AppError `PURCHASE_NOT_RECEIVED` */
   recompute(work: { offerId: string; datasetId: Hex; owner: Hex }, options: TransferOptions): Promise<Recomputed>;
 }

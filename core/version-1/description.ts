@@ -9,7 +9,7 @@ import type { CellReading } from './cell.ts';
 import { ROWS_MAX } from './constants.ts';
 import { type Schema, schemaShape } from './schema.ts';
 
-/** How the text of a file becomes rows and cells. */
+/** The settings for parsing a CSV file. */
 export interface FileReading extends CellReading {
   /** The character between two cells. */
   readonly delimiter: string;
@@ -39,7 +39,7 @@ const FILE_NAME_BYTES_MAX = 255;
 const forbiddenInNames = /[/\\:*?"<>|\p{Cc}\p{Cf}]/u;
 const deviceName = /^(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$)/i;
 
-/** Whether `name` is a safe file name on every system: no path, device name or control character. */
+/** Returns whether `name` is a safe file name on every system: no path, device name or control character. */
 export function isPlainFileName(name: string): boolean {
   const length = new TextEncoder().encode(name).length;
   return (
@@ -52,14 +52,14 @@ export function isPlainFileName(name: string): boolean {
   );
 }
 
-/** Bytes in hexadecimal of a fixed length. */
+/** Returns the schema for a hexadecimal string of exactly `length` bytes. */
 export const hexOf = (length: number) =>
   z.custom<`0x${string}`>(
     (value) => isHex(value) && value.length === 2 + 2 * length,
     `is not ${length} bytes in lower-case hexadecimal with 0x`,
   );
 
-/** Whether a character can separate cells. */
+/** Returns whether a character can separate cells. */
 export function isDelimiter(text: string): boolean {
   return /^[\t\x20-\x7e]$/.test(text) && !/["\w.+-]/.test(text);
 }

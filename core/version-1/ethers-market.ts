@@ -17,7 +17,7 @@ const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`
 
 type EventContract = 'entityRegistry' | 'dataRecords' | 'sharingMarket';
 
-/** `confirmations` comes from the network file. */
+/** Creates a reader that sees only blocks with enough `confirmations`. The network file sets this number. */
 export function createEthersMarket(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): MarketReader {
   const open = (name: EventContract) => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
   const contracts: Record<EventContract, Contract> = {

@@ -34,7 +34,7 @@ export interface FirstHome {
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
 }
 
-/** Trades of version 1 always use the network's original proxies. */
+/** Returns the network with its original proxies, which trades of version 1 always use. */
 export function withFirstProxies(home: FirstHome): { readonly network: Network; readonly proxies: Proxies } {
   const network = { ...home.network, ...firstProxies(home.network) };
   return { network, proxies: (keys) => home.proxies(keys, network.proxies) };

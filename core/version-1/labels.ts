@@ -1,11 +1,11 @@
 /** Normalizes column names and units for the commitment of version 1. */
 import type { PromisedColumn } from './schema.ts';
 
-/** In characters. */
+/** The maximum length, in characters. */
 export const NAME_LENGTH_MAX = 64;
-/** In characters. */
+/** The maximum length, in characters. */
 export const UNIT_LENGTH_MAX = 32;
-/** Name of the time column, which no other promised column may have. */
+/** Name of the time column, which no other committed column may have. */
 export const TIME_NAME = 'time';
 
 /** Column properties that the type determines. */
@@ -19,12 +19,12 @@ export function normalizeLabel(text: string): string {
   return text.normalize('NFC').trim();
 }
 
-/** Whether a text is a name or unit in its normal form. */
+/** Returns whether a text is a name or unit in its normal form. */
 export function isLabel(text: string): boolean {
   return text.isWellFormed() && text === normalizeLabel(text) && !/\p{Cc}/u.test(text);
 }
 
-/** A key that must be unique among the promised columns of a dataset or requirement. */
+/** Returns a key that must be unique among the committed columns of a dataset or requirement. */
 export function columnIdentity({ name, unit, type, scale, width }: Omit<PromisedColumn, 'source'>): string {
   return JSON.stringify([normalizeLabel(name), normalizeLabel(unit), type, scale, width]);
 }

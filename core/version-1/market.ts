@@ -8,7 +8,7 @@ import type { TimelineEntry } from '../sharing/timeline.ts';
 import type { RequirementFields } from './requirement.ts';
 import type { RequirementDocument } from './requirement-document.ts';
 
-/** Conditions of trade. Amounts in wei, times in Unix seconds, windows in seconds. */
+/** The terms of a trade. Amounts are in wei, times in Unix seconds, and windows in seconds. */
 export interface MarketTerms {
   readonly price: bigint;
   readonly bond: bigint;
@@ -25,7 +25,7 @@ export interface MarketTerms {
 export const tradeSteps = { owner: ['revoke', 'claim', 'expire', 'post'], consumer: ['refund', 'acknowledge', 'notDelivered'] } as const;
 export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
 
-/** The side that takes a step. */
+/** Returns the side that takes a step. */
 export function sideOfStep(step: TradeStep): 'owner' | 'consumer' {
   return tradeSteps.owner.some((own) => own === step) ? 'owner' : 'consumer';
 }
@@ -35,12 +35,12 @@ export interface MarketRequirement {
   readonly requestId: Hex;
   readonly state: 'open' | 'closed';
   readonly publisher: Hex;
-  /** Wei not locked for any offer. */
+  /** The part of the buyer's escrow that is not yet locked for an offer, in wei. */
   readonly escrow: bigint;
-  /** h' */
+  /** The hash of the requirement's fields (h' in the paper). */
   readonly requirementHash: bigint;
   readonly fields: RequirementFields;
-  /** The author's readable form. Null unless it encodes to exactly these fields. */
+  /** The readable form that the buyer published. Null if it does not match `fields` exactly. */
   readonly document: RequirementDocument | null;
   readonly terms: MarketTerms;
 }
@@ -59,31 +59,31 @@ export interface MarketOffer extends ChainOffer {
 
 /** A delivery that an owner or a proxy posted on the chain. */
 export interface PostedDelivery {
-  /** ctx, C1, C2, C4 as hashed into the header hash. */
+  /** The preimage of the header hash: the encoded context and encryption header (ctx, C1, C2, C4). */
   readonly header: Hex;
-  /** grantCtx, t, n, proxies, K1, W, R as hashed into the grant hash. */
+  /** The preimage of the grant hash: the encoded context and grant (grantCtx, t, n, proxies, K1, W, R). */
   readonly grant: Hex;
   readonly fragments: readonly Hex[];
 }
 
-/** Reads of the market at the final state of the chain. */
+/** Reads the market's state from finalized blocks. */
 export interface MarketReader {
   requirement(requestId: Hex): Promise<MarketRequirement | null>;
-  /** Ids of all requirements, oldest first. */
+  /** Returns the ids of all requirements, oldest first. */
   requirementIds(filter?: { publisher?: Hex }): Promise<Hex[]>;
   marketOffer(offerId: bigint): Promise<MarketOffer | null>;
-  /** Ids of offers, oldest first. */
+  /** Returns the ids of the matching offers, oldest first. */
   offerIds(filter: { requestId?: Hex; owner?: Hex }): Promise<bigint[]>;
-  /** EIP-712 struct hash of a data record, which an acceptance names. */
+  /** Returns the EIP-712 struct hash of a data record. The buyer passes this hash to `accept`. */
   recordHash(datasetId: Hex): Promise<Hex>;
-  /** The deliveries posted on the chain, oldest first. Any of them may be invalid. */
+  /** Returns the deliveries posted on the chain, oldest first. Any of them may be invalid. */
   postedDeliveries(offerId: bigint): Promise<PostedDelivery[]>;
-  /** Wei that the account can withdraw from the market. */
+  /** Returns the amount in wei that the account can withdraw from the market. */
   credit(account: Hex): Promise<bigint>;
-  /** Wei of the account itself. */
+  /** Returns the account's balance outside the market, in wei. */
   balance(account: Hex): Promise<bigint>;
   /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
   timeSeconds(): Promise<bigint>;
-  /** Every event that concerns the offer, its requirement or its dataset, in order. */
+  /** Returns every event that concerns the offer, its requirement or its dataset, in order. */
   timeline(offer: ChainOffer): Promise<TimelineEntry[]>;
 }

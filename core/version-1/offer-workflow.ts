@@ -34,7 +34,7 @@ import type { MarketOffer, MarketReader, MarketTerms, PostedDelivery } from './m
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-// Ignores stored fields that were needed only for proving.
+// This schema is not strict, because stored offers may have extra fields that only proving needs.
 const facts = z.object({
   version: z.literal(1),
   offerId: decimal,
@@ -49,7 +49,7 @@ const granted = facts.extend({
   grant: hexUpTo(64 * 1024),
   grantHash: hexOfLength(32),
   liveUntil: z.int().positive(),
-  /** Sealed for proxy 1..n in order. */
+  /** The key shares, each encrypted for its proxy, in the order of the proxies. */
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
   /** The unsealed shares. The owner needs them to post fragments on the chain if the buyer reports no delivery. */
   shares: z.array(hexUpTo(1024)).min(1).max(255),
@@ -90,12 +90,12 @@ export interface OfferPorts {
 /** How long the buyer can still fetch fragments after the latest delivery deadline. */
 const GRANT_LIFE_SECONDS = 30n * 24n * 3600n;
 
-/** Name of an offer's document. */
+/** Returns the name under which an offer is stored. */
 export function offerDocument(offerId: string): string {
   return `offer-${offerId}`;
 }
 
-/** Each offer has its own receiving identity. */
+/** Returns the buyer's identity that the data is re-encrypted to. Each offer has a separate identity. */
 export function receivingIdentity(network: Network, consumer: Hex, offerId: bigint): string {
   return formatIdentity({
     kind: 'receive',
@@ -106,14 +106,14 @@ export function receivingIdentity(network: Network, consumer: Hex, offerId: bigi
   });
 }
 
-/** The machine that takes an offer from its draft to its end. */
+/** Creates the state machine for an owner's offer. */
 export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWork> {
   const { documents, network, engine, parameters, market, outbox, proxies, dataset, keysOf, random, signal } = needs;
-  const place = { chainId: network.chain.chainId, verifyingContract: network.contracts.sharingMarket };
+  const domain = { chainId: network.chain.chainId, verifyingContract: network.contracts.sharingMarket };
 
   async function offerOnChain(work: OfferWork) {
     const offer = await market.marketOffer(BigInt(work.offerId));
-    assert(offer !== null, 'an offer that was made is on chain');
+    assert(offer !== null, 'a submitted offer must exist on the chain');
     return offer;
   }
 
@@ -135,24 +135,27 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
 
   async function termsOf(work: OfferWork): Promise<MarketTerms> {
     const requirement = await market.requirement(work.requestId);
-    assert(requirement !== null, 'an offer answers a requirement');
+    assert(requirement !== null, "the offer's requirement must exist");
     return requirement.terms;
   }
 
-  /** Whether the buyer reported no delivery, or half of the delivery window has passed. */
+  /** Returns whether the buyer reported no delivery, or half of the delivery window has passed. */
   async function mustPost(work: OfferWork, offer: MarketOffer): Promise<boolean> {
     if (offer.state !== 'granted') return false;
     if (offer.consumerBond > 0n) return true;
     return (await market.timeSeconds()) > offer.dueAt - (await termsOf(work)).deliverWindow / 2n;
   }
 
-  /** Posting starts the buyer's confirmation window. Otherwise a buyer could take the data, stay silent and get a refund. */
+  /**
+   * Posts the delivery on the chain, which starts the buyer's confirmation window. Without this, a buyer could take the data, stay
+   * silent and get a refund.
+   */
   function post(work: Extract<OfferWork, { state: 'granted' | 'grant-recorded' }>) {
     return send(work, 'post', 'post', [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)]);
   }
 
-  /** Uploads the header to a proxy that missed it. Checks first, because an owner with an expired enrolment cannot upload. */
-  async function leaveHeader(proxy: ProxyPort, stop: AbortSignal): Promise<void> {
+  /** Uploads the header only if the proxy lacks it. An unnecessary upload would fail for an owner whose enrolment has expired. */
+  async function ensureHeader(proxy: ProxyPort, stop: AbortSignal): Promise<void> {
     try {
       await proxy.getHeader(dataset.headerHash, stop);
     } catch (error) {
@@ -178,7 +181,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
     });
   }
 
-  /** This program cannot make proofs of version 1. Revoking an unproved offer returns its deposit. */
+  /** Revokes an unproved offer, which returns its deposit. The offer cannot continue, because this program cannot make version 1 proofs. */
   const unproved = {
     waitsFor: 'me' as const,
     step: async (work: OfferWork): Promise<OfferWork> => {
@@ -225,7 +228,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
           const shareBoxes: Hex[] = [];
           for (const [position, proxy] of network.proxies.entries()) {
             const share = shares[position];
-            assert(share !== undefined, 'every proxy has a share');
+            assert(share !== undefined, 'every proxy must have a share');
             shareBoxes.push(
               toHex(await sealBox(random, fromHex(proxy.messageKey), proxyShareLabel(context), encodeProxyShare(engine, share))),
             );
@@ -250,7 +253,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
           const { account } = keysOf(work.pseudonymIndex);
           const { offerId, liveUntil } = work;
           const grant = { offerId, grantHash: work.grantHash, threshold: network.threshold, proxies: network.proxies.length, liveUntil };
-          const signature = signTypedData(account, place, grantTypes, grant);
+          const signature = signTypedData(account, domain, grantTypes, grant);
           await bring(
             async () => (await offerOnChain(work)).state !== 'accepted',
             () => send(work, 'grant', 'grant', [...Object.values(grant), signature]),
@@ -269,11 +272,11 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
           const [grant, context] = [fromHex(work.grant), fromHex(work.context)];
           const deliver = async (proxy: ProxyPort, position: number, stop: AbortSignal): Promise<void> => {
             const shareBox = work.shareBoxes[position];
-            assert(shareBox !== undefined, 'every proxy has a box');
-            await leaveHeader(proxy, stop);
+            assert(shareBox !== undefined, 'every proxy must have an encrypted share');
+            await ensureHeader(proxy, stop);
             await proxy.putGrant(BigInt(work.offerId), grant, context, fromHex(shareBox), stop);
           };
-          // Any t proxies are enough. One failing proxy must not stop delivery to the others.
+          // Only `threshold` proxies need to succeed. One failing proxy must not stop delivery to the others.
           const failures: AppError[] = [];
           for await (const answer of answersOf(ports, deliver)) if ('failure' in answer) failures.push(answer.failure);
           const failure = failureToTell(failures);
@@ -301,7 +304,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
   };
 }
 
-/** Builds the delivery to post on the chain: the preimages of the recorded hashes, and t fragments from the owner's shares. */
+/** Builds the delivery to post on the chain: the preimages of the recorded hashes, and `threshold` fragments from the owner's shares. */
 export function deliveryToPost(
   engine: PairingEngine,
   parameters: PublicParameters,

@@ -8,12 +8,12 @@ import { advance } from '../sharing/workflow.ts';
 import { type FirstHome, withFirstProxies } from './home.ts';
 import { type OfferWork, offerDocument, offerMachine, offerWorkSchema } from './offer-workflow.ts';
 
-/** The home's offers. */
+/** Returns the home's offers. */
 export function offers(home: FirstHome): Promise<OfferWork[]> {
   return home.records(offerDocument(''), offerWorkSchema);
 }
 
-/** One offer of the home. @throws AppError `OFFER_UNKNOWN` */
+/** Loads an offer from the home. @throws AppError `OFFER_UNKNOWN` */
 export async function offerNamed({ documents }: FirstHome, offerId: string): Promise<OfferWork> {
   const work = await documents.load(offerDocument(offerId), offerWorkSchema);
   if (work !== undefined) return work;
@@ -28,7 +28,7 @@ export async function offerNamed({ documents }: FirstHome, offerId: string): Pro
   );
 }
 
-/** The recorded dataset of an offer. @throws AppError `DATASET_NOT_READY` */
+/** Returns the recorded dataset of an offer. @throws AppError `DATASET_NOT_READY` */
 export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pick<OfferWork, 'datasetId'>): Promise<ReadyDataset> {
   const work = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
   if (work?.state === 'ready') return work;
@@ -36,7 +36,7 @@ export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pi
     'DATASET_NOT_READY',
     {
       what: say`The dataset ${datasetId} of this offer is not in this home with its key.`,
-      consequence: 'The offer waits. Its deposit comes back when its time is over.',
+      consequence: 'The offer cannot continue. Its deposit is returned when the offer expires.',
       remedy: 'Restore the home from a backup.',
     },
     { data: { datasetId } },

@@ -29,7 +29,7 @@ const FILE_CHUNK_BYTES = 256 * 1024;
 export interface PayloadManifest extends DatasetDescription {
   /** 32 bytes, from which the salts of the leaves derive. */
   readonly seed: Hex;
-  /** Normalized, in the order of their tags. */
+  /** The normalized keywords, sorted by their hashes. */
   readonly keywords: readonly string[];
 }
 
@@ -38,26 +38,26 @@ const keywords = z
   .max(TAGS_MAX)
   .refine(
     (list) => list.every((keyword, index) => index === 0 || keywordHash(list[index - 1] as string) < keywordHash(keyword)),
-    'are not in the order of their tags',
+    'are not sorted by their hashes',
   );
 
 const manifestShape = z.strictObject({ ...descriptionMembers, seed: hexOf(32), keywords });
 
 /** The content of a dataset, streamed. */
 export interface PayloadContent {
-  /** The canonical integers of the promised column at a position. */
+  /** Yields the bytes of the committed column at `position`. */
   columnBytes(position: number): AsyncIterable<Uint8Array>;
-  /** The original file. */
+  /** Yields the bytes of the original file. */
   sourceBytes(): AsyncIterable<Uint8Array>;
 }
 
-/** The manifest of a dataset under these keywords, in canonical form. */
+/** Builds a dataset's manifest. The keywords are normalized and sorted. */
 export function payloadManifest(description: DatasetDescription, seed: Hex, keywordList: readonly string[]): PayloadManifest {
   const { schema, reading, rows, file } = description;
   return manifestShape.parse({ schema, reading, rows, file, seed, keywords: keywordTags(keywordList).map((tag) => tag.keyword) });
 }
 
-/** Bytes of the whole payload. */
+/** Returns the size of the whole payload in bytes. */
 export function payloadLength(manifest: PayloadManifest): number {
   return payloadHead(manifest).length + contentLength(manifest);
 }
@@ -75,10 +75,10 @@ async function* ofLength(chunks: AsyncIterable<Uint8Array>, length: number): Asy
   let seen = 0;
   for await (const chunk of chunks) {
     seen += chunk.length;
-    assert(seen <= length, 'a part of the payload is as long as its manifest says');
+    assert(seen <= length, 'each part of the payload must have the length given in the manifest');
     yield chunk;
   }
-  assert(seen === length, 'a part of the payload is as long as its manifest says');
+  assert(seen === length, 'each part of the payload must have the length given in the manifest');
 }
 
 function payloadHead(manifest: PayloadManifest): Uint8Array {
@@ -162,7 +162,8 @@ class Refused extends Error {
 }
 
 async function readManifest(source: ByteSource, length: number): Promise<PayloadManifest> {
-  if (!equalBytes(await source.exactly(MAGIC.length), MAGIC)) throw new Refused('not-a-payload', say`it does not begin like one`);
+  if (!equalBytes(await source.exactly(MAGIC.length), MAGIC))
+    throw new Refused('not-a-payload', say`it does not begin with a payload header`);
   const version = Number(fromBigEndian(await source.exactly(VERSION_BYTES)));
   if (version > PAYLOAD_VERSION)
     throw new Refused('newer-version', say`it has version ${version}, and this program reads version ${PAYLOAD_VERSION}`);
@@ -172,7 +173,7 @@ async function readManifest(source: ByteSource, length: number): Promise<Payload
     throw new Refused('manifest-malformed', say`its manifest is longer than ${MANIFEST_BYTES_MAX} bytes`);
   const manifest = parseManifest(await source.exactly(manifestLength));
   if (MAGIC.length + VERSION_BYTES + LENGTH_BYTES + manifestLength + contentLength(manifest) !== length) {
-    throw new Refused('length-differs', say`its manifest describes another length than ${length} bytes`);
+    throw new Refused('length-differs', say`its manifest gives a length other than ${length} bytes`);
   }
   return manifest;
 }
@@ -208,10 +209,7 @@ async function readColumn(
       const canonical =
         stored >= (column.type === 'time' ? STORED_MIN : STORED_MISSING) && (time === null || timeOrderProblem(time, stored) === null);
       if (!canonical)
-        throw new Refused(
-          'cell-not-canonical',
-          say`row ${row + index + 1} of the column "${column.name}" holds a value that no import gives`,
-        );
+        throw new Refused('cell-not-canonical', say`row ${row + index + 1} of the column "${column.name}" holds an invalid value`);
       if (column.type === 'time') time = stored;
       statistics.add(stored);
     }

@@ -91,20 +91,20 @@ export interface PurchasePorts {
   readonly decided: { readonly accept: boolean; readonly confirm: boolean };
 }
 
-/** Name of a purchase's document. */
+/** Returns the name under which a purchase is stored. */
 export function purchaseDocument(offerId: string): string {
   return `purchase-${offerId}`;
 }
 
-/** The machine that takes a verified offer to received and paid data. */
+/** Creates the state machine for a purchase, from the verified offer to the payment. */
 export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, PurchaseWork> {
   const { documents, files, network, engine, chain, market, outbox, pkg, proxies, keysOf, transfer, decided } = ports;
 
   async function onChain(work: PurchaseWork): Promise<{ offer: MarketOffer; record: ChainDataRecord }> {
     const offer = await market.marketOffer(BigInt(work.offerId));
-    assert(offer !== null, 'a purchase begins with an offer on chain');
+    assert(offer !== null, 'the purchased offer must exist on the chain');
     const record = await chain.dataRecord(offer.datasetId);
-    assert(record !== null, 'an offered dataset is recorded');
+    assert(record !== null, 'an offered dataset must be recorded');
     return { offer, record };
   }
 
@@ -160,7 +160,7 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
               if (lied || faultyProxies.length === 0) failure = error;
             }
           }
-          assert(failure !== undefined, 'a network has a proxy');
+          assert(failure !== undefined, 'a network must have at least one proxy');
           throw failure;
         },
       },
@@ -184,7 +184,7 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
           if (offer.state !== 'proving' && offer.state !== 'verified') return { ...work, state: 'accepted' };
           if (offer.state === 'proving' || !decided.accept) return undefined;
           const requirement = await market.requirement(offer.requestId);
-          assert(requirement !== null, 'an offer answers a requirement');
+          assert(requirement !== null, "the offer's requirement must exist");
           const acceptance = {
             recordHash: await market.recordHash(offer.datasetId),
             headerHash: record.headerHash,
@@ -298,7 +298,7 @@ function checkHeader(
       {
         what: say`The header that the owner recorded cannot be right: ${reason}.`,
         consequence: 'It was not used; no money is at risk.',
-        remedy: 'The owner is at fault: leave this offer alone.',
+        remedy: 'The owner is at fault. Do not buy this offer.',
       },
       { data },
     );
@@ -319,8 +319,8 @@ function checkHeader(
 }
 
 /**
- * Collects fragments from the proxies and the chain, and opens the header. Returns undefined if there are too few so far. Each answer
- * is verified separately, so one dishonest proxy cannot spoil the rest.
+ * Collects fragments from the proxies and the chain, and decrypts the data key. Returns undefined if there are too few fragments so
+ * far. Each answer is verified separately, so one dishonest proxy cannot spoil the rest.
  */
 async function collect(
   ports: PurchasePorts,
@@ -338,7 +338,7 @@ async function collect(
   let last: OpenVerdict | undefined;
   const tryToOpen = (): OpenVerdict | undefined => {
     if (granted === undefined) return undefined;
-    // A grant that contradicts its record can never open, so do not wait for more fragments.
+    // Wait for more fragments only if the grant matches its record on the chain. Otherwise decryption can never succeed.
     if (isOfRecordedSize(granted.grant, recorded) && fragments.length < granted.grant.threshold) return undefined;
     const verdict = open(engine, parameters, receiverKey, { ...granted, sourceContext, header, fragments, recorded });
     for (const culprit of verdict.faultyProxies) faulty.add(culprit);
@@ -400,7 +400,7 @@ function decodedOrNothing<Value>(decode: () => Value): Value | undefined {
   }
 }
 
-/** The error for a delivery that does not open: it names who is at fault. */
+/** Returns the error for a delivery that cannot be decrypted. The error says who is at fault. */
 function deliveryRefused(verdict: Extract<OpenVerdict, { opened: false }>): AppError {
   const named = listed(
     verdict.faultyProxies.map((proxy) => say`proxy ${proxy}`),

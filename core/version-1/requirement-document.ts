@@ -74,7 +74,7 @@ export function readRequirementWords(words: string, fields: RequirementFields): 
     const stated = encodeRequirementFields(requirementFields(document));
     return JSON.stringify(stated) === JSON.stringify(encodeRequirementFields(fields)) ? document : null;
   } catch {
-    return null; // not JSON, not a requirement, or one that no data can meet
+    return null; // The text is not JSON, or not a valid requirement.
   }
 }
 
@@ -98,7 +98,7 @@ function columnBounds(
     throw invalidRequirement(say`the mean's bound ${finer} has more than the ${column.scale} decimals of "${column.name}"`);
   let meanLow = stored(column.mean[0], 'low');
   let meanHigh = stored(column.mean[1], 'high');
-  // Values in [lo, hi] have a mean in [lo, hi], so a wider bound of the mean asks nothing more.
+  // Clamp the mean's bounds to [lo, hi]. This does not change the condition, because the mean always lies in that range.
   if (meanLow < lo) meanLow = lo;
   if (meanHigh > hi) meanHigh = hi;
   return { lo, hi, meanLow, meanHigh };

@@ -11,7 +11,7 @@ export const CATEGORY_LENGTH_MAX = 1024;
 /** The largest number of rows that a requirement can ask for. */
 export const MIN_ROWS_MAX = 2 ** 32 - 1;
 
-/** `text` creates the schema of a string with a maximum length. */
+/** Builds the schema of a requirement. `text` creates the schema of a string with a maximum length. */
 export function requirementShape(text: (lengthMax: number) => z.ZodString) {
   const label = text(NAME_LENGTH_MAX);
   /** Only one number format is allowed, so readers need no normalization. */
@@ -39,7 +39,7 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
       .min(1)
       .max(SLOTS_MAX),
     minRows: z.int().min(1).max(MIN_ROWS_MAX),
-    /** ISO 8601 times with a zone, or UTC; the span in milliseconds. */
+    /** `from` and `to` are ISO 8601 times. A time without a zone is read as UTC. */
     time: z.strictObject({ from: text(64), to: text(64), minSpanMs: z.int().min(0) }).optional(),
     keywords: z.array(text(KEYWORD_LENGTH_MAX).min(1)).max(KEYWORDS_MAX),
   });
@@ -49,7 +49,7 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
 export type RequirementDocument = z.infer<ReturnType<typeof requirementShape>>;
 export type RequirementColumn = RequirementDocument['columns'][number];
 
-/** The column that a dataset must have for a column of a requirement. */
+/** Returns the column that a dataset needs to match `asked`. */
 export function columnAskedFor(asked: RequirementColumn, width: RequirementDocument['width']): Omit<PromisedColumn, 'source'> {
   return asked.type === 'number'
     ? { name: asked.name, unit: asked.unit, type: 'number', scale: asked.scale, width }

@@ -5,7 +5,7 @@ import type { RequirementDocument } from './requirement-shape.ts';
 
 const MILLION = '1000000';
 
-/** Returns null if the requirement has more columns than version 2 allows. */
+/** Converts a requirement to version 2. Returns null if the requirement has more columns than version 2 allows. */
 export function requirementOfDocument({ columns, minRows, time, keywords }: RequirementDocument): Requirement | null {
   const slots = columns.map((column): RequirementSlot => {
     if (column.type === 'number') return numberSlot(column, minRows);
@@ -22,7 +22,7 @@ const textClaims = (text: string): Claim[] => [
   { fact: 'mostFrequent', atMost: text },
 ];
 
-/** One number column: every value between two bounds, none missing. */
+/** Builds the conditions for a number column. Every value must lie between the two bounds, and no value may be missing. */
 export function numberSlot(
   asked: {
     readonly name: string;
@@ -44,7 +44,7 @@ export function numberSlot(
   return { asks: asked.name, kind: 'number', unit: asked.unit, claims };
 }
 
-/** The time column; null if nothing is asked of it. */
+/** Builds the conditions for the time column. Returns null if there are none. */
 export function timeSlot(from: string | undefined, to: string | undefined, spanSeconds: number): RequirementSlot | null {
   const claims: Claim[] = [];
   if (from !== undefined) claims.push({ fact: 'earliest', atLeast: from });

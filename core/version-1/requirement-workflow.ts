@@ -1,6 +1,6 @@
 /**
- * A buyer's stored requirement of version 1. A published one stays open until its deadline. A draft can be published as a request of
- * version 2.
+ * A buyer's stored requirement of version 1. A published requirement stays open until its deadline. A draft can be published as a
+ * request of version 2.
  */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
@@ -19,7 +19,7 @@ const facts = z.strictObject({
   publisher: hexOfLength(20),
   /** The requirement in readable form. */
   document: z.unknown().transform(parseRequirementDocument),
-  /** Amounts in wei, decimal. */
+  /** Amounts are in wei, written as decimal strings. */
   terms: z.strictObject({
     price: decimal,
     bond: decimal,
@@ -28,7 +28,7 @@ const facts = z.strictObject({
     deliverWindow: seconds,
     confirmWindow: seconds,
   }),
-  /** Wei paid in with the publication: at least one price. */
+  /** The amount in wei that the buyer pays in when publishing. It covers the price of at least one offer. */
   escrow: decimal,
 });
 const proved = facts.extend({ statement: provedStatementSchema });
@@ -43,7 +43,7 @@ export const requirementWorkSchema = z.discriminatedUnion('state', [
 ]);
 export type RequirementWork = z.infer<typeof requirementWorkSchema>;
 
-/** Name of a requirement's document. */
+/** Returns the name under which a requirement is stored. */
 export function requirementDocumentName(requestId: Hex): string {
   return `requirement-${requestId.slice(2)}`;
 }

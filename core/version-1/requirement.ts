@@ -1,6 +1,6 @@
 /**
  * A requirement as the contract stores it: column hashes, and bounds as stored values (docs/version-1.md, "Requirements").
- * Invariant: fields that pass {@link parseRequirementFields} obey every rule of the buyer's proof pi'.
+ * Invariant: fields that pass {@link parseRequirementFields} obey every rule that the buyer's proof checks (pi' in the paper).
  */
 
 import { z } from 'zod';
@@ -10,17 +10,17 @@ import { FIELD_ORDER } from '../dataset/constants.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import { KEYWORDS_MAX, SLOTS_MAX, STORED_MIN, TAG_REQUIREMENT } from './constants.ts';
 
-/** One column that a requirement names. All zero when the slot is unused. */
+/** The conditions on one column. All fields are zero if the slot is unused. */
 export interface RequirementSlot {
   readonly colHash: bigint;
   /** Every cell lies in [lo, hi]. */
   readonly lo: bigint;
   readonly hi: bigint;
-  /** The mean over all rows is at least this; its upper bound is in `meanHi`. */
+  /** The lower bound for the mean of all rows. The upper bound is in `RequirementFields.meanHi`. */
   readonly meanLo: bigint;
 }
 
-/** The public content of a requirement; unused places are 0. */
+/** The public content of a requirement. Unused fields and list entries are 0. */
 export interface RequirementFields {
   readonly slotCount: number;
   readonly minRows: bigint;
@@ -29,7 +29,7 @@ export interface RequirementFields {
   readonly timeTo: bigint;
   /** Minimum milliseconds between the first and the last row. */
   readonly minSpan: bigint;
-  /** Bits of a value: 16, 32 or 64. */
+  /** Bits per value: 16, 32 or 64. */
   readonly width: number;
   readonly keywords: readonly bigint[];
   readonly meanHi: readonly bigint[];
@@ -52,12 +52,12 @@ export function requirementProblems(fields: RequirementFields): Sentence[] {
   );
   rule(
     Number.isInteger(fields.slotCount) && fields.slotCount >= 1 && fields.slotCount <= SLOTS_MAX,
-    say`it names fewer than 1 or more than ${SLOTS_MAX} columns`,
+    say`it has fewer than 1 or more than ${SLOTS_MAX} columns`,
   );
   rule(fields.width === 16 || fields.width === 32 || fields.width === 64, say`the width is not 16, 32 or 64 bits`);
   if (problems.length > 0) return problems;
 
-  rule(fields.minRows >= 1n && fields.minRows < ROWS_END, say`the least number of rows is not between 1 and 2^32 - 1`);
+  rule(fields.minRows >= 1n && fields.minRows < ROWS_END, say`the minimum number of rows is not between 1 and 2^32 - 1`);
   if (fields.timeUsed) {
     rule(
       fields.timeFrom >= STORED_MIN && fields.timeFrom <= fields.timeTo && fields.timeTo < TIME_END,
@@ -80,26 +80,26 @@ export function requirementProblems(fields: RequirementFields): Sentence[] {
       );
       continue;
     }
-    rule(slot.colHash > 0n && slot.colHash < FIELD_ORDER, say`slot ${index + 1} names no column`);
+    rule(slot.colHash > 0n && slot.colHash < FIELD_ORDER, say`slot ${index + 1} has no column`);
     rule(
       STORED_MIN <= slot.lo && slot.lo <= slot.meanLo && slot.meanLo <= meanHi && meanHi <= slot.hi && slot.hi < end,
       say`the bounds of slot ${index + 1} are not in order, or outside the width`,
     );
     rule(
       fields.slots.slice(0, index).every((earlier) => earlier.colHash !== slot.colHash),
-      say`slot ${index + 1} names a column a second time`,
+      say`slot ${index + 1} repeats an earlier column`,
     );
   }
   for (const [index, keyword] of fields.keywords.entries()) {
     const before = index === 0 ? undefined : (fields.keywords[index - 1] as bigint);
     rule(keyword >= 0n && keyword < KEYWORD_END, say`a keyword has more than 248 bits`);
-    rule(keyword === 0n || before === undefined || before < keyword, say`the keywords do not ascend`);
+    rule(keyword === 0n || before === undefined || before < keyword, say`the keywords are not in ascending order`);
     rule(keyword === 0n || before !== 0n, say`there is a gap between keywords`);
   }
   return problems;
 }
 
-/** h: Poseidon over every field. */
+/** Returns the Poseidon hash of all fields (h in the paper). */
 export function requirementHash(fields: RequirementFields, hash: FieldHash): bigint {
   const left = hash.hash([
     TAG_REQUIREMENT,
@@ -134,7 +134,7 @@ const shape = z.strictObject({
   slots: z.array(z.strictObject({ colHash: integer, lo: integer, hi: integer, meanLo: integer })).length(SLOTS_MAX),
 });
 
-/** The fields as a JSON document: field elements in decimal text, keys in the order of docs/formats.md. */
+/** Encodes the fields for JSON. Field elements become decimal strings, and the keys follow the order in docs/formats.md. */
 export function encodeRequirementFields(fields: RequirementFields): z.input<typeof shape> {
   return {
     slotCount: fields.slotCount,
@@ -163,7 +163,7 @@ export function parseRequirementFields(value: unknown): RequirementFields {
   return result.data;
 }
 
-/** The error for a requirement that cannot be published or proved. */
+/** Returns the error for a requirement that cannot be published or proved. */
 export function invalidRequirement(problem: Sentence): AppError<'REQUIREMENT_INVALID'> {
   return new AppError('REQUIREMENT_INVALID', {
     what: say`The requirement cannot be used: ${problem}.`,

@@ -40,7 +40,7 @@ export interface ColumnRounding {
   readonly largestError: Decimal;
 }
 
-/** Whether the time may follow the one before it: later, by less than 2^TIME_DELTA_BITS ms. */
+/** Checks that `stored` is later than `before`, by less than 2^TIME_DELTA_BITS ms. Returns the problem, or null if there is none. */
 export function timeOrderProblem(before: bigint, stored: bigint): 'time-not-increasing' | 'time-gap' | null {
   if (stored <= before) return 'time-not-increasing';
   return stored - before >= TIME_DELTA_END ? 'time-gap' : null;
@@ -61,7 +61,7 @@ export class StatisticsCounter implements ColumnStatistics {
   }
 }
 
-/** The different texts of a category column, so that each is hashed once and no two share a stored value. */
+/** Remembers the distinct texts of a category column, to hash each text only once and to detect hash collisions. */
 class CategoryRegister {
   readonly #stored = new Map<string, bigint>();
   readonly #values = new Map<bigint, string>();
@@ -100,12 +100,12 @@ export class RowEncoder {
     this.#categories = this.columns.map(() => new CategoryRegister());
   }
 
-  /** The rounding in each promised column so far. */
+  /** The rounding in each committed column so far. */
   get rounding(): readonly ColumnRounding[] {
     return this.#rounding;
   }
 
-  /** Returns the stored value of each promised column, or the first refusal. Do not use the encoder after a refusal. */
+  /** Returns the stored value of each committed column, or the first refusal. Do not use the encoder after a refusal. */
   encode(cells: readonly string[]): bigint[] | RowRefusal {
     const row: bigint[] = [];
     for (const [position, column] of this.columns.entries()) {

@@ -1,7 +1,7 @@
 /**
  * A dataset's columns (docs/version-1.md, "Data and commitment"). A column's hash covers name, unit, type, width and scale, so
  * committed values cannot be reinterpreted.
- * Invariant: a parsed schema has 1 to COLUMNS_MAX promised columns with distinct hashes.
+ * Invariant: a parsed schema has 1 to COLUMNS_MAX committed columns with distinct hashes.
  */
 
 import { z } from 'zod';
@@ -13,18 +13,18 @@ import { isKeyword, KEYWORD_LENGTH_MAX, normalizeKeyword } from '../dataset/keyw
 import { COLUMNS_MAX, SCALE_MAX, TAGS_MAX } from './constants.ts';
 import { columnIdentity, isLabel, NAME_LENGTH_MAX, TIME_NAME, UNIT_LENGTH_MAX } from './labels.ts';
 
-/** Maximum columns in an imported file, promised or not. */
+/** Maximum columns in an imported file, including text columns. */
 export const FILE_COLUMNS_MAX = 1024;
-/** Bits of a stored value. */
+/** Bits per stored value. */
 export type ColumnWidth = 16 | 32 | 64;
 
-/** A column is "promised" if the commitment covers each of its cells. */
+/** A committed column: the dataset's commitment covers each of its cells. */
 export interface PromisedColumn {
   /** Zero-based position in the original file. */
   readonly source: number;
-  /** Name inside the commitment; the time column is always called `time`. */
+  /** The name that is hashed into the commitment. The time column is always called `time`. */
   readonly name: string;
-  /** Unit of the values, `ms` for time, empty for a category or a pure number. */
+  /** The unit of the values. It is `ms` for the time column, and empty for categories and unitless numbers. */
   readonly unit: string;
   readonly type: 'number' | 'time' | 'category';
   /** Decimal places that are kept: a cell is stored as value * 10^scale. */
@@ -61,7 +61,7 @@ const unit = z.string().max(UNIT_LENGTH_MAX).refine(isLabel, 'is not in NFC, is 
 const columnSchema = z.discriminatedUnion('type', [
   z.strictObject({
     source,
-    name: name.refine((text) => text !== TIME_NAME, 'is kept for the time column'),
+    name: name.refine((text) => text !== TIME_NAME, 'is reserved for the time column'),
     unit,
     type: z.literal('number'),
     scale: z.int().min(0).max(SCALE_MAX),
@@ -77,7 +77,7 @@ const columnSchema = z.discriminatedUnion('type', [
   }),
   z.strictObject({
     source,
-    name: name.refine((text) => text !== TIME_NAME, 'is kept for the time column'),
+    name: name.refine((text) => text !== TIME_NAME, 'is reserved for the time column'),
     unit: z.literal(''),
     type: z.literal('category'),
     scale: z.literal(0),
@@ -95,8 +95,9 @@ export const schemaShape = z.strictObject({ columns: z.array(columnSchema).min(1
 
 function* schemaProblems(schema: Schema): Generator<Sentence> {
   const promised = promisedColumns(schema);
-  if (promised.length === 0) yield say`no column is promised`;
-  if (promised.length > COLUMNS_MAX) yield say`${promised.length} columns are promised, at most ${COLUMNS_MAX} can be`;
+  if (promised.length === 0) yield say`there is no number, time or category column`;
+  if (promised.length > COLUMNS_MAX)
+    yield say`there are ${promised.length} number, time or category columns, but the limit is ${COLUMNS_MAX}`;
   const identities = new Set<string>();
   for (const column of promised) {
     const identity = columnIdentity(column);
@@ -125,31 +126,34 @@ export function parseSchema(schema: unknown): Schema {
   });
 }
 
-/** The promised columns in order; an index into them is a column's position in the commitment. */
+/**
+ * Returns the committed columns, which are all except the text columns. A column's index in the result is its position in the
+ * commitment.
+ */
 export function promisedColumns(schema: Schema): readonly PromisedColumn[] {
   return schema.columns.filter((column) => column.type !== 'text');
 }
 
-/** `colHash`: identifies a column in requirements and proofs. */
+/** Returns the hash that identifies a column in requirements and proofs (`colHash`). */
 export function columnHash(column: Omit<PromisedColumn, 'source'>): bigint {
   const encoding = new Encoder().text(column.name).text(column.unit).text(column.type).uint(column.width, 1).uint(column.scale, 1).finish();
   return fieldHash('vouchsafe:column:1', encoding);
 }
 
-/** A keyword with the field element that stands for it. */
+/** A keyword and its hash. */
 export interface Tag {
   readonly keyword: string;
   readonly hash: bigint;
 }
 
-/** `tag`: the field element of one keyword. */
+/** Hashes a keyword to a field element. */
 export function keywordHash(keyword: string): bigint {
   return fieldHash('vouchsafe:keyword:1', new Encoder().text(normalizeKeyword(keyword)).finish());
 }
 
 /**
- * Keywords of a dataset as the commitment orders them: normalized, without repetition, ascending by hash.
- * @throws AppError `DATASET_KEYWORDS_INVALID` when one is empty or too long, or there are more than TAGS_MAX
+ * Normalizes the keywords, removes duplicates and sorts them by hash, as the commitment requires.
+ * @throws AppError `DATASET_KEYWORDS_INVALID` if a keyword is invalid, or there are more than TAGS_MAX keywords
  */
 export function keywordTags(keywords: readonly string[]): readonly Tag[] {
   const normalized = [...new Set(keywords.map(normalizeKeyword))];

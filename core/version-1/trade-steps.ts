@@ -34,7 +34,7 @@ export async function trade(home: FirstHome, step: TradeStep, offerId: string): 
     // Only `post` can be repeated, to correct an earlier delivery.
     return await (step === 'post' ? outbox.performAgain(name, account, call) : outbox.perform(name, account, call));
   } catch (error) {
-    throw inWords(error, step, offer);
+    throw readableError(error, step, offer);
   }
 }
 
@@ -53,7 +53,7 @@ const stateWords: Readonly<Record<MarketOffer['state'], Sentence>> = {
 };
 
 /** Converts the contract's state and deadline errors to readable ones. */
-function inWords(error: unknown, step: TradeStep, offer: MarketOffer): unknown {
+function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unknown {
   if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) return error;
   const reason = String(error.data.reason);
   const early = reason.startsWith('TooEarly');
@@ -72,7 +72,7 @@ function inWords(error: unknown, step: TradeStep, offer: MarketOffer): unknown {
   );
 }
 
-/** The account of this home that published the requirement. */
+/** Returns the account of this home that published the requirement. */
 async function publisherOf(home: FirstHome, requestId: Hex): Promise<ChainAccount> {
   const requirement = await home.market.requirement(requestId);
   const pseudonym = home.pseudonyms.find(({ address }) => address === requirement?.publisher);
@@ -90,7 +90,7 @@ export async function reclaimEscrow(home: FirstHome, requestId: Hex): Promise<Fi
   });
 }
 
-/** The steps that the contract accepts from a side at `now`, in Unix seconds (docs/version-1.md, "The market"). */
+/** Returns the steps that the contract accepts from a side at `now`, in Unix seconds (docs/version-1.md, "The market"). */
 export function possibleSteps(
   side: 'owner' | 'consumer',
   offer: Pick<MarketOffer, 'state' | 'dueAt' | 'consumerBond'>,
@@ -116,7 +116,7 @@ export function possibleSteps(
   return steps;
 }
 
-/** The index of the home's pseudonym that may take this step. */
+/** Returns the index of the home's pseudonym that may take this step. */
 function sideOf({ pseudonyms }: FirstHome, offer: MarketOffer, step: TradeStep): number {
   const own = pseudonyms.find(({ address }) => address === offer[sideOfStep(step)]);
   if (own === undefined) throw notYours(say`offer`);
@@ -125,7 +125,7 @@ function sideOf({ pseudonyms }: FirstHome, offer: MarketOffer, step: TradeStep):
 
 function notYours(kind: Sentence): AppError {
   return new AppError('OFFER_NOT_YOURS', {
-    what: say`None of this home's pseudonyms is a side of this ${kind}.`,
+    what: say`None of this home's pseudonyms is a party to this ${kind}.`,
     consequence: 'Nothing was sent.',
     remedy: 'Use the home that made it.',
   });

@@ -32,18 +32,18 @@ export const readingAnswers = z.strictObject({
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
   /** The number of the table, starting at 1, if the file has several. */
   table: z.int().min(1).exactOptional(),
-  /** 0 means that the file has no such line. */
+  /** The line numbers of the header and of the units. 0 means that the file has no such line. */
   headerLine: z.int().min(0).exactOptional(),
   unitsLine: z.int().min(0).exactOptional(),
   /** The columns that form the time of a row. An empty list means that rows have no time. */
   time: texts.exactOptional(),
-  /** The start for a column of elapsed time. */
+  /** The date and time at which the measurement started, for a file that has only elapsed times. */
   start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
-  /** The columns that name the sensor of a row. An empty list turns off the detection of sensors. */
+  /** The columns that identify the sensor of a row. An empty list turns off the detection of sensors. */
   sensor: texts.exactOptional(),
-  /** The column with the values of a long table. */
+  /** The column that holds the values, in a table with one row per sensor and time. */
   value: text.exactOptional(),
-  /** Keyed by column or sensor. */
+  /** Overrides the detected kind. Each key identifies a column or a sensor. */
   kinds: z.record(text, z.enum(['number', 'text'])).exactOptional(),
   dateOrder: z.enum(dateOrders).exactOptional(),
   decimalMark: z.enum(['.', ',']).exactOptional(),
@@ -51,11 +51,11 @@ export const readingAnswers = z.strictObject({
   readings: texts.exactOptional(),
   /** Words and numbers that count as missing in numeric columns. */
   missing: texts.exactOptional(),
-  /** The zone for times that name none: `Europe/Berlin`, `+01:00` or `UTC`. */
+  /** The time zone to use for times without a zone, such as `Europe/Berlin`, `+01:00` or `UTC`. */
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
-  /** Reads times as UTC if neither `zone` nor the file names a zone. An import sets this, because stored times need a zone. */
+  /** Reads times as UTC if neither `zone` nor the file specifies a zone. An import sets this, because stored times need a zone. */
   defaultsToUtc: z.boolean().exactOptional(),
-  /** One hour repeats when summer time ends. If the file contains it only once, this says which one it is. */
+  /** One hour repeats when summer time ends. If the file contains that hour only once, this chooses between summer and standard time. */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });
 export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
@@ -63,14 +63,14 @@ export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
 /** The answers that locate the table. Changing one of them may change the columns. */
 export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
 
-/** Merges two sets of answers. The second set wins. */
+/** Merges two sets of answers. If they conflict, the second set wins. */
 export function withAnswer(known: ReadingAnswers, { readings = [], missing = [], kinds, ...others }: ReadingAnswers): ReadingAnswers {
-  const unsaid = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
+  const notOverridden = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
   return {
     ...known,
     ...others,
     ...(kinds === undefined ? {} : { kinds: { ...known.kinds, ...kinds } }),
-    readings: [...unsaid(known.readings), ...readings],
-    missing: [...unsaid(known.missing), ...missing],
+    readings: [...notOverridden(known.readings), ...readings],
+    missing: [...notOverridden(known.missing), ...missing],
   };
 }

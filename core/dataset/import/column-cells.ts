@@ -36,7 +36,7 @@ export class ColumnCells {
   /** Set for a date column other than the main time column. */
   readonly #dates: TimeReader | null;
   readonly #plan: Plan;
-  readonly #ends: readonly [Decimal, Decimal] | null;
+  readonly #range: readonly [Decimal, Decimal] | null;
   /** Caches the first distinct texts, because most columns repeat a few values. */
   readonly #texts = new Map<string, string>();
   #isRounded = false;
@@ -47,13 +47,13 @@ export class ColumnCells {
     this.#reader = new NumberReader(markOf(plan, recipe.position));
     const dates = recipe.kind === 'time' ? plan.dates.find(({ parts }) => parts[0]?.column === recipe.position) : undefined;
     this.#dates = dates === undefined ? null : new TimeReader(dates, plan.mark);
-    this.#ends = endsOf(recipe);
-    const decimals = this.#ends === null ? null : fittingDecimals(...this.#ends, (recipe.times ?? recipe.numbers).decimals);
+    this.#range = valueRangeOf(recipe);
+    const decimals = this.#range === null ? null : fittingDecimals(...this.#range, (recipe.times ?? recipe.numbers).decimals);
     this.kind = decimals === null ? 'text' : 'number';
     this.#decimals = decimals ?? 0;
   }
 
-  /** Returns the row's value in a numeric column, as a fixed-point integer. */
+  /** Returns this numeric column's value in `row`, as a fixed-point integer. */
   integer(row: readonly string[]): bigint {
     if (this.#dates !== null) return this.#dates.readOther(row, this.#plan.zone) === 'time' ? this.#store(decimalOf(this.#dates)) : EMPTY;
     const text = this.#text(row);
@@ -71,7 +71,7 @@ export class ColumnCells {
     return number === null || (sentinels.size > 0 && sentinels.has(toNumber(number.value))) ? EMPTY : this.#store(number.value);
   }
 
-  /** Returns the row's value in a text column. */
+  /** Returns this text column's value in `row`. */
   text(row: readonly string[]): string {
     const cell = row[this.recipe.position] ?? '';
     const known = this.#texts.get(cell);
@@ -82,17 +82,17 @@ export class ColumnCells {
     return kept;
   }
 
-  /** Call this after all cells have been read. */
+  /** Returns the column's metadata. Call this after all cells have been read. */
   describe(): Column {
     const { name } = this.recipe;
     const unit = this.#dates === null ? this.recipe.unit : OTHER_TIMES;
     const title = titleOf(name);
-    if (this.kind === 'text' || this.#ends === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
+    if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C` with one more decimal.
     const [, zeros, symbol = unit ?? ''] = /^0\.(0*)1 (.+)$/.exec(unit ?? '') ?? [];
     const decimals = this.#decimals + (zeros === undefined ? 0 : zeros.length + 1);
     const column = { unit: cutTo(ucumOf(symbol) ?? symbol, UNIT_BYTES_MAX - 2), decimals };
-    const [least, greatest] = this.#ends.map((value) => toFixedPoint(value, this.#decimals)?.integer ?? 0n);
+    const [least, greatest] = this.#range.map((value) => toFixedPoint(value, this.#decimals)?.integer ?? 0n);
     return { kind: 'number', title, ...column, unit: recordedUnit(column, least as bigint, greatest as bigint), rounded: this.#isRounded };
   }
 
@@ -108,7 +108,10 @@ export class ColumnCells {
   }
 }
 
-/** Builds the time column. It becomes a numeric column if its gaps are too long, and a text column if no row has a time. */
+/**
+ * Builds the time column. If the gaps between times are too long to encode, the column is stored as numbers. If no row has a time, the
+ * column is stored as text.
+ */
 export class TimeCells {
   readonly #title: string;
   readonly #kind: Column['kind'];
@@ -159,8 +162,8 @@ export class TimeCells {
   }
 }
 
-/** The least and the greatest number of a column, or null if it holds texts. */
-function endsOf({ kind, numbers, times }: ColumnRecipe): readonly [Decimal, Decimal] | null {
+/** Returns the minimum and maximum of a column, or null for a text column. */
+function valueRangeOf({ kind, numbers, times }: ColumnRecipe): readonly [Decimal, Decimal] | null {
   if (times?.earliest && times.latest) return [decimalOf(times.earliest), decimalOf(times.latest)];
   return kind === 'number' && numbers.least !== null && numbers.greatest !== null ? [numbers.least, numbers.greatest] : null;
 }

@@ -47,13 +47,13 @@ interface Known {
   readonly readings: ReadonlySet<string>;
   readonly hasNines: boolean;
   /** The kinds that the user chose, by column index or sensor name. */
-  readonly kinds: ReadonlyMap<number | string, ToldKind>;
+  readonly kinds: ReadonlyMap<number | string, ChosenKind>;
 }
 
-type ToldKind = 'number' | 'text' | undefined;
+type ChosenKind = 'number' | 'text' | undefined;
 type SettledNumbers = Pick<ColumnRecipe, 'kind' | 'numbers' | 'times' | 'words' | 'sentinels' | 'odd' | 'sketch'>;
 
-/** Errors: AppError `DATASET_NO_COLUMN`. */
+/** Collects the facts and answers that apply to all columns. @throws AppError `DATASET_NO_COLUMN` */
 export function knownOf({ layout }: Plan, { columns, series }: Pass, answers: ReadingAnswers): Known {
   const readings = new Set(answers.readings);
   const summaries = series.size > 0 ? [...series.values()].map(({ values }) => values) : columns;
@@ -82,31 +82,31 @@ function settleNumbers(
   column: ColumnSummary,
   unit: string | null,
   known: Known,
-  told: ToldKind,
+  chosenKind: ChosenKind,
   decisions: Said[],
 ): SettledNumbers {
   const { numbers, units, code, sketch, odd } = column;
   const plain = { numbers, times: null, words: new Set<string>(), sentinels: new Set<number>(), odd: [], sketch };
-  if (told === 'text' || (told === undefined && unit === null && numbers.decimals === 0 && serialName.test(name)))
+  if (chosenKind === 'text' || (chosenKind === undefined && unit === null && numbers.decimals === 0 && serialName.test(name)))
     return { ...plain, kind: 'text' };
   const sentinels = column.settleSentinels(known.readings, known.hasNines);
   const words = new Set([...column.words.keys()].filter((word) => known.words.has(word)));
   const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
   const settled = { ...plain, words, sentinels, odd };
-  if (told === 'number' && texts > 0) decisions.push(say`Texts in the column "${name}" count as missing: ${texts}.`);
-  // `60min` in every row is a label, and `007` is a code unless it has a unit.
+  if (chosenKind === 'number' && texts > 0) decisions.push(say`Texts in the column "${name}" count as missing: ${texts}.`);
+  // Some cells only look like numbers. The same `60min` in every row is a label. `007` in a column without a unit is a code.
   const isLabel = (units.size > 0 && isConstant(numbers) && numbers.count > 1) || (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.
   const isMeasured =
     numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
-  if (units.size < 2 && (told === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
-  // `off` may stand for a missing number in one column, and for a state in another.
+  if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
+  // A column without numbers keeps all its words. For example, `off` is a state here even if it marks a missing number elsewhere.
   if (numbers.count === 0) return { ...plain, kind: column.words.size < 50 ? 'category' : 'text' };
   explainText(name, column, words, decisions);
   return { ...settled, sentinels: plain.sentinels, kind: 'text' };
 }
 
-/** Decides the kind and unit of each sensor in a long table. `column` holds the values. */
+/** Decides the kind and unit of each sensor in a table with one row per sensor and time. `column` holds the values. */
 export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined, known: Known, decisions: Said[]) {
   const names = sensorNames([...series.keys()]);
   const position = column?.position ?? 0;
@@ -121,7 +121,7 @@ export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined,
 }
 
 export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: number, known: Known, decisions: Said[]): ColumnRecipe {
-  const told = known.kinds.get(position);
+  const chosenKind = known.kinds.get(position);
   const { layout, time } = plan;
   const name = nameOf(layout, position);
   const part = time?.parts.find((candidate) => candidate.column === position)?.part;
@@ -137,12 +137,12 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
   };
   if (part !== undefined)
     return { ...base, unit: part === 'seconds since the start' ? (layout.units[position] ?? 's') : null, kind: 'time', times: pass.times };
-  if (dates !== null && dates.count > 0 && told === undefined) return { ...base, unit: null, kind: 'time', times: dates };
+  if (dates !== null && dates.count > 0 && chosenKind === undefined) return { ...base, unit: null, kind: 'time', times: dates };
   const [unitInCells] = column.units;
   const unit =
     layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
-  // A long table records only its sensors, so decisions about its columns are not reported.
-  const settled = settleNumbers(name, column, unit, known, told, plan.series === null ? decisions : []);
+  // If each sensor becomes its own column, the file's columns are not recorded. Decisions about them are then not reported.
+  const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
   return { ...base, ...settled, unit: settled.kind === 'number' ? unitMeant(unit, name) : null };
 }
 
@@ -153,7 +153,7 @@ function explainText(name: string, { code, units, words: found }: ColumnSummary,
     decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
 }
 
-/** Gives a numeric column the unit from a nearby unit column, if that column has a single value such as `kWh`. */
+/** Copies the unit from each "Unit" column to the nearby numeric column. This requires the same unit, such as `kWh`, in every row. */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
   for (const { name, kind, position } of columns) {

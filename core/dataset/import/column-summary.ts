@@ -28,7 +28,7 @@ const ZERO = 0x30;
 
 /** Collects the cells of a column in file order. */
 export class ColumnSummary {
-  /** Empty cells and known marks. */
+  /** The number of cells that are empty or hold a mark for a missing value, such as `N/A`. */
   missing = 0;
   /** How often each mark for a missing value occurs. */
   readonly marks = new Map<string, number>();
@@ -50,11 +50,11 @@ export class ColumnSummary {
   readonly #reader: NumberReader;
   readonly #cache = new Map<string, MeasuredNumber | null>();
 
-  readonly #told: ReadonlySet<number>;
+  readonly #declaredMissing: ReadonlySet<number>;
 
-  /** @param told numbers that the user or the file declares as missing */
-  constructor(mark: DecimalMark, told: ReadonlySet<number>) {
-    this.#told = told;
+  /** @param declaredMissing numbers that the user or the file declares as missing */
+  constructor(mark: DecimalMark, declaredMissing: ReadonlySet<number>) {
+    this.#declaredMissing = declaredMissing;
     this.#mark = mark;
     this.#reader = new NumberReader(mark);
   }
@@ -82,7 +82,7 @@ export class ColumnSummary {
     }
   }
 
-  /** Texts among the numbers, if most cells are numbers. */
+  /** The texts in a mostly numeric column. Empty if the column has more texts than numbers. */
   get odd(): readonly Word[] {
     return this.texts > this.numbers.count ? [] : [...this.words.values()];
   }
@@ -93,12 +93,12 @@ export class ColumnSummary {
   }
 
   /**
-   * Returns the sentinels that count as missing, and adds the other candidates to the numbers. Call it once.
-   * @param hasNines whether any column uses a sentinel such as 999. Otherwise 99 is a normal reading.
+   * Returns the sentinels that count as missing, and adds the other candidates to the numbers. Call this method only once.
+   * @param hasNines whether any column uses a sentinel such as 999. If no column does, 99 is a normal reading.
    */
   settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
     const missing = [...this.sentinels].filter(
-      ([value, { count }]) => this.#told.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
+      ([value, { count }]) => this.#declaredMissing.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
     );
     const found = new Set(missing.map(([value]) => value).filter((value) => !readings.has(String(value))));
     for (const [value, { value: decimal, count }] of this.sentinels) if (!found.has(value)) this.numbers.addDecimal(decimal, count);
@@ -113,7 +113,7 @@ export class ColumnSummary {
 
   #isSentinel(value: number): boolean {
     if (Math.abs(value) >= OVERFLOW) return this.sentinels.size < WORDS_MAX || this.sentinels.has(value);
-    return ((value <= -99 || value >= 99) && sentinels.has(value)) || (this.#told.size > 0 && this.#told.has(value));
+    return ((value <= -99 || value >= 99) && sentinels.has(value)) || (this.#declaredMissing.size > 0 && this.#declaredMissing.has(value));
   }
 
   #addSentinel(value: number, decimal: Decimal): void {
@@ -168,8 +168,8 @@ export function toNumber({ digits, exponent }: Decimal): number {
 }
 
 /**
- * Whether a value is an outlier. Either its distance from the other values exceeds their range, or it is a repeated negative value
- * among non-negative ones.
+ * Returns whether `value` is an outlier, meaning that its distance from the other values exceeds their range. A repeated negative value
+ * also counts if no other value is negative.
  */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
   if (value >= least && value <= greatest) return false;
@@ -177,7 +177,7 @@ function isFarFrom(value: number, count: number, least: number, greatest: number
   return distance > greatest - least || (value < 0 && least >= 0 && count > 1);
 }
 
-/** Whether all numbers are the same. */
+/** Returns whether all numbers are the same. */
 export function isConstant({ least, greatest }: NumberSummary): boolean {
   return least !== null && greatest !== null && compareDecimals(least, greatest) === 0;
 }

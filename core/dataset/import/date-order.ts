@@ -4,7 +4,7 @@ import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();
 
-/** Uses all dates in the sample. */
+/** Chooses the order that best fits all dates in the sample. If the dates are ambiguous, `otherOrder` is the alternative. */
 export function orderOf(
   parts: TimePlan['parts'],
   cells: readonly (readonly string[])[],
@@ -32,10 +32,10 @@ export function orderOf(
   const [best, second] = open as [(typeof orders)[number], ...typeof orders];
   if (second === undefined || !best.isOrdered) return { order: best.order, otherOrder: null, example: best.settling };
   const example = dates[0] as string;
-  // Dates with points never start with the month.
+  // Dates with dots, such as 01.02.2024, never start with the month.
   if (/^\D*\d+\./.test(example) && open.some(({ order }) => order === 'day-first'))
     return { order: 'day-first', otherOrder: best.order === 'year-first' ? best.order : null, example };
-  // Monthly data (01/01, 01/02, 01/03) looks like the first days of January.
+  // Day-first monthly dates (01/01, 01/02, 01/03) could also be read as the first days of January.
   const monthly = open.find(({ order }) =>
     dates.every((date) => scanner.date(date, order) && scanner.clock === 0 && new Date(scanner.days * 86_400_000).getUTCDate() === 1),
   );

@@ -28,8 +28,8 @@ export function decimalMarkOf(
   if (evidence['.'] > 0) return { mark: '.', open: null };
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
-  // In a comma-separated file, a quoted `1,234` has a thousands separator. Otherwise the column decides: `1,234` beside `987` has one,
-  // but `99,123` beside `100` does not.
+  // In a comma-separated file, the comma in a quoted `1,234` separates thousands. In other files, compare with the rest of the column.
+  // Next to `987`, `1,234` means 1234. Next to `100`, `99,123` means 99.123.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>
     cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
@@ -37,7 +37,10 @@ export function decimalMarkOf(
   return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
 }
 
-/** JSON and Parquet numbers always use a point. Only their strings can contain a decimal comma. */
+/**
+ * Sets the decimal mark to a point, which JSON and Parquet numbers always use. Changes nothing if a string in the sample may contain a
+ * decimal comma.
+ */
 export function withPoints(source: RowSource): RowSource {
   const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
   return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
@@ -55,7 +58,10 @@ export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): Rea
   return new Map(columns.map((column) => [column, other]));
 }
 
-/** A column that has only cells such as `52.121` stays ambiguous even if other columns have decimal commas. Returns one of its cells. */
+/**
+ * Returns a cell from a column in which all cells look like `52.121`, or null. Such a column is ambiguous even if other columns have
+ * decimal commas.
+ */
 function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
   return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;
 }

@@ -88,10 +88,10 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
     .map((date) => date.parts[0]?.column ?? 0)
     .find((other) => plan.series === null && other > column + time.parts.length && other < plan.layout.width - 1);
   if (plan.layout.names.lastIndexOf(nameOf(plan.layout, column)) > column && time.parts.length === 1)
-    decisions.push(say`Another column is called "${parts}", too. If a second table begins there, choose the range of one.`);
+    decisions.push(say`Another column is also called "${parts}". If a second table begins there, choose the range of just one table.`);
   else if (second !== undefined)
     decisions.push(
-      say`The column "${nameOf(plan.layout, second)}" has times, too. If a second table begins there, choose the range of one.`,
+      say`The column "${nameOf(plan.layout, second)}" also has times. If a second table begins there, choose the range of just one table.`,
     );
   if (time.otherOrder !== null)
     questions.push({
@@ -135,7 +135,10 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
   };
 }
 
-/** Reports the sensor and value columns of a long table. Warns if the last column has numbers but no name. */
+/**
+ * Reports the sensor and value columns if the table has one row per sensor and time. Otherwise warns if the last column has numbers but
+ * no name.
+ */
 export function columnDecisions({ layout, series }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;
   if (series !== null) {

@@ -29,7 +29,10 @@ export interface TableFacts {
   readonly rows: number;
 }
 
-/** Errors: AppError `DATASET_TOO_LARGE`, and errors of the source. */
+/**
+ * Converts the rows and passes them to `room` in time order.
+ * @throws AppError `DATASET_TOO_LARGE`, or any error from reading the file
+ */
 export async function fillTable({ recipe, rows }: Reading, choices: TableChoices, room: TableRoom): Promise<TableFacts> {
   const { plan } = recipe;
   if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
@@ -41,14 +44,14 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
   if (recipes.length + (time === null ? 0 : 1) > COLUMNS_MAX) throw tooManyColumns(recipes.length + 1, COLUMNS_MAX);
   const columns = recipes.map((column) => new ColumnCells(column, plan));
   const mainTime = plan.time?.parts[0]?.column ?? 0;
-  const timePlace = isLong ? 0 : recipes.filter(({ position }) => position < mainTime).length;
+  const timeIndex = isLong ? 0 : recipes.filter(({ position }) => position < mainTime).length;
   const all: (ColumnCells | TimeCells)[] = [...columns];
-  if (time !== null) all.splice(timePlace, 0, time);
+  if (time !== null) all.splice(timeIndex, 0, time);
   const blocks = new OpenBlocks(
     all.map(({ kind }) => kind),
     room.put,
   );
-  const places = columns.map((_, place) => (time !== null && place >= timePlace ? place + 1 : place));
+  const places = columns.map((_, place) => (time !== null && place >= timeIndex ? place + 1 : place));
   const write = (row: number, column: ColumnCells, place: number, cells: readonly string[]): void => {
     if (column.kind === 'number') blocks.integers(row, place)[row % BLOCK_ROWS] = column.integer(cells);
     else blocks.texts(row, place)[row % BLOCK_ROWS] = column.text(cells);
@@ -60,7 +63,7 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
     const row = isLong ? shared.place(moment, sensor, blocks.rows) : blocks.rows;
     blocks.reach(row, isLong ? shared.first : row);
-    if (time?.kind === 'number' && moment !== null) blocks.integers(row, timePlace)[row % BLOCK_ROWS] = time.integer(moment);
+    if (time?.kind === 'number' && moment !== null) blocks.integers(row, timeIndex)[row % BLOCK_ROWS] = time.integer(moment);
     if (isLong) {
       const found = bySensor.get(sensor);
       if (found !== undefined) write(row, ...found, cells);
@@ -82,7 +85,7 @@ function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
   return new TimeCells(title, times, zone);
 }
 
-/** Assigns output rows for a long table. Readings of different sensors with the same time share a row. */
+/** Assigns output rows when the file has one row per sensor and time. Readings of different sensors with the same time share a row. */
 class SharedRows {
   /** The first row that has the current time. */
   first = 0;
@@ -90,7 +93,7 @@ class SharedRows {
   /** How many readings each sensor has at this time. */
   readonly #seen = new Map<string, number>();
 
-  /** @param next the first row that is free */
+  /** Returns the output row for a reading. `next` is the first unused row. */
   place(time: Moment | null, sensor: string, next: number): number {
     if (this.#last === undefined || time?.seconds !== this.#last?.seconds || time?.nanos !== this.#last?.nanos) {
       this.#last = time && { seconds: time.seconds, nanos: time.nanos };
@@ -110,7 +113,7 @@ class OpenBlocks {
   readonly #put: TableRoom['put'];
   readonly #open: (readonly (BigInt64Array | string[])[])[] = [];
   #spare: readonly (BigInt64Array | string[])[] | undefined;
-  #passedOn = 0;
+  #rowsWritten = 0;
 
   constructor(kinds: readonly ('number' | 'text')[], put: TableRoom['put']) {
     this.#kinds = kinds;
@@ -120,21 +123,21 @@ class OpenBlocks {
   /** Makes room for `row` and writes the blocks that end before `first`. The caller must not change rows before `first` again. */
   reach(row: number, first: number): void {
     if (row >= this.rows) this.rows = row + 1;
-    while (this.#passedOn + BLOCK_ROWS <= first && this.#open.length > 0) this.#pass(BLOCK_ROWS);
-    while (this.#passedOn + this.#open.length * BLOCK_ROWS <= row) this.#open.push(this.#emptyBlock());
+    while (this.#rowsWritten + BLOCK_ROWS <= first && this.#open.length > 0) this.#pass(BLOCK_ROWS);
+    while (this.#rowsWritten + this.#open.length * BLOCK_ROWS <= row) this.#open.push(this.#emptyBlock());
   }
 
   integers(row: number, column: number): BigInt64Array {
-    return this.#open[Math.floor((row - this.#passedOn) / BLOCK_ROWS)]?.[column] as BigInt64Array;
+    return this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)]?.[column] as BigInt64Array;
   }
 
   texts(row: number, column: number): string[] {
-    return this.#open[Math.floor((row - this.#passedOn) / BLOCK_ROWS)]?.[column] as string[];
+    return this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)]?.[column] as string[];
   }
 
   /** Writes the remaining blocks. */
   end(): void {
-    while (this.#open.length > 0) this.#pass(Math.min(BLOCK_ROWS, this.rows - this.#passedOn));
+    while (this.#open.length > 0) this.#pass(Math.min(BLOCK_ROWS, this.rows - this.#rowsWritten));
   }
 
   #pass(rows: number): void {
@@ -142,7 +145,7 @@ class OpenBlocks {
     this.#put(
       rows === BLOCK_ROWS ? block : block.map((cells) => (cells instanceof BigInt64Array ? cells.subarray(0, rows) : cells.slice(0, rows))),
     );
-    this.#passedOn += BLOCK_ROWS;
+    this.#rowsWritten += BLOCK_ROWS;
     this.#spare = block;
   }
 

@@ -30,24 +30,27 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
     .filter((row) => !isUnitRow(row, classes))
     .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
   const chosen =
-    names !== undefined && (different(names) > 1 || width <= 2)
+    names !== undefined && (distinctCount(names) > 1 || width <= 2)
       ? names
-      : (candidates.find((row) => different(row) > 1) ?? candidates.at(-1));
-  return chosen === undefined || (different(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4) ? null : chosen;
+      : (candidates.find((row) => distinctCount(row) > 1) ?? candidates.at(-1));
+  return chosen === undefined || (distinctCount(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4)
+    ? null
+    : chosen;
 }
 
-function different({ cells }: Row): number {
+function distinctCount({ cells }: Row): number {
   return new Set(cells.filter((cell) => cell !== '')).size;
 }
 
-export function headerOf(above: readonly Row[], classes: readonly CellClass[], told: Row | null | undefined): Header {
+export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice: Row | null | undefined): Header {
   const width = classes.length;
   // Rows wider than the table are titles. The row directly above the data is exempt, because its last columns may have no data.
   const candidates = above
     .slice(-HEADER_ROWS_MAX)
     .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
     .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
-  // A logger's settings line may match the table's width by chance. A real header has only rows of that width between it and the data.
+  // A logger's settings line may match the table's width by chance. So also check the width of the rows between the candidate and the
+  // data.
   const isNear = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
     const isSetting =
@@ -56,14 +59,14 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], t
     const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
     return !isSetting && (hasTime || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2));
   };
-  const chosen = told === undefined ? namesRow(candidates.filter(isNear), classes) : told;
+  const chosen = userChoice === undefined ? namesRow(candidates.filter(isNear), classes) : userChoice;
   if (chosen === null) return { names: null, units: null, groups: null };
   const units = candidates.find((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes)) ?? null;
   const isGroups = (row: Row) =>
     row !== units &&
     row.cells.length <= width &&
     row.cells.length * 2 > width &&
-    (different(row) > 1 || row.cells[0] === '') &&
+    (distinctCount(row) > 1 || row.cells[0] === '') &&
     row.cells.every((cell) => classOf(cell) !== 'number');
   const groups =
     candidates.findLast((row) => row.line < chosen.line && isGroups(row) && row.cells.some((cell) => unitInName(cell) !== null)) ?? null;
@@ -98,7 +101,7 @@ export function namesOf(
   const upper = above.find(
     (other) => other.line === row.line - 1 && other !== units && other.cells.filter((cell) => cell !== '').length > 1,
   );
-  // A cell that is merged over two rows has its name in the upper one.
+  // A cell that is merged over two rows has its name in the upper row.
   const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
   let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
   // A space before a unit or after a comment sign does not separate columns.

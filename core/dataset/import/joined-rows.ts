@@ -1,4 +1,4 @@
-/** Reads several files of one kind as one. */
+/** Joins several files with the same columns into one source of rows. */
 
 import { isAppError } from '../../base/app-error.ts';
 import { english, type Sentence, say } from '../../base/sentence.ts';
@@ -24,7 +24,10 @@ interface Part extends NamedSource {
   readonly places: readonly number[];
 }
 
-/** Concatenates the files in time order. Errors: AppError `DATASET_COLUMNS_DIFFER`, and each file's errors prefixed with its name. */
+/**
+ * Concatenates the files in time order. An error from reading a file is prefixed with the file's name.
+ * @throws AppError `DATASET_COLUMNS_DIFFER`
+ */
 export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswers): RowSource {
   const parts: Part[] = [];
   for (const file of files) parts.push(partOf(file, parts[0], answers));
@@ -38,7 +41,7 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
     // A missing header is reported later, once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
   ];
-  /** The skipped rows of a file are known only after it has been read. */
+  /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */
   const leftOut = new Map<Part, readonly Sentence[]>();
   return {
     ...model.source,
@@ -103,12 +106,12 @@ function beginOf({ plan: { time, mark, layout } }: Part): number {
   return Math.min(...layout.sample.map((cells) => (reader.read(cells) === 'time' ? reader.seconds : Number.POSITIVE_INFINITY)));
 }
 
-/** Whether the file holds elapsed times since a start. */
+/** Returns whether the file holds elapsed times since a start. */
 function isCounted({ time }: Plan): boolean {
   return time?.parts[0]?.part === 'seconds since the start';
 }
 
-/** Reorders cells to match the first file. Elapsed times become absolute, because each file has its own start. */
+/** Returns a function that reorders cells to match the first file. Elapsed times become absolute, because each file has its own start. */
 function arrangerOf({ places, plan }: Part): (cells: readonly string[]) => readonly string[] {
   const isOrdered = places.every((place, column) => place === column);
   if (plan.time === null || !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');

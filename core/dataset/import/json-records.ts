@@ -14,7 +14,7 @@ interface List {
 
 /** The location of the records in the text. */
 export interface RecordPlace {
-  /** Characters before the first record. */
+  /** The number of characters before the first record. */
   readonly start: number;
   /** The keys that lead to the list. */
   readonly path: string;
@@ -32,9 +32,9 @@ export type RecordSink = (text: string, line: number) => void;
 /** Splits a text into the elements of a list, or into values that follow each other. Looks at each character once. */
 export class RecordReader {
   readonly #sink: RecordSink;
-  /** Parts of the open record from earlier pieces. */
+  /** The parts of the incomplete record that arrived in earlier calls to `push`. */
   #parts: string[] = [];
-  /** The number of characters to skip in the next piece. */
+  /** The number of characters to skip at the start of the next `push`. */
   #skip: number;
   #line = 1;
   #beginLine: number | null = null;
@@ -43,7 +43,7 @@ export class RecordReader {
   #isInText = false;
   #isOver = false;
 
-  /** @param skip characters before the first element */
+  /** @param skip the number of characters before the first element */
   constructor(skip: number, sink: RecordSink) {
     this.#sink = sink;
     this.#skip = skip;
@@ -92,7 +92,7 @@ export class RecordReader {
     return this.#beginLine;
   }
 
-  /** Characters of the record that is not yet complete. */
+  /** The length of the incomplete record so far, in characters. */
   get openLength(): number {
     return this.#length;
   }
@@ -144,7 +144,7 @@ function listsIn(text: string): readonly List[] {
   return lists;
 }
 
-/** Reads JSON that is organized by columns or by an index. Returns null for other shapes. Errors: SyntaxError. */
+/** Reads JSON that is organized by columns or by an index. Returns null for other shapes. @throws SyntaxError */
 export function columnLists(
   text: string,
 ): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly string[])[] } | null {
@@ -159,7 +159,7 @@ export function columnLists(
 
 interface Lists {
   readonly lists: Readonly<Record<string, readonly Json[]>>;
-  /** An object beside the lists that has the same names, such as `hourly_units`. */
+  /** The unit of each list, from a sibling object with the same keys, such as `hourly_units`. */
   readonly units: Readonly<Record<string, Json>> | null;
 }
 
@@ -211,13 +211,16 @@ function indexedLists(value: Json): Lists | null {
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 
-/** Returns one row for a record, or the rows of its inner list. Errors: SyntaxError. */
+/** Returns one row for a record, or the rows of its inner list. @throws SyntaxError */
 export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, string>[] {
   const record = parseExactly(text);
   return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);
 }
 
-/** Properties beside a list, such as the sensor name, are copied into each row. InfluxDB puts the column names there. */
+/**
+ * Returns the rows of the list at `path`. The list's sibling properties, such as the sensor name, are copied into each row. A sibling
+ * called `columns` supplies the column names, as in InfluxDB.
+ */
 function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, string>[] {
   const [name, ...rest] = path;
   if (Array.isArray(value))
@@ -228,9 +231,9 @@ function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]
   return rowsWithin(inner, rest, Array.isArray(columns) ? columns : []).map((cells) => new Map([...labels, ...cells]));
 }
 
-/** Keeps long numbers as text, because a JavaScript number would lose digits. */
+/** Parses JSON. Keeps long numbers as text, because a JavaScript number would lose digits. */
 function parseExactly(json: string): Json {
-  // Python writes `NaN`, which JSON does not have.
+  // Python writes `NaN` and `Infinity`, which are invalid JSON. Replace them with null.
   const text = /NaN|Infinity/.test(json)
     ? json.replaceAll(/"(?:[^"\\]|\\.)*"|-?\b(?:NaN|Infinity)\b/g, (part) => (part.startsWith('"') ? part : 'null'))
     : json;

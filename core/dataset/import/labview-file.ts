@@ -8,19 +8,19 @@ import type { RowSource } from './rows.ts';
 import { startOf } from './titles.ts';
 import { unitInCell, unitInName } from './units.ts';
 
-/** A greater X0 counts from 1904, not from the start. */
+/** X0 is the time of a segment's first row, in seconds. Above this limit, X0 counts from 1904 instead of the start of the measurement. */
 const RELATIVE_MAX = 1e9;
 const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value']);
 type Entries = ReadonlyMap<string, Row>;
 
-/** Returns undefined if the text is not a LabVIEW file. */
+/** Returns the file's delimiter, or undefined if the text is not a LabVIEW file. */
 export function labviewDelimiter(beginning: string): string | undefined {
   return /^LabVIEW Measurement.*\r?\n\w+([\t,])/.exec(beginning)?.[1];
 }
 
 /**
- * Joins all segments. Times are seconds since the start of the first segment. Errors: AppError `DATASET_EMPTY`,
- * `DATASET_CSV_MALFORMED`.
+ * Joins all segments. Times are seconds since the start of the first segment.
+ * @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`
  */
 export function labviewRows(source: RowSource): RowSource {
   const mark = source.first.some(({ cells }) => cells.some((cell) => /^-?\d+,\d+(E[-+]\d+)?$/.test(cell))) ? ',' : '.';
@@ -48,7 +48,7 @@ export function labviewRows(source: RowSource): RowSource {
   };
 }
 
-/** Date and time of the first channel. */
+/** Returns the header rows with the start date and start time of the first channel. */
 function startRows(entries: Entries): readonly Row[] {
   return ['Date', 'Time'].flatMap((name) => entries.get(name) ?? []).map(({ cells, line }) => ({ cells: cells.slice(0, 2), line }));
 }

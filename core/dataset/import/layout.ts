@@ -58,8 +58,8 @@ export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): rea
 
 /** Chooses the delimiter that gives the most regular rows of numbers and times. */
 export function delimiterOf(text: string): string {
-  const [, told] = /^sep=(.)\r?\n/i.exec(text) ?? [];
-  if (told !== undefined) return told;
+  const [, declared] = /^sep=(.)\r?\n/i.exec(text) ?? [];
+  if (declared !== undefined) return declared;
   let best = { delimiter: ',', score: 0 };
   // Commas and spaces also occur inside cells, so they have a lower weight.
   for (const [delimiter, weight] of [
@@ -91,7 +91,7 @@ function regularity(all: readonly Row[]): number {
   return (regular.length / rows.length) * (0.2 + typed);
 }
 
-/** A report may have more prose than data. If it ends with rows that start with a date, only dated rows are kept. */
+/** Removes the prose from a report that has more prose than data. This applies only if the report ends with rows that start with a date. */
 function withoutProse(rows: readonly Row[]): readonly Row[] {
   const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
   return dated.length >= 3 &&
@@ -102,7 +102,7 @@ function withoutProse(rows: readonly Row[]): readonly Row[] {
     : rows;
 }
 
-/** Returns the rows of the most common width. Single-cell rows are usually titles, so they win only if no row is wider. */
+/** Returns the rows of the most common width. Single-cell rows are usually titles, so they are chosen only if no row is wider. */
 function regularRows(rows: readonly Row[]): readonly Row[] {
   const counts = new Map<number, number>();
   for (const { cells } of rows) counts.set(cells.length, (counts.get(cells.length) ?? 0) + 1);
@@ -126,22 +126,22 @@ function bodyOf(rows: readonly Row[]): readonly Row[] {
 export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const { first, last, delimiter, alignedLines } = source;
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
-  const [toldNames, toldUnits] = [answers.headerLine, answers.unitsLine].map((line) => rowIn(rows, line));
-  const below = rows.filter(({ line }) => line > Math.max(toldNames?.line ?? 0, toldUnits?.line ?? 0));
+  const [chosenNames, chosenUnits] = [answers.headerLine, answers.unitsLine].map((line) => rowIn(rows, line));
+  const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
   const body = bodyOf(regularRows(withoutProse(below)));
   const usualWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, usualWidth);
-  const start = rows.length - below.length + dataStart(below, classes, toldNames !== undefined);
+  const start = rows.length - below.length + dataStart(below, classes, chosenNames !== undefined);
   if (start >= rows.length) throw noRows();
   const above = rows.slice(0, start);
   const found = headerOf(
-    above.filter((row) => row !== toldUnits),
+    above.filter((row) => row !== chosenUnits),
     classes,
-    toldNames,
+    chosenNames,
   );
-  if (toldNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
+  if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
     return { ...layoutOf(source, { ...answers, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
-  const header = toldUnits === undefined ? found : { ...found, units: toldUnits };
+  const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
   // In aligned text, a single space may be part of a name.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
   const words = namesOf(header, above, classes, delimiter);
@@ -163,7 +163,7 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   };
 }
 
-/** Returns null for line 0, which means that the file has no such row. */
+/** Returns the row at the line that the user chose. Returns null for line 0, which means that the file has no such row. */
 function rowIn(rows: readonly Row[], line: number | undefined): Row | null | undefined {
   if (!line) return line === 0 ? null : undefined;
   const row = rows.find((candidate) => candidate.line === line);
@@ -171,7 +171,7 @@ function rowIn(rows: readonly Row[], line: number | undefined): Row | null | und
   return row;
 }
 
-/** The layout of a format that keeps its names apart from the rows. */
+/** Builds the layout for a format that stores column names separately from the rows. */
 export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource['header']>, first: readonly Row[]): Layout {
   if (first.length === 0) throw noRows();
   const sample = first.map(({ cells }) => cells);
@@ -207,8 +207,8 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
 }
 
 /**
- * Finds the first row that matches the column classes and is about as full as the rest. In a text-only table, data starts after the
- * first row.
+ * Returns the index of the first data row. That row matches the column classes and has about as many filled cells as the other rows. In
+ * a text-only table, data starts after the first row.
  */
 function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
@@ -229,7 +229,7 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeader
 const totals =
   /^(grand )?(total|totals|sum|summe|gesamt|gesamtsumme|somme|suma|totaal|average|mittelwert|mean)\b|^(min|max|minimum|maximum|avg|std.?dev)[.:]?$/i;
 
-/** Whether a row begins with a word such as `Total`. */
+/** Returns whether a row begins with a word such as `Total`. */
 export function isTotal(cells: readonly string[]): boolean {
   return totals.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');
 }
@@ -240,7 +240,7 @@ function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): rea
   return data.length > 0 ? data : rows;
 }
 
-/** Whether a row holds consecutive years, as a header might. */
+/** Returns whether a row holds consecutive years, as a header might. */
 function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   const years = cells.filter((_, column) => classes[column] === 'number').map(Number);
   return (
@@ -249,7 +249,7 @@ function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   );
 }
 
-/** Whether a row is data: it has no invalid time, and most numeric columns hold numbers. */
+/** Returns whether a row is data: it has no invalid time, and most numeric columns hold numbers. */
 function agrees(row: Row, classes: readonly CellClass[]): boolean {
   const { same, other } = comparison(row, classes);
   return same > other || (same > 0 && same === other && classes.includes('time'));

@@ -24,7 +24,7 @@ export function isLineProtocol(beginning: string): boolean {
   return valuesOf(beginning.split(/\r?\n/, 100).find((line) => !remark.test(line)) ?? '') !== null;
 }
 
-/** `lines` has each line as one cell. Errors: AppError `DATASET_CSV_MALFORMED`. */
+/** Converts points to rows. `lines` must supply each line as a single cell. @throws AppError `DATASET_CSV_MALFORMED` */
 export function pointRows(lines: RowSource): RowSource {
   const unfold =
     (sink: RowSink): RowSink =>
@@ -39,7 +39,7 @@ export function pointRows(lines: RowSource): RowSource {
   return {
     delimiter: ',',
     decimals: { mark: '.', open: null },
-    decisions: [...lines.decisions, say`The file has the line protocol of InfluxDB.`],
+    decisions: [...lines.decisions, say`The file uses the InfluxDB line protocol.`],
     header: { names: ['_time', '_measurement', '_field', '_value'], units: [null, null, null, null] },
     first,
     last: [],

@@ -1,4 +1,4 @@
-/** Parses and sums numbers in their common spellings. All results are exact. */
+/** Parses and sums numbers in their common notations. All results are exact. */
 import { compareDecimals, type Decimal, type DecimalMark, decimalPlaces, formatDecimal, parseDecimal } from '../decimal.ts';
 import { powerOfTen } from '../table/integers.ts';
 import { isUnit } from './units.ts';
@@ -20,7 +20,10 @@ export class NumberReader {
     this.#mark = mark.charCodeAt(0);
   }
 
-  /** Returns false for text, and for spellings that need {@link parseNumber}. */
+  /**
+   * Parses `text` into `digits` and `decimals`. Returns false if the text is not a number, or if its notation needs {@link
+   * parseNumber}.
+   */
   read(text: string): boolean {
     const length = text.length;
     const sign = text.charCodeAt(0);
@@ -81,7 +84,7 @@ const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => 10 ** power)
 /** Tracks the count, minimum, maximum and exact sum. */
 export class NumberSummary {
   count = 0;
-  /** The most decimals of any value, ignoring trailing zeros. */
+  /** The largest number of decimal places in any value, ignoring trailing zeros. */
   decimals = 0;
   #least = Number.POSITIVE_INFINITY;
   #greatest = Number.NEGATIVE_INFINITY;
@@ -164,7 +167,7 @@ function sumOf(left: Decimal, right: Decimal): Decimal {
   return { digits: aligned(left) + aligned(right), exponent };
 }
 
-/** Decimal text, never in scientific notation. */
+/** Formats a decimal without scientific notation. */
 export function plainDecimal(value: Decimal): string {
   const text = formatDecimal(value);
   if (!text.includes('e')) return text;

@@ -4,7 +4,7 @@ import { classOf } from './cell-class.ts';
 /** The fewest rows needed to judge which values are normal. */
 const ROWS_MIN = 4;
 
-/** Whether the first row clearly does not fit the rows below it. */
+/** Returns whether the first row clearly does not fit the rows below it. */
 export function isNumericHeader([first = [], ...rest]: readonly (readonly string[])[]): boolean {
   // A row of equal numbers is data: some loggers write placeholders at startup.
   if (rest.length < ROWS_MIN || new Set(first.filter((cell) => classOf(cell) === 'number')).size < 2) return false;

@@ -31,7 +31,7 @@ export interface Preview {
 const FIRST_ROWS = 12;
 const COLUMNS_SHOWN = 30;
 
-/** Reads the file again if a problem row lies outside the sample. */
+/** Builds the preview. Reads the file again if a problem row lies outside the sample. */
 export async function previewOf({ recipe, troubles }: Reading): Promise<Preview> {
   const { source, plan } = recipe;
   const data = source.first.filter(({ line, cells }) => line >= plan.layout.dataLine && cells.some((cell) => cell !== ''));

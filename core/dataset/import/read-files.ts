@@ -8,7 +8,7 @@ import type { RowSource } from './rows.ts';
 import type { WithScratch } from './scratch.ts';
 import { oneTable, TableFinder, type TableLines, tablesIn } from './tables.ts';
 
-/** Errors: those of `readTable`, `oneTable` and `joinedRows`. */
+/** Reads the files as one table. Passes on the errors of `readTable`, `oneTable` and `joinedRows`. */
 export async function readFiles(
   files: readonly [NamedSource, ...NamedSource[]],
   answers: ReadingAnswers,
@@ -18,12 +18,12 @@ export async function readFiles(
   const parts: NamedSource[] = [];
   for (const { name, source } of files)
     parts.push({ name, source: await named(name, async () => oneTable(source, await tablesIn(source), answers)) });
-  // Joined rows already have absolute times.
+  // Drop the start time, because joined rows already have absolute times.
   const { start: _, ...others } = answers;
   return readTable(joinedRows(parts, answers), others, withScratch);
 }
 
-/** Most files hold one table. To save a pass, this assumes one table and looks for more while it reads. */
+/** Reads one file. To save a pass, this assumes that the file holds a single table, and starts again if more tables appear. */
 async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)
     return readTable(await oneTable(source, await tablesIn(source), answers), answers, withScratch);

@@ -1,5 +1,5 @@
 /**
- * Inspects a table: its columns, its times and its sensors. Every decision is reported in words, and every ambiguity becomes a
+ * Inspects a table: its columns, its times and its sensors. Every decision is reported to the user, and every ambiguity becomes a
  * question.
  */
 
@@ -44,7 +44,7 @@ export interface ColumnReading {
 }
 
 interface Span {
-  /** ISO 8601, without a zone if the file names none. */
+  /** The earliest and latest time in ISO 8601. They have no zone if the file specifies none. */
   readonly first: string | null;
   readonly last: string | null;
   readonly duplicates: number;
@@ -80,7 +80,7 @@ export interface Recipe {
   readonly source: RowSource;
   readonly plan: Plan;
   readonly columns: readonly ColumnRecipe[];
-  /** Keyed by the result of `sensorOf`. Empty unless the table is long. */
+  /** Keyed by the result of `sensorOf`. Empty unless the table has one row per sensor and time. */
   readonly series: ReadonlyMap<string, ColumnRecipe>;
   readonly times: TimeSummary;
   /** The zone of the times. Null if it is UTC or unknown. */
@@ -102,7 +102,10 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
 const TROUBLES_MAX = 20;
 const SERIES_MAX = 10_000;
 
-/** Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and errors of the source. */
+/**
+ * Reads all rows and describes the table.
+ * @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file
+ */
 export async function readTable(
   source: RowSource,
   answers: ReadingAnswers = {},
@@ -148,9 +151,9 @@ export interface Pass {
   readonly notes: RowNotes;
   readonly columns: readonly ColumnSummary[];
   readonly times: TimeSummary;
-  /** Minutes east of UTC, or null if neither the file nor its cells name a zone. */
+  /** Minutes east of UTC, or null if neither the file nor its cells specify a zone. */
   readonly offset: number | null;
-  /** Some times name a zone and others do not. */
+  /** Whether only some of the times have a zone. */
   readonly isPartlyZoned: boolean;
   /** Summaries of the other date columns. Null if a column contains an invalid date. */
   readonly dates: ReadonlyMap<number, TimeSummary | null>;
@@ -166,13 +169,13 @@ interface SeriesSummary {
 }
 
 async function readRows(source: RowSource, plan: Plan, { missing = [] }: ReadingAnswers): Promise<Pass> {
-  const told = new Set(
+  const declaredMissing = new Set(
     [...missing, ...missingInTitles(plan.layout)]
       .flatMap((text) => (parseNumber(text, '.') ?? parseNumber(text, ','))?.value ?? [])
       .map(toNumber),
   );
   const { layout, mark, series: seriesColumns } = plan;
-  const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), told));
+  const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), declaredMissing));
   // Time columns only need a count of missing cells.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
@@ -198,7 +201,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
       else if (found === 'other') dates.set(position, null);
     }
     if (seriesColumns === null) return;
-    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), markOf(plan, seriesColumns.value), told);
+    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), markOf(plan, seriesColumns.value), declaredMissing);
     if (sensor === null) return;
     sensor.rows++;
     const unit = seriesColumns.unit < 0 ? '' : (cells[seriesColumns.unit] ?? '').trim();
@@ -223,11 +226,11 @@ function seriesNamed(
   series: Map<string, SeriesSummary>,
   name: string,
   mark: Plan['mark'],
-  told: ReadonlySet<number>,
+  declaredMissing: ReadonlySet<number>,
 ): SeriesSummary | null {
   const known = series.get(name);
   if (known !== undefined || series.size >= SERIES_MAX) return known ?? null;
-  const begun = { times: new TimeSummary(), values: new ColumnSummary(mark, told), units: new Set<string>(), rows: 0 };
+  const begun = { times: new TimeSummary(), values: new ColumnSummary(mark, declaredMissing), units: new Set<string>(), rows: 0 };
   series.set(ownText(name), begun);
   return begun;
 }
@@ -236,7 +239,7 @@ function seriesNamed(
 async function compareUnsorted(source: RowSource, plan: Plan, { times, series }: Pass, scratch: Scratch): Promise<void> {
   const sorter = new RowSorter(scratch);
   const none: readonly string[] = [];
-  // Rows share these keys. A cell would keep its whole piece of the file in memory.
+  // Reuse one key per sensor. A key taken from a cell is a substring, which would keep a whole chunk of the file in memory.
   const keys = new Map([...series.keys()].map((key) => [key, [key]]));
   await eachRow(source, plan, (cells, _line, time) => {
     if (time !== null) sorter.add((plan.series && keys.get(sensorOf(cells, plan.series))) ?? none, time);
@@ -267,7 +270,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
     pass.columns.map((column, position) => settle(plan, pass, column, position, known, decisions)),
     pass.columns,
   );
-  const filled = recipes.filter(({ position }) => !isNothing(plan, pass, position));
+  const filled = recipes.filter(({ position }) => !isEmptyAndUnnamed(plan, pass, position));
   if (filled.length < layout.width) decisions.push(say`Empty columns without a name are left out: ${layout.width - filled.length}.`);
   const kept = filled.filter(({ position }) => !countsRows(plan, pass, position));
   if (kept.length < filled.length) decisions.push(say`A column without a name that only counts the rows is left out.`);
@@ -351,12 +354,12 @@ function figures(numbers: NumberSummary): Pick<ColumnReading, 'min' | 'max' | 's
   return { min: plainDecimal(least), max: plainDecimal(greatest), sum: plainDecimal(numbers.sum) };
 }
 
-function isNothing({ layout }: Plan, { columns, rows }: Pass, position: number): boolean {
+function isEmptyAndUnnamed({ layout }: Plan, { columns, rows }: Pass, position: number): boolean {
   const column = columns[position] as ColumnSummary;
   return layout.names[position] === '' && column.missing === rows && column.marks.size === 0;
 }
 
-/** Whether a column is an unnamed row counter that starts at 0 or 1. */
+/** Returns whether a column is an unnamed row counter that starts at 0 or 1. */
 function countsRows({ layout }: Plan, { columns, rows }: Pass, position: number): boolean {
   const { numbers } = columns[position] as ColumnSummary;
   if (!layout.hasNames || layout.names[position] !== '' || numbers.count !== rows || numbers.decimals > 0 || rows < 2) return false;

@@ -4,9 +4,9 @@ import { rowTooLong, unclosedQuote } from './refusals.ts';
 /** Receives each row and its first line number. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
 
-/** Stands for columns that are aligned with spaces. */
+/** The delimiter value for files whose columns are aligned with spaces. */
 export const ALIGNED = ' ';
-/** In characters. This is enough for 20,000 columns. */
+/** The maximum length of a row, in characters. This is enough for 20,000 columns. */
 const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
@@ -16,7 +16,7 @@ export function ownText(cell: string): string {
   return [...cell].join('');
 }
 
-/** Accepts text in pieces of any size. */
+/** Splits streamed text into rows. The text may arrive in pieces of any size. */
 export class RecordSplitter {
   readonly #delimiter: string;
   readonly #sink: RowSink;
@@ -28,10 +28,10 @@ export class RecordSplitter {
     this.#sink = sink;
   }
 
-  /** Errors: AppError `DATASET_CSV_MALFORMED`. */
+  /** @throws AppError `DATASET_CSV_MALFORMED` */
   push(piece: string): void {
     let text = this.#rest + piece;
-    // A carriage return at the end may be the first half of a line end.
+    // Hold back a trailing carriage return, because it may be the first half of a CRLF.
     const held = text.endsWith('\r') ? '\r' : '';
     if (text.includes('\r'))
       text = text
@@ -42,13 +42,16 @@ export class RecordSplitter {
     if (this.#rest.length > ROW_LENGTH_MAX) throw rowTooLong(this.#line, ROW_LENGTH_MAX);
   }
 
-  /** Errors: AppError `DATASET_CSV_MALFORMED`. */
+  /** @throws AppError `DATASET_CSV_MALFORMED` */
   end(): void {
     if (this.#rest !== '') this.push(this.#rest.endsWith('\r') ? '\n' : '\n\n');
     if (this.#rest.trim() !== '') throw unclosedQuote(this.#line);
   }
 
-  /** Returns where the first incomplete row begins. Looks at each character once: `indexOf` and `split` take several times as long. */
+  /**
+   * Emits the complete rows and returns the offset of the remaining text. A plain loop is several times faster here than `indexOf` or
+   * `split`.
+   */
   #split(text: string): number {
     const delimiter = this.#delimiter.charCodeAt(0);
     let row = 0;
@@ -61,7 +64,7 @@ export class RecordSplitter {
         cell = at + 1;
       } else if (code === NEWLINE) {
         if (at > row) cells.push(text.slice(cell, at));
-        this.#tell(cells);
+        this.#emit(cells);
         this.#line++;
         cells = [];
         row = at + 1;
@@ -78,7 +81,7 @@ export class RecordSplitter {
     return row;
   }
 
-  #tell(cells: string[]): void {
+  #emit(cells: string[]): void {
     this.#sink(this.#delimiter === ALIGNED ? cells.filter((cell) => cell !== '') : cells, this.#line);
   }
 
@@ -110,7 +113,7 @@ export class RecordSplitter {
       cells.push(value + text.slice(at, end));
       at = end;
       if (end !== newline) continue;
-      this.#tell(cells);
+      this.#emit(cells);
       this.#line += lines;
       return newline + 1;
     }

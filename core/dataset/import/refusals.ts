@@ -1,4 +1,4 @@
-/** The errors of an import. Each names the cause and the next step. */
+/** The errors of an import. Each error states the cause and the next step. */
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 
@@ -55,7 +55,7 @@ export function secondTable(line: number): AppError {
   return new AppError(
     'DATASET_CSV_MALFORMED',
     {
-      what: say`The file holds more than one table: line ${line} is the header of another.`,
+      what: say`The file holds more than one table: line ${line} is the header of another table.`,
       consequence: nothing,
       remedy: 'Choose the range to read, on the command line with --range.',
     },
@@ -91,7 +91,7 @@ export function noFile(path: string): AppError {
   });
 }
 
-/** The file changed between the inspection and the import. */
+/** Returns the error for a file that changed between the inspection and the import. */
 export function fileChanged(): AppError {
   return new AppError('DATASET_FILE_CHANGED', {
     what: 'The file has fewer columns than when it was inspected.',
@@ -180,7 +180,7 @@ export function tooManyRows(rows: number, most: number): AppError {
 
 export function textsTooLong(): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: 'The texts of a column are too long for a dataset: 4,000 characters in each of many rows.',
+    what: 'A column has too much text for a dataset. Many of its rows have 4,000 characters or more.',
     consequence: nothing,
     remedy: 'Choose which columns to record, on the command line with --columns.',
   });
@@ -223,7 +223,7 @@ export function otherEncoding(cause: unknown): AppError {
   );
 }
 
-/** The error for an answer that does not fit the file. */
+/** Returns the error for an answer that does not fit the file. */
 function unfit(what: Said, remedy: Said = say`Change this choice, or leave it out.`): AppError {
   return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothing, remedy });
 }
@@ -239,21 +239,21 @@ export function noTable(number: number, tables: number): AppError {
 export function noLine(line: number): AppError {
   return unfit(
     say`Line ${line} is empty, or is not among the first 1,000 lines that are read.`,
-    say`Name another line, or choose a range that begins there.`,
+    say`Choose another line, or a range that begins at this line.`,
   );
 }
 
 export function noTimes(columns: readonly string[]): AppError {
   return unfit(
     say`These columns do not form a time: ${columns.join(', ')}.`,
-    say`Choose columns with a date. For seconds since a start, name the start.`,
+    say`Choose columns with a date. If the column holds elapsed seconds, enter the start time.`,
   );
 }
 
 export function nothingCounts(): AppError {
   return unfit(
-    say`A start is named, but no column counts from it.`,
-    say`Choose the column with the seconds as the time, or leave the start out.`,
+    say`A start time is set, but no column holds elapsed time.`,
+    say`Choose the column with the elapsed seconds as the time, or remove the start time.`,
   );
 }
 
@@ -263,6 +263,6 @@ export function notLong(): AppError {
 
 export function notForFormat(): AppError {
   return unfit(
-    say`A choice does not apply to the format of this file. Only workbooks have sheets, and only text has a delimiter. Ranges and lines are for both.`,
+    say`A choice does not apply to the format of this file. Only workbooks have sheets, and only text files have a delimiter. Ranges and line numbers work in workbooks and text files.`,
   );
 }

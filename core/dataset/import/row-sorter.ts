@@ -6,10 +6,10 @@ import type { Moment } from './times.ts';
 /** `seconds` is null for a row without a time. */
 type TimedRow = readonly [seconds: number | null, nanos: number, cells: readonly string[]];
 
-/** Lengths count characters, plus this overhead for each cell and each time. */
+/** Memory use is estimated in characters. Each cell and each time adds this overhead. */
 const CELL_LENGTH = 32;
 const RUN_LENGTH = 2_000_000;
-/** A merge keeps one piece of each run in memory. */
+/** A run is a sorted batch of rows, stored in pieces of this length. A merge keeps one piece of each run in memory. */
 const PIECE_LENGTH = 24_000;
 const MERGED_RUNS_MAX = 256;
 
@@ -109,15 +109,15 @@ interface Head {
   row: TimedRow;
   rest: TimedRow[];
   readonly run: Run;
-  readonly place: number;
+  readonly index: number;
 }
 
 async function merge(runs: readonly Run[], visit: (row: TimedRow) => void): Promise<void> {
   const heads: Head[] = [];
-  for (const [place, run] of runs.entries()) {
+  for (const [index, run] of runs.entries()) {
     const rest = await run.nextPiece();
     const row = rest.pop();
-    if (row !== undefined) heads.push({ row, rest, run, place });
+    if (row !== undefined) heads.push({ row, rest, run, index });
   }
   // `heads` is a binary min-heap. A sorted list is a valid heap.
   heads.sort(byHead);
@@ -130,24 +130,24 @@ async function merge(runs: readonly Run[], visit: (row: TimedRow) => void): Prom
       const last = heads.pop() as Head;
       if (heads.length > 0) heads[0] = last;
     }
-    sinkTop(heads);
+    siftDown(heads);
   }
 }
 
 function byHead(left: Head, right: Head): number {
-  return byTime(left.row, right.row) || left.place - right.place;
+  return byTime(left.row, right.row) || left.index - right.index;
 }
 
-function sinkTop(heads: Head[]): void {
-  for (let place = 0; ; ) {
-    let child = 2 * place + 1;
+function siftDown(heads: Head[]): void {
+  for (let index = 0; ; ) {
+    let child = 2 * index + 1;
     const [left, right] = [heads[child], heads[child + 1]];
     if (left === undefined) return;
     if (right !== undefined && byHead(right, left) < 0) child++;
-    const [upper, lower] = [heads[place] as Head, heads[child] as Head];
+    const [upper, lower] = [heads[index] as Head, heads[child] as Head];
     if (byHead(upper, lower) <= 0) return;
-    heads[place] = lower;
+    heads[index] = lower;
     heads[child] = upper;
-    place = child;
+    index = child;
   }
 }

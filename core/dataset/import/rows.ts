@@ -52,7 +52,7 @@ export interface Plan {
   /** Other columns of dates. */
   readonly dates: readonly TimePlan[];
   readonly series: SeriesColumns | null;
-  /** The zone for times that name none, if it is known. */
+  /** The time zone to use for times without a zone. Null if unknown. */
   readonly zone: Zone | null;
   /** The user's choice for each repeated hour that the file contains only once. */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
@@ -62,13 +62,13 @@ export interface Plan {
 export interface RowNotes {
   footers: readonly Row[];
   shortRows: number;
-  /** Rows that take their date from a row above. */
+  /** The number of rows that take their date from a row above. */
   undated: number;
-  /** Repeated headers, subtotals, and remarks that start with `#`. */
+  /** The number of rows skipped inside the table: repeated headers, subtotals, and remarks that start with `#`. */
   between: number;
-  /** Rows with an invalid time. */
+  /** The number of rows with an invalid time. */
   misdated: number;
-  /** Rows whose time is valid only in the other date order. */
+  /** The number of rows whose time is valid only in the other date order. */
   redated: number;
   /** A date that confirms the chosen order, if the sample was ambiguous. */
   settledBy: string | null;
@@ -82,12 +82,12 @@ export interface RowNotes {
 /** Receives each data row and its time, or null if it has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
 
-/** Rows that do not look like data are held back, because they may be a footer. */
+/** Rows that do not look like data are held back, because they may be a footer. This limits how many rows are held. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
 const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };
 
-/** Errors: AppError `DATASET_EMPTY`. */
+/** Derives the reading settings from the sample and the user's answers. @throws AppError `DATASET_EMPTY` */
 export function planOf(source: RowSource, answers: ReadingAnswers): Plan {
   const layout = source.header === undefined ? layoutOf(source, answers) : namedLayout(source.header, [...source.first, ...source.last]);
   const found = source.decimals ?? decimalMarkOf(layout.sample, source.delimiter);
@@ -118,7 +118,7 @@ export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
   return otherOrder ?? (order === 'day-first' ? 'month-first' : 'day-first');
 }
 
-/** Visits each data row. Errors: AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, and errors of the source. */
+/** Visits each data row. @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file */
 export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
   const { layout, mark, time, zone, series } = plan;
   const clock = zone && new ZoneClock(zone, plan.singleHours);
@@ -127,11 +127,11 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
   const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
   let rows = 0;
   const held: Row[] = [];
-  let isOpen = time !== null && time.otherOrder !== null;
-  const tell = (cells: readonly string[], line: number, hasTime: boolean): void => {
+  let isOrderAmbiguous = time !== null && time.otherOrder !== null;
+  const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
     rows++;
-    if (isOpen && hasTime && otherReader?.read(cells) === 'other') {
-      isOpen = false;
+    if (isOrderAmbiguous && hasTime && otherReader?.read(cells) === 'other') {
+      isOrderAmbiguous = false;
       notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
     }
     if (hasTime && reader !== null && reader.offset === null && clock !== null)
@@ -163,7 +163,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
         notes.firstMisdated ??= { line, text: (cells[timeColumn] ?? '').trim() };
         if (notes.misdatedLines.length < MISDATED_LINES_MAX) notes.misdatedLines.push(line);
       }
-      tell(cells, line, found === 'time');
+      emit(cells, line, found === 'time');
     }
   };
   const isSum = sumTest(plan);
@@ -179,7 +179,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
       release();
       reader?.read(cells);
     }
-    tell(cells, line, found === 'time');
+    emit(cells, line, found === 'time');
   });
   const footers = held.splice(footersStart(held, layout, reader));
   release();

@@ -19,7 +19,7 @@ export function isSeabirdFile(beginning: string): boolean {
   return /^# name 0 = /m.test(beginning) && /^\*END\*/m.test(beginning);
 }
 
-/** `lines` holds each line as a single cell. */
+/** Converts a Sea-Bird file to rows. `lines` must supply each line as a single cell. */
 export function seabirdRows(lines: RowSource): RowSource {
   const texts = lines.first.map(({ cells }) => cells[0] ?? '');
   const end = lines.first[texts.indexOf('*END*')]?.line ?? Number.POSITIVE_INFINITY;
@@ -57,7 +57,7 @@ export function seabirdRows(lines: RowSource): RowSource {
   };
 }
 
-/** A long number fills its whole cell and touches the number before it. */
+/** Splits a line at spaces. Falls back to fixed-width cells, because a long number leaves no space before it. */
 function cellsOf(text: string, width: number): readonly string[] {
   const cells = text.split(/\s+/);
   if (cells.length >= width || Math.ceil(text.length / CELL_WIDTH) !== width) return cells;
@@ -65,7 +65,7 @@ function cellsOf(text: string, width: number): readonly string[] {
   return Array.from({ length: width }, (_, column) => padded.slice(column * CELL_WIDTH, (column + 1) * CELL_WIDTH).trim());
 }
 
-/** The unit comes last in `[ITS-90, deg C]`. Sea-Bird writes `db` for decibar. */
+/** Returns the unit, which is the last item in brackets such as `[ITS-90, deg C]`. Sea-Bird writes `db` for decibar. */
 function unitOf(description: string): string | null {
   const unit = /\[([^\]]{1,80})\]/.exec(description)?.[1]?.split(',').at(-1)?.trim() ?? null;
   return unit === 'db' ? 'dbar' : unit;
@@ -91,7 +91,7 @@ function clockOf(names: readonly string[], startText: string, interval: string):
   return clocks.find((clock) => clock.column !== -1 && Number.isFinite(clock.start + clock.step)) ?? null;
 }
 
-/** Rounds to the millisecond. Returns an invalid count unchanged, so that its row is reported. */
+/** Converts a count to an ISO time, rounded to the millisecond. Returns an invalid count unchanged, so that its row is reported. */
 function timeText({ start, step }: Clock, count: string, offset: number | null): string {
   const milliseconds = Math.round((start + Number(count) * step) * 1000);
   if (count === '' || !(milliseconds >= 0 && milliseconds < 1e14)) return count;

@@ -1,4 +1,4 @@
-/** Detects long tables, which have one row for each sensor and time. */
+/** Detects tables in long format, which have one row per sensor and time. */
 import type { ReadingAnswers } from './answers.ts';
 import { classOf } from './cell-class.ts';
 import { columnNamed, type Layout } from './layout.ts';
@@ -9,7 +9,7 @@ export interface SeriesColumns {
   /** The columns that together identify the sensor. */
   readonly keys: readonly number[];
   readonly value: number;
-  /** -1 if no column has the units. */
+  /** The index of the unit column, or -1 if there is none. */
   readonly unit: number;
 }
 
@@ -25,8 +25,11 @@ export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|
 /** The fixed columns of an InfluxDB export. All other columns are tags. */
 const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 
-/** Null unless the table is long. Errors: AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`. */
-export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value: told }: ReadingAnswers): SeriesColumns | null {
+/**
+ * Finds the sensor, value and unit columns. Returns null if the table is not in long format.
+ * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
+ */
+export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value: chosenValue }: ReadingAnswers): SeriesColumns | null {
   if (sensor?.length === 0) return null;
   const { names, sample } = layout;
   const keys = sensor?.map((name) => columnNamed(layout, name)) ?? keysOf(layout, time);
@@ -38,12 +41,12 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
   const isLong =
     sensor !== undefined || (others.length === 1 && keys.some((key) => sample.some((cells) => cells[key] !== sample[0]?.[key])));
   const value =
-    told === undefined
+    chosenValue === undefined
       ? (named.find(hasNumbers) ?? named[0] ?? (isLong ? free.findLast(hasNumbers) : undefined))
-      : columnNamed(layout, told);
+      : columnNamed(layout, chosenValue);
   if (time !== null && keys.length > 0 && value !== undefined && free.includes(value))
     return { keys, value, unit: names.findIndex((name) => unitName.test(name)) };
-  if (sensor !== undefined || told !== undefined) throw notLong();
+  if (sensor !== undefined || chosenValue !== undefined) throw notLong();
   return null;
 }
 
@@ -68,7 +71,7 @@ export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): str
   return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
 }
 
-/** Names each sensor by its first key. Adds further keys only if they distinguish sensors. */
+/** Returns a name for each sensor, taken from its first key. Further keys are appended only if they distinguish sensors. */
 export function sensorNames(sensors: readonly string[]): readonly string[] {
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
   let names = keys.map(([first = '']) => first);

@@ -21,7 +21,7 @@ export class Sketch {
     this.#parts = part + 1;
   }
 
-  /** The range of each part, null where it has no number. */
+  /** The minimum and maximum of each part, or null for a part without numbers. */
   get ranges(): readonly (readonly [least: number, greatest: number] | null)[] {
     return Array.from({ length: this.#parts }, (_, part) => {
       const least = this.#least?.[part] ?? Number.NaN;

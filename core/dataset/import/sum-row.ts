@@ -5,8 +5,8 @@ import type { Plan } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
 /**
- * Returns a test for rows without a time. The sample may cover only part of the file, so any number that reaches the sample's sum
- * counts.
+ * Returns a function that tests whether a row without a time holds column sums. The sample may cover only part of the file, so any
+ * number at or above the sample's sum matches.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;
@@ -16,7 +16,7 @@ export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]
   const limitOf = (column: number): number => {
     const values = rows.map((cells) => numberIn(cells[column]));
     const sum = values.reduce((total, value) => total + value, 0);
-    // A sum close to a single reading proves nothing. The factor 0.99 allows for rounding.
+    // Ignore a column whose sum could be mistaken for a single reading. The factor 0.99 allows for rounding.
     return values.every((value) => Math.abs(value) * 2 < sum) ? sum * 0.99 : Number.POSITIVE_INFINITY;
   };
   let limits: readonly number[] | undefined;

@@ -18,7 +18,7 @@ export interface TableLines {
 const TABLES_MAX = 1000;
 const HEADERS_MAX = 10;
 
-/** For speed, this classifies cells only after an empty line or a header. */
+/** Finds the tables in a stream of rows. For speed, it classifies cells only after an empty line or a header. */
 export class TableFinder {
   readonly #found: TableLines[] = [];
   /** The text rows above the current table. */
@@ -28,7 +28,7 @@ export class TableFinder {
   #gap: { readonly top: number; headers: readonly (readonly string[])[] } | null = null;
   #line = 0;
 
-  /** A first table with only one row is metadata, so it is left out. */
+  /** The tables found so far. If the first table has only one row, it counts as metadata and is left out. */
   get tables(): readonly TableLines[] {
     return this.#found.filter(({ rows }, place) => place > 0 || rows > 1);
   }
@@ -53,7 +53,7 @@ export class TableFinder {
     if (!classes.includes('number') || (classes[0] !== 'number' && !classes.includes('time'))) return;
     const header = gap.headers.findLast(({ length }) => length >= cells.length - 1)?.join();
     const time = cells.filter((_, column) => classes[column] === 'time').join();
-    // A repeated header continues the table, unless the times restart and no cell names a sensor.
+    // A repeated header continues the table, unless the times restart and no cell could be a sensor name.
     const beginsAgain = time !== '' && time === this.#firstTime && !classes.includes('text');
     const isOther = header !== undefined && (beginsAgain || this.#headers.every((known) => known.join() !== header));
     this.#gap = null;
@@ -64,14 +64,14 @@ export class TableFinder {
   }
 }
 
-/** Reads the whole file, unless its format has one table only. */
+/** Finds the tables by reading the whole file. Returns an empty list for formats that can hold only one table. */
 export async function tablesIn(source: RowSource): Promise<readonly TableLines[]> {
   const finder = new TableFinder();
   if (source.header === undefined) await source.rows((cells, line) => finder.add(cells, line));
   return finder.tables;
 }
 
-/** Selects a table by its number or header line. The default is the largest table. Errors: AppError `DATASET_ANSWER_UNFIT`. */
+/** Selects a table by its number or header line. The default is the largest table. @throws AppError `DATASET_ANSWER_UNFIT` */
 export async function oneTable(
   source: RowSource,
   tables: readonly TableLines[],

@@ -41,13 +41,13 @@ export interface TimePlan {
   readonly otherOrder: DateOrder | null;
   /** A date to show in the decision or question about the order. */
   readonly example: string;
-  /** Minutes east of UTC, or null if the header names no offset. */
+  /** Minutes east of UTC, or null if the header specifies no offset. */
   readonly offset: number | null;
-  /** The resolution of a counted time: 0 for seconds, 3 for milliseconds, and so on. */
+  /** The resolution of an epoch time or elapsed time: 0 for seconds, 3 for milliseconds, and so on. */
   readonly decimals: number;
-  /** The origin of a counted time. It also supplies the year if no column has one. */
+  /** The origin of an epoch time or elapsed time. It also supplies the year if no column has one. */
   readonly start: Moment;
-  /** Seconds per counted unit, such as 60 for minutes. */
+  /** Seconds per unit of elapsed time, such as 60 for minutes. */
   readonly step: number;
 }
 
@@ -76,7 +76,7 @@ const counts = new Map([
   ['h', { step: 3600 }],
   ['d', { step: 86_400 }],
 ]);
-/** Names to try for the time columns that the user chose. */
+/** Standard column names. If the user chooses time columns with unknown names, detection is retried with each of these lists. */
 const usualNames = [
   'time',
   'date time',
@@ -93,7 +93,7 @@ function filledCells({ sample, width }: Layout): readonly (readonly string[])[] 
   );
 }
 
-/** Other columns of dates, such as the time at which a row was written. */
+/** Finds date columns other than the main time, such as the time at which a row was written. */
 export function datesBeside(layout: Layout, main: TimePlan | null, mark: DecimalMark, delimiter: string): readonly TimePlan[] {
   const cells = filledCells(layout);
   return cells.flatMap((column, position) => {
@@ -105,7 +105,7 @@ export function datesBeside(layout: Layout, main: TimePlan | null, mark: Decimal
   });
 }
 
-/** Finds the time of the rows, or null if the table has none. Errors: AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`. */
+/** Finds the time of the rows, or null if the table has none. @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT` */
 export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, answers: ReadingAnswers): TimePlan | null {
   if (answers.time?.length === 0) return null;
   const cells = filledCells(layout);
@@ -117,7 +117,7 @@ export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string,
         : null;
     return own ?? (start && sinceStart(named, columns, mark, start, answers.start !== undefined || answers.time !== undefined));
   };
-  const plan = answers.time === undefined ? find(layout, cells) : toldPlan(layout, cells, answers.time, find);
+  const plan = answers.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, answers.time, find);
   if (plan === null && answers.start !== undefined) throw nothingCounts();
   if (plan === null) return null;
   const offset = plan.parts
@@ -138,9 +138,9 @@ type Columns = readonly (readonly string[])[];
 type Parts = readonly (readonly [number, TimePart])[];
 type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 
-/** Tries the chosen columns under their own names first, then under {@link usualNames}. */
-function toldPlan(layout: Layout, cells: Columns, told: readonly string[], find: Finder): PartialPlan {
-  const chosen = told.map((name) => columnNamed(layout, name));
+/** Builds the plan for the time columns that the user chose. Tries their own names first, then {@link usualNames}. */
+function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
+  const chosen = chosenNames.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
   const renamed = usualNames.map((usual) => layout.names.map((_, position) => usual.split(' ')[chosen.indexOf(position)] ?? ''));
   for (const names of [layout.names, ...renamed]) {
@@ -168,7 +168,10 @@ function dated(layout: Layout, cells: Columns): PartialPlan | null {
   return planOf([...parts, ...additions(layout, cells, parts.at(-1)?.[0] ?? date)]);
 }
 
-/** `12.30` counts as a time of day only in a column named like one. Sunrise times and durations never count. */
+/**
+ * Returns whether a column holds the rows' time of day. `12.30` counts only under a name such as "Time". Sunrise times and durations
+ * never count.
+ */
 function isClock(cells: readonly string[], name: string): boolean {
   if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name)) return false;
   const isNamed = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|klo)$/i.test(name);
@@ -220,12 +223,12 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   return isZone ? [[last + 1, 'zone']] : [];
 }
 
-/** Midnight does not count, because spreadsheets append it to plain dates. */
+/** Returns whether any date includes a time of day. Midnight does not count, because spreadsheets append it to plain dates. */
 function hasClock(cells: readonly string[]): boolean {
   return cells.some((cell) => (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) && scanner.clock + scanner.nanos > 0);
 }
 
-/** Whether nearly all cells are dates. Plain digits count only if the column name is empty or suggests a date. */
+/** Returns whether nearly all cells are dates. Plain digits count only if the column name is empty or suggests a date. */
 function isDates(cells: readonly string[], name: string): boolean {
   if (cells.every((cell) => /^\d+$/.test(cell)) && !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa/i.test(name)) return false;
   return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));
@@ -279,7 +282,7 @@ function inParts(layout: Layout, cells: Columns): PartialPlan | null {
     : null;
 }
 
-/** Without a header, the parts are identified by their order. The day of the year may come before the month. */
+/** Identifies the parts of a time by their order, for a file without a header. The day of the year may come before the month. */
 function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan | null {
   const hasDayOfYear = layout.sample.every((row) => {
     const [full = 0, ofYear = 0, month = 0, day = 0] = row.slice(year).map(Number);
@@ -294,7 +297,10 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
   return parts.length < 2 ? null : planOf([[year, 'year'], ...(end < 0 ? parts : parts.slice(0, end))]);
 }
 
-/** Oregon SRML files have the station number above the day of the year, and the year above the time of day. */
+/**
+ * Detects the time in Oregon SRML files. Their header has the station number in the day-of-year column, and the year in the time
+ * column.
+ */
 function belowYear({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
   if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))
     return null;
@@ -333,13 +339,17 @@ function counted(layout: Layout, cells: Columns): PartialPlan | null {
   return null;
 }
 
-/** Finds a column of elapsed time. A missing unit means seconds only if the name implies it or the user chose the column or start. */
-function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isTold: boolean): PartialPlan | null {
+/**
+ * Finds a column of elapsed time. A column without a unit is read as seconds if its name implies seconds. The same applies if the user
+ * chose the column or the start.
+ */
+function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): PartialPlan | null {
   for (const [position, name] of names.entries()) {
-    if (!elapsedName.test(name) || (position > 1 && !isTold)) continue;
+    if (!elapsedName.test(name) || (position > 1 && !isChosen)) continue;
     if (/^(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
       return planOf([[position, 'seconds since the start']], { start });
-    const unit = units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isTold || /^(x_value|sec)/i.test(name) ? 's' : '');
+    const unit =
+      units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');
     const count = counts.get(ucumOf(unit) ?? '');
     if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
       return planOf([[position, 'seconds since the start']], { start, ...count });

@@ -6,10 +6,10 @@ import type { TimePart, TimePlan } from './time-columns.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
 
-/** About the year 5000. Larger counts are invalid. */
+/** The limit for seconds since 1970, which is reached around the year 5000. Later times are invalid. */
 const SECONDS_MAX = 1e11;
 const UPTIME_MAX = 365 * 86_400;
-/** The maximum of each integer part. */
+/** The maximum value of each whole-number component of a time. */
 const greatest = {
   year: 2200,
   month: 12,
@@ -26,7 +26,7 @@ export class TimeReader {
   /** Seconds since 1970, in UTC. They are local time if `offset` is null. */
   seconds = 0;
   nanos = 0;
-  /** Minutes east of UTC, if the cell or the file names a zone. */
+  /** Minutes east of UTC, if the cell or the file specifies a zone. */
   offset: number | null = null;
   #days = 0;
   #year: number;
@@ -41,7 +41,7 @@ export class TimeReader {
     this.#year = new Date(plan.start.seconds * 1000).getUTCFullYear();
   }
 
-  /** Returns `other` if the cells hold an invalid time. */
+  /** Parses a row's time into `seconds`, `nanos` and `offset`. Returns `other` if the cells hold an invalid time. */
   read(cells: readonly string[]): 'time' | 'empty' | 'other' {
     this.seconds = 0;
     this.nanos = 0;
@@ -66,7 +66,7 @@ export class TimeReader {
     return found;
   }
 
-  /** Converts the current local time to UTC. */
+  /** Converts the time that was just read from local time to UTC. */
   settle(offsetSeconds: number): void {
     this.seconds -= offsetSeconds;
     this.offset = offsetSeconds / 60;
@@ -84,7 +84,7 @@ export class TimeReader {
     }
     if (part === 'epoch') {
       if (this.#plan.start.seconds === 0) this.offset = 0;
-      // A logger writes 0 or its uptime until its clock is set.
+      // Reject times in 1970, because a logger writes 0 or its uptime until its clock is set.
       return this.#count(cell) && this.seconds > UPTIME_MAX;
     }
     if (part === 'seconds since the start') return this.#count(cell.includes(':') ? secondsIn(cell, this.#mark) : cell);
@@ -130,7 +130,7 @@ export class TimeReader {
     return value >= 0 && whole < (part === 'second' ? 61 : SECONDS_MAX);
   }
 
-  /** Reads a count since the start, exact to the nanosecond. */
+  /** Reads an epoch time or elapsed time, exact to the nanosecond. */
   #count(cell: string): boolean {
     const { decimals, start, step } = this.#plan;
     const number = parseNumber(cell, this.#mark);

@@ -1,4 +1,4 @@
-/** Rewrites rare spellings of a time into one that `TimeScanner` reads. It runs only after the fast scan has failed. */
+/** Rewrites rare time formats into a format that `TimeScanner` can parse. This runs only after the first attempt to parse has failed. */
 
 const rewrites: readonly (readonly [RegExp, string])[] = [
   // `[2024-01-30 08:00]`, a spreadsheet's leading apostrophe, and the `DT#` of PLCs
@@ -24,7 +24,7 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function respelled(text: string): string {
-  // JSON of .NET
+  // .NET writes dates in JSON as `/Date(1706601600000)/`.
   const milliseconds = /^\/Date\((\d{12,13})(?:[+-]\d{4})?\)\/$/.exec(text)?.[1];
   if (milliseconds !== undefined) return new Date(Number(milliseconds)).toISOString();
   return rewrites.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), text);

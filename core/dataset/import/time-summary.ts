@@ -7,16 +7,19 @@ export class TimeSummary {
   count = 0;
   earliest: Moment | null = null;
   latest: Moment | null = null;
-  /** The number of times equal to the previous one. For sorted rows, this counts all duplicates. */
+  /** The number of rows with the same time as the previous row. For sorted rows, this counts all duplicates. */
   repeated = 0;
-  /** The most decimals of a second in any time. */
+  /** The largest number of decimal places in the seconds of any timestamp. */
   decimals = 0;
-  /** The number of backward steps. `hoursBack` counts steps of at most an hour, as at the end of summer time. */
+  /**
+   * The number of rows with an earlier time than the previous row. `hoursBack` counts only jumps of up to an hour, as at the end of
+   * summer time.
+   */
   stepsBack = 0;
   hoursBack = 0;
-  /** The longest gap between neighbours, in seconds. */
+  /** The longest gap between consecutive rows, in seconds. */
   gap = 0;
-  /** Whether times never decrease, and rows without one come last. */
+  /** Whether times never decrease, and rows without a time come last. */
   isInOrder = true;
   #hasSkipped = false;
   #rises = false;
@@ -52,7 +55,7 @@ export class TimeSummary {
     this.#lastNanos = nanos;
   }
 
-  /** Corrects `repeated` and `gap` for an unsorted table. Pass every time again, in ascending order. */
+  /** Corrects `repeated` and `gap` for an unsorted table. Pass all timestamps again, in ascending order. */
   addSorted(time: Moment): void {
     const last = this.#lastSorted;
     this.#lastSorted = time;

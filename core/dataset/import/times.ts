@@ -1,4 +1,4 @@
-/** Parses and formats times. The common spellings avoid regular expressions, because a large file has millions of times. */
+/** Parses and formats times. Common formats are parsed without regular expressions, because a large file has millions of times. */
 import { respelled } from './time-spellings.ts';
 
 /** The order of the numbers in a date. It is ignored if the date starts with a four-digit year. */
@@ -96,11 +96,11 @@ const eastern = new Map(
 export class TimeScanner {
   /** Days since 1970. */
   days = 0;
-  /** Seconds of the day. */
+  /** Seconds since midnight. */
   clock = 0;
   hasClock = false;
   nanos = 0;
-  /** Minutes east of UTC, or null if the text names no zone. */
+  /** Minutes east of UTC, or null if the text has no zone. */
   offset: number | null = null;
   /** Whether the result depends on the `order` argument. */
   isOrdered = false;
@@ -220,7 +220,7 @@ export class TimeScanner {
     return true;
   }
 
-  /** Returns how many numbers the date takes, or 0 if there is none. */
+  /** Parses the date. Returns how many numbers it consumed, or 0 if there is no valid date. */
   #readDate(order: DateOrder): number {
     const [a = 0, b = 0, c = 0] = this.#numbers;
     const [lengthA = 0, lengthB = 0, lengthC = 0] = this.#lengths;
@@ -261,7 +261,7 @@ export class TimeScanner {
     return (order === 'day-first' ? this.#setDate(year, b, a) : this.#setDate(year, a, b)) ? 3 : 0;
   }
 
-  /** `20240131120000` */
+  /** Parses a date and time without separators, such as `20240131120000`. */
   #readPacked(packed: number): boolean {
     const date = Math.floor(packed / 1e6);
     // The rest is read as if it had been written with colons.
@@ -335,7 +335,7 @@ export class TimeScanner {
   }
 }
 
-/** Whether a character may follow the `a` in `a. m.`. */
+/** Returns whether a character may follow the `a` in `a. m.`. */
 function isOfHalf(code: number): boolean {
   return isSpace(code) || code === 0x6d || code === 0x4d;
 }
@@ -359,7 +359,7 @@ export function daysInMonth(year: number, month: number): number {
   return month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : (monthDays[month - 1] as number);
 }
 
-/** Uses the Gregorian calendar. */
+/** Returns the number of days from 1 January 1970 to a date in the Gregorian calendar. */
 export function daysSince1970(year: number, month: number, day: number): number {
   const shifted = month <= 2 ? year - 1 : year;
   const dayOfYear = Math.floor((153 * (month + (month > 2 ? -3 : 9)) + 2) / 5) + day - 1;
@@ -388,7 +388,7 @@ export function isoTime({ seconds, nanos }: Moment, offset: number | null): stri
   return local + fraction + (offset === null ? '' : isoOffset(offset));
 }
 
-/** `+01:00`, or `Z` for UTC. */
+/** Formats an offset in minutes as `+01:00`, or as `Z` for UTC. */
 export function isoOffset(offset: number): string {
   if (offset === 0) return 'Z';
   const minutes = Math.abs(offset);

@@ -7,9 +7,9 @@ import { Zone } from './zones.ts';
 
 type Titled = Pick<Layout, 'titles'>;
 
-/** The start of a measurement, on the local clock. */
+/** The start of a measurement, in local time. */
 interface Start extends Moment {
-  /** Minutes east of UTC, if the text names a zone. */
+  /** Minutes east of UTC, if the text specifies a zone. */
   readonly offset: number | null;
   /** Set if day and month could be swapped. */
   readonly ambiguity: Pick<TimePlan, 'order' | 'otherOrder' | 'example'> | null;
@@ -23,7 +23,7 @@ function entries({ titles }: Titled, label: RegExp): readonly string[] {
   });
 }
 
-/** A start in the answers overrides the title lines. */
+/** Returns the start time of the measurement, or null if unknown. A start that the user entered overrides the title lines. */
 export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, isEuropean: boolean): Start | null {
   const named = entries(layout, /start|begin|trigger/i);
   const plain = [/^(date|datum|date.?time)$/i, /^(time|zeit|uhrzeit)$/i].map((label) => entries(layout, label)[0] ?? '');
@@ -39,7 +39,7 @@ export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, is
     const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
     return {
       seconds: days * 86_400 + clock,
-      // LabVIEW writes the start with many more decimals than the six in its rows.
+      // Truncate to microseconds. LabVIEW's rows have six decimal places, but its start time has many more.
       nanos: Math.floor(nanos / 1000) * 1000,
       offset,
       ambiguity: isAmbiguous ? { order, otherOrder, example } : null,
@@ -48,7 +48,10 @@ export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, is
   return null;
 }
 
-/** Accepts only `UTC+01:00` or `Europe/Berlin`. A text such as `(UTC+01:00) Berlin` does not say whether summer time applies. */
+/**
+ * Returns the time zone from the title lines, if it has a form such as `UTC+01:00` or `Europe/Berlin`. Ignores `(UTC+01:00) Berlin`,
+ * which does not say whether summer time applies.
+ */
 export function zoneInTitles(layout: Titled): Zone | null {
   const [text = ''] = entries(layout, /^(time.?zone|zeitzone|utc.offset)$/i);
   const name = text.replace(/^(UTC|GMT) ?(?=[+-])/, '').replace(/^GMT$/, 'UTC');

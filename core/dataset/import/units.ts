@@ -124,7 +124,7 @@ export function ucumOf(text: string): string | null {
   const written = parts.map((part, index) => {
     if (index % 2 === 1) return part === '/' ? '/' : '.';
     const [, name = '', exponent = ''] = /^(.*?)(-?[1-9])?$/u.exec(part) ?? [];
-    // A normal cubic metre is not a power of the newton metre.
+    // `Nm3` means normal cubic metres, not newton metres cubed.
     if (part === 'Nm3') return part;
     const symbol = symbols.has(name) ? name : ((name.length > 1 ? byLowerCase.get(name.toLowerCase()) : undefined) ?? null);
     const code = spellings[name.toLowerCase()];
@@ -142,7 +142,7 @@ export function isUnit(text: string): boolean {
 /** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
 const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1']);
 
-/** The unit in a cell below or above a name, without brackets. */
+/** Returns the unit in a cell below or above a name, without brackets. */
 export function unitInCell(cell: string): string | null {
   const unit = cell.trim().replace(/^[[(](.*)[\])]$/su, '$1');
   return noUnit.has(unit.toLowerCase()) ? null : unit;
@@ -163,9 +163,9 @@ const letters: readonly (readonly [RegExp, string])[] = [
 export function unitInName(name: string): string | null {
   const bracketed = [...name.matchAll(/(\s?)([[(（])([^\])）]{1,20})[\])）]/gu)].findLast(([, space, bracket, unit = '']) => {
     if (!isUnit(unit)) return false;
-    // `Energy Wh (A)` names a phase.
+    // In `Energy Wh (A)`, the A is an electrical phase, not amperes.
     if (/^[AC]$/.test(unit) && /energy|power|volt|phase \(/i.test(name) && !/current|temp/i.test(name)) return false;
-    // `Sensor(s)` and `Temperature (min)` name no units.
+    // The brackets in `Sensor(s)` and `Temperature (min)` do not hold units.
     return unit === 'min'
       ? /time|dur|interval|period|zeit|dauer/i.test(name)
       : unit.length > 1 || bracket === '[' || space !== '' || /^[%°VWm]$/.test(unit);
@@ -181,7 +181,7 @@ export function unitInName(name: string): string | null {
   return byLowerCase.get(ending.toLowerCase()) ?? ending;
 }
 
-/** In sensor data, `F` means Fahrenheit far more often than farad. */
+/** Reads `F` as Fahrenheit unless the column name suggests a capacitance. Farads are rare in sensor data. */
 export function unitMeant(unit: string | null, name: string): string | null {
   return unit === 'F' && !/capac|kapaz|^c[ps]?\b/i.test(name) ? '°F' : unit;
 }
@@ -196,7 +196,7 @@ const longUnits: Readonly<Record<string, string>> = {
   seconds: 's',
 };
 
-/** The unit at the end of a description such as `Temperature (in 0.1 degrees Celsius)`. */
+/** Returns the unit at the end of a description such as `Temperature (in 0.1 degrees Celsius)`. */
 export function unitInLegend(text: string): string | null {
   const unit = [...text.matchAll(/\(in ([^)]{1,30})\)/g)].at(-1)?.[1];
   if (unit === undefined) return null;

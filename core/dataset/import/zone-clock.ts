@@ -1,4 +1,7 @@
-/** Finds the UTC offset of each row's local time. One hour repeats when summer time ends, and the row order decides which one is meant. */
+/**
+ * Finds the UTC offset of each row's local time. One hour repeats when summer time ends. Within that hour, the row order decides
+ * between summer time and standard time.
+ */
 import type { Zone } from './zones.ts';
 
 /** The choice for a repeated hour that the file contains only once. */
@@ -10,7 +13,7 @@ const HALF_HOUR = 1800;
 /** A sensor's previous time, and its state within a repeated hour. */
 interface Last {
   clock: number;
-  /** The last step that was not 0. */
+  /** The most recent non-zero difference between consecutive times, in seconds. */
   step: number;
   hour: string | null;
   isDescending: boolean;
@@ -22,7 +25,7 @@ export class ZoneClock {
   readonly single = new Set<string>();
   /** Whether the newest rows come first. */
   isDescending = false;
-  /** The number of times in the hour that is skipped when summer time begins. */
+  /** The number of rows in the hour that is skipped when summer time begins. */
   skipped = 0;
   readonly #zone: Zone;
   readonly #settled: ReadonlyMap<string, RepeatedHour>;
@@ -74,7 +77,7 @@ export class ZoneClock {
   }
 }
 
-/** Whether a step restarts the repeated hour. For hourly readings, that step is 0. */
+/** Returns whether a step restarts the repeated hour. For hourly readings, that step is 0. */
 function beginsAgain({ step: usual }: Last, step: number): boolean {
   return step <= -HALF_HOUR || (step <= 0 && Math.abs(usual) > HALF_HOUR);
 }

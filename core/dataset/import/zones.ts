@@ -19,7 +19,7 @@ export class Zone {
     this.#fixed = [fixed];
   }
 
-  /** Returns null for an unknown zone. */
+  /** Looks up a zone by name or offset. Returns null for an unknown zone. */
   static named(name: string): Zone | null {
     const minutes = /^(?:utc|z)$/i.test(name) ? 0 : readOffset(name);
     if (minutes !== null) return new Zone(name.trim(), null, minutes * 60);
@@ -38,7 +38,7 @@ export class Zone {
     return before === after ? [before] : [before, after].filter((offset) => this.offsetAt(clock - offset) === offset);
   }
 
-  /** The offset of the clock at a time in UTC. */
+  /** Returns the zone's offset at the given UTC time. */
   offsetAt(utc: number): number {
     if (this.#format === null) return this.#fixed[0];
     const midnight = Math.floor(utc / DAY) * DAY;
@@ -57,7 +57,10 @@ export class Zone {
     return offset;
   }
 
-  /** Returns the offset of a local time without context. Repeated and skipped hours get the offset from before the clock change. */
+  /**
+   * Returns the offset of a local time without looking at neighbouring rows. Repeated and skipped hours get the offset from before the
+   * clock change.
+   */
   offsetOf(clock: number): number {
     return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY);
   }

@@ -1,6 +1,7 @@
 /**
  * Encodes a number or time column for the commitment, and checks its limits (docs/data-and-proofs.md, "The commitment"). A cell has 32
- * bits. It is 1 if empty, and otherwise 2 plus a distance.
+ * bits. An empty cell is 1, and any other cell is 2 plus a distance. For a number, this is the distance from the column's minimum. For
+ * a time, it is the distance from the previous time.
  */
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
@@ -32,8 +33,8 @@ export async function numberCells(blocks: () => AsyncIterable<BigInt64Array>, ro
       if (value > greatest) greatest = value;
     }
   }
-  requireTable(least <= greatest, 'a number column has a value');
-  requireTable(greatest - least <= SPREAD_MAX, 'the numbers of a column lie within 2^32 - 3 steps');
+  requireTable(least <= greatest, 'a number column must have a value');
+  requireTable(greatest - least <= SPREAD_MAX, 'the numbers of a column must lie within 2^32 - 3 steps');
   const collected = new Collector(rows);
   for await (const block of blocks()) for (const value of block) collected.add(value === EMPTY ? null : Number(value - least));
   return { ...collected.finish(), least };
@@ -48,23 +49,23 @@ export async function timeCells(blocks: () => AsyncIterable<BigInt64Array>, rows
   for await (const block of blocks()) {
     for (const value of block) {
       if (value === EMPTY) {
-        requireTable(earliest !== null, 'a time column has a value');
+        requireTable(earliest !== null, 'a time column must have a value');
         ended = true;
         collected.add(null);
         continue;
       }
-      requireTable(!ended, 'rows without a time come last');
+      requireTable(!ended, 'rows without a time must come last');
       if (earliest === null) earliest = value;
       else {
         const gap = value - last;
-        requireTable(gap >= 0n, 'times never decrease');
-        requireTable(gap <= SPREAD_MAX, 'neighbouring times are within 2^32 - 3 steps');
+        requireTable(gap >= 0n, 'times must never decrease');
+        requireTable(gap <= SPREAD_MAX, 'neighbouring times must be within 2^32 - 3 steps');
         collected.add(Number(gap));
       }
       last = value;
     }
   }
-  requireTable(earliest !== null, 'a time column has a value');
+  requireTable(earliest !== null, 'a time column must have a value');
   return { ...collected.finish(), least: earliest };
 }
 
@@ -82,9 +83,9 @@ class Collector {
     this.#cells = new Uint32Array(length);
   }
 
-  /** A distance, or null for an empty cell. */
+  /** Appends a cell with this distance. Null appends an empty cell. */
   add(distance: number | null): void {
-    requireTable(this.#count < this.#cells.length, 'a column has a cell for each row');
+    requireTable(this.#count < this.#cells.length, 'a column must have a cell for each row');
     this.#cells[this.#count++] = distance === null ? EMPTY_CELL : FIRST_VALUE + distance;
     if (distance === null) return;
     this.#values++;
@@ -94,7 +95,7 @@ class Collector {
   }
 
   finish(): Omit<Cells, 'least'> {
-    requireTable(this.#count === this.#cells.length, 'a column has a cell for each row');
+    requireTable(this.#count === this.#cells.length, 'a column must have a cell for each row');
     this.#carry();
     return { cells: this.#cells, values: this.#values, spread: this.#spread, sum: this.#sum };
   }
@@ -105,11 +106,11 @@ class Collector {
   }
 }
 
-/** Returns the distances with these ranks in ascending order. Two counting passes of 16 bits each avoid a sort. */
-export function distancesAt(cells: Uint32Array, places: readonly number[]): number[] {
+/** Returns the distance at each given rank, where rank 0 is the smallest. Two counting passes of 16 bits each avoid a sort. */
+export function distancesAt(cells: Uint32Array, ranks: readonly number[]): number[] {
   const high = new Uint32Array(2 ** 16);
   for (const cell of cells) if (cell >= FIRST_VALUE) count(high, (cell - FIRST_VALUE) >>> 16);
-  const found = places.map((place) => placeIn(high, place));
+  const found = ranks.map((rank) => bucketOf(high, rank));
   const low = new Map(found.map(({ index }) => [index, new Uint32Array(2 ** 16)]));
   for (const cell of cells) {
     if (cell < FIRST_VALUE) continue;
@@ -117,7 +118,7 @@ export function distancesAt(cells: Uint32Array, places: readonly number[]): numb
     const counts = low.get(distance >>> 16);
     if (counts !== undefined) count(counts, distance & 0xffff);
   }
-  return found.map(({ index, rest }) => index * 2 ** 16 + placeIn(low.get(index) as Uint32Array, rest).index);
+  return found.map(({ index, rest }) => index * 2 ** 16 + bucketOf(low.get(index) as Uint32Array, rest).index);
 }
 
 function count(counts: Uint32Array, index: number): void {
@@ -125,8 +126,8 @@ function count(counts: Uint32Array, index: number): void {
 }
 
 /** Finds the bucket that contains a rank, and the rank within that bucket. */
-function placeIn(counts: Uint32Array, place: number): { readonly index: number; readonly rest: number } {
-  let rest = place;
+function bucketOf(counts: Uint32Array, rank: number): { readonly index: number; readonly rest: number } {
+  let rest = rank;
   let index = 0;
   while (rest >= (counts[index] as number)) rest -= counts[index++] as number;
   return { index, rest };

@@ -13,7 +13,7 @@ import { conversionOf } from './conversion.ts';
 import { numberFacts, textFacts, timeFacts } from './facts.ts';
 import { type Column, checkColumns, requireTable, type Table } from './table.ts';
 
-/** The public part of a column that an offer names. */
+/** The public description of an offered column. */
 export interface Description {
   readonly kind: bigint;
   readonly quantity: bigint;
@@ -23,7 +23,7 @@ export interface Description {
   readonly heading: bigint;
 }
 
-/** The proofs of readings show that a column's cells match this summary. */
+/** The totals of a number or time column. The `readings` circuit proves that the column's cells match them. */
 export interface Summary {
   readonly cells: bigint;
   readonly values: bigint;
@@ -44,7 +44,7 @@ export interface ColumnCommitment {
   readonly content: bigint;
   readonly salt: bigint;
   readonly leaf: bigint;
-  /** The root of each segment of cells; none for a text column. */
+  /** The root of each segment of cells. Empty for a text column. */
   readonly segments: readonly bigint[];
 }
 
@@ -76,7 +76,7 @@ export interface CommitWatch {
   readonly pause?: (() => Promise<unknown>) | undefined;
 }
 
-/** Commits to a table. @throws MalformedTable; the signal's reason */
+/** Commits to a table. If cancelled, throws `signal.reason`. @throws MalformedTable */
 export async function commitTable(table: Table, facts: CommittedFacts, hash: FieldHash, watch: CommitWatch = {}): Promise<Commitment> {
   checkColumns(table.columns);
   const columns: ColumnCommitment[] = [];
@@ -92,7 +92,7 @@ export async function commitTable(table: Table, facts: CommittedFacts, hash: Fie
   return { ...rootOver(columns, original, facts.datasetId, hash), original, datasetId: facts.datasetId, rows: table.rows, columns };
 }
 
-/** The roots over the leaves of all columns. */
+/** Computes the root of the tree over the columns, and the dataset's root. */
 export function rootOver(
   columns: readonly Pick<ColumnCommitment, 'leaf'>[],
   original: bigint,
@@ -103,7 +103,7 @@ export function rootOver(
   return { columnsRoot, root: hash.hash([TAG_ROOT, columnsRoot, original, datasetId]) };
 }
 
-/** The levels of the tree over the columns, leaves first. */
+/** Returns the levels of the tree over the columns, leaves first. */
 export function columnLevels(columns: readonly Pick<ColumnCommitment, 'leaf'>[], hash: FieldHash): readonly (readonly bigint[])[] {
   return treeLevels(
     hash,
@@ -156,7 +156,7 @@ async function commitColumn(
 /** Returns the public description of an offered column. @throws MalformedTable */
 export function describe(column: Column): Description {
   const conversion = conversionOf(column);
-  requireTable(conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER, 'the conversion of a unit fits the field');
+  requireTable(conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER, 'the conversion of a unit must fit the field');
   const heading = new Encoder()
     .text(column.title)
     .text(column.unit)
@@ -181,12 +181,12 @@ export function summaryHash({ cells, values, empty, least, spread, sum, salt }: 
   return hash.hash([TAG_SUMMARY, cells, values, empty, least, spread, sum, salt].map(toField));
 }
 
-/** The number of proofs that cover a column's cells, at least one. */
+/** Returns the number of proofs that cover a column's cells, at least one. */
 export function segmentCount(cells: number): number {
   return Math.max(1, Math.ceil(cells / SEGMENT_CELLS));
 }
 
-/** The cells of one segment, padded with zeros. */
+/** Returns the cells of one segment, padded with zeros. */
 export function segmentCells(cells: Uint32Array, segment: number): Uint32Array {
   const part = new Uint32Array(SEGMENT_CELLS);
   part.set(cells.subarray(segment * SEGMENT_CELLS, (segment + 1) * SEGMENT_CELLS));
@@ -211,7 +211,7 @@ export interface Totals {
   readonly sum: bigint;
 }
 
-/** The totals before each segment, and after the last. */
+/** Returns the totals before each segment, followed by the totals of the whole column. */
 export function runningTotals(cells: Cells['cells'], segments: readonly bigint[], hash: FieldHash): readonly Totals[] {
   const totals: Totals[] = [{ hash: 0n, values: 0n, empty: 0n, sum: 0n }];
   for (const [index, segment] of segments.entries()) {
@@ -235,14 +235,14 @@ export function runningTotals(cells: Cells['cells'], segments: readonly bigint[]
   return totals;
 }
 
-/** The state that the contract stores between two proofs of a column. */
+/** Returns the state that the contract stores between two proofs of a column. */
 export function stateHash(summary: bigint, salt: bigint, { hash: shown, values, empty, sum }: Totals, hash: FieldHash): bigint {
   return hash.hash([TAG_STATE, summary, salt, shown, values, empty, sum]);
 }
 
-/** The Merkle path from a column to the root. */
+/** Returns the Merkle path from a column to the root. */
 export function wayOf(levels: readonly (readonly bigint[])[], position: number): readonly (readonly bigint[])[] {
-  assert(position < (levels[0]?.length ?? 0), 'the column exists');
+  assert(position < (levels[0]?.length ?? 0), 'the column must exist');
   return levels.slice(0, -1).map((level, step) => {
     const first = Math.floor(position / 16 ** (step + 1)) * 16;
     return fillChildren(level.slice(first, first + 16));

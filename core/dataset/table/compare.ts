@@ -1,12 +1,12 @@
 /**
- * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times. For large tables, both use
- * the same sample of times.
+ * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times. Large tables are sampled, at
+ * the same times in both tables.
  */
 import { decimalText } from './facts.ts';
 import { powerOfTen } from './integers.ts';
 import { EMPTY, type Table } from './table.ts';
 
-/** Two columns that agree. */
+/** A pair of columns, one from each table, with mostly equal values. */
 export interface CommonColumn {
   readonly titles: readonly [string, string];
   /** The number of rows where both columns have a value, and the number where the values are equal. */
@@ -23,16 +23,16 @@ export interface Comparison {
 }
 
 const SAMPLE_ROWS = 50_000;
-/** Columns that differ in most of these rows are not compared further. */
+/** This many rows are compared first. Two columns that differ in most of them are not compared further. */
 const FIRST_ROWS = 200;
-const COLUMNS_TOLD = 20;
+const COLUMNS_REPORTED = 20;
 const TIME_DECIMALS = 9;
 const MIXER = 0x9e3779b97f4a7c15n;
 
 interface Sample {
   /** Maps a time or row number to its index in `cells`. */
-  readonly places: ReadonlyMap<bigint, number>;
-  /** By column; null for an empty cell. */
+  readonly indexByKey: ReadonlyMap<bigint, number>;
+  /** The sampled cells of each column. An empty cell is null. */
   readonly cells: readonly (readonly (string | null)[])[];
   readonly titles: readonly string[];
 }
@@ -42,8 +42,8 @@ export async function compareTables(first: Table, second: Table): Promise<Compar
   // If either table has no times, rows are matched by number.
   const byTime = [first, second].every(({ columns }) => columns.some(({ kind }) => kind === 'time'));
   const [one, other] = [await sampleOf(first, step, byTime), await sampleOf(second, step, byTime)];
-  const pairs = [...one.places].flatMap(([place, row]) => {
-    const match = other.places.get(place);
+  const pairs = [...one.indexByKey].flatMap(([key, row]) => {
+    const match = other.indexByKey.get(key);
     return match === undefined ? [] : [[row, match] as const];
   });
   const columns: CommonColumn[] = [];
@@ -55,9 +55,9 @@ export async function compareTables(first: Table, second: Table): Promise<Compar
     }
   }
   return {
-    rows: [one.places.size, other.places.size],
+    rows: [one.indexByKey.size, other.indexByKey.size],
     common: pairs.length,
-    columns: columns.sort((left, right) => right.equal / right.compared - left.equal / left.compared).slice(0, COLUMNS_TOLD),
+    columns: columns.sort((left, right) => right.equal / right.compared - left.equal / left.compared).slice(0, COLUMNS_REPORTED),
   };
 }
 
@@ -81,13 +81,13 @@ function count(
 }
 
 async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sample> {
-  const isSampled = (place: bigint) => BigInt.asUintN(64, place * MIXER) % step === 0n;
-  const places = new Map<bigint, number>();
+  const isSampled = (key: bigint) => BigInt.asUintN(64, key * MIXER) % step === 0n;
+  const indexByKey = new Map<bigint, number>();
   /** Rows of the table that are in the sample. */
   const rows: number[] = [];
-  const take = (place: bigint, row: number): void => {
-    if (!isSampled(place) || places.has(place)) return;
-    places.set(place, rows.length);
+  const take = (key: bigint, row: number): void => {
+    if (!isSampled(key) || indexByKey.has(key)) return;
+    indexByKey.set(key, rows.length);
     rows.push(row);
   };
   const time = table.columns.findIndex(({ kind }) => kind === 'time');
@@ -110,26 +110,26 @@ async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sa
         : await pick(table.integers(position), rows, (value) => (value === EMPTY ? null : plain(decimalText(value, decimals))));
     cells.push(texts);
   }
-  return { places, cells, titles: compared.map(({ title }) => title) };
+  return { indexByKey, cells, titles: compared.map(({ title }) => title) };
 }
 
 /** Returns the cells of the given rows, which must be in ascending order. */
 async function pick<Cell>(
   blocks: AsyncIterable<ArrayLike<Cell>>,
   rows: readonly number[],
-  told: (cell: Cell) => string | null,
+  format: (cell: Cell) => string | null,
 ): Promise<(string | null)[]> {
   const picked: (string | null)[] = [];
   let first = 0;
   for await (const block of blocks) {
     for (let row = rows[picked.length]; row !== undefined && row < first + block.length; row = rows[picked.length])
-      picked.push(told(block[row - first] as Cell));
+      picked.push(format(block[row - first] as Cell));
     first += block.length;
   }
   return picked;
 }
 
-/** `1.50` and `1.5` are the same reading. */
+/** Removes trailing zeros, so that `1.50` equals `1.5`. */
 function plain(decimal: string): string {
   return decimal.includes('.') ? decimal.replace(/\.?0+$/, '') : decimal;
 }

@@ -1,9 +1,12 @@
-/** The constants of the table, its commitment and the circuits (docs/data-and-proofs.md). Changing one changes every root, proof and proving key. */
+/**
+ * The constants of the table, its commitment and the circuits (docs/data-and-proofs.md). Changing any constant changes every root,
+ * proof and proving key.
+ */
 
 /** A kind's number is its index here plus one. */
 export const KINDS = ['number', 'time', 'text'] as const;
 
-/** The maximum number of columns. The encoding of an answer sets this limit, although the tree has 16^3 leaves. */
+/** The maximum number of columns in a table. The tree over the columns has room for more (16^3 leaves). */
 export const COLUMNS_MAX = 1024;
 export const ROWS_MAX = 100_000_000;
 /** Rows per block. The last block may have fewer. */

@@ -5,7 +5,10 @@ import { greatestCommonDivisor, powerOfTen } from './integers.ts';
 import type { Column } from './table.ts';
 import { type UnitInSi, unitInSi } from './units.ts';
 
-/** (x * numerator + shift) / denominator = SI value * 10^18, with the least positive denominator. */
+/**
+ * Converts a stored integer x: (x * numerator + shift) / denominator = SI value * 10^18. The fraction is fully reduced, and the
+ * denominator is positive.
+ */
 export interface Conversion {
   readonly quantity: bigint;
   readonly numerator: bigint;
@@ -15,13 +18,13 @@ export interface Conversion {
 
 /** Bounds and readings are compared in steps of 10^-18 SI units. */
 export const SI_DECIMALS = 18;
-/** A larger value, or a finer conversion, does not fit the circuit. */
+/** Converted values and denominators must stay below these limits to fit the circuit. */
 const VALUE_END = powerOfTen(20 + SI_DECIMALS);
 export const DENOMINATOR_END = 1n << 32n;
 
 const none: Conversion = { quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n };
 
-/** The conversion of a column, which follows from kind, unit and decimals alone. */
+/** Returns the conversion of a column, which follows from kind, unit and decimals alone. */
 export function conversionOf({ kind, unit, decimals }: Pick<Column, 'kind' | 'unit' | 'decimals'>): Conversion {
   if (kind === 'text') return none;
   const { si, factor, offset } = unitInSi(unit);
@@ -38,14 +41,14 @@ export function conversionOf({ kind, unit, decimals }: Pick<Column, 'kind' | 'un
   };
 }
 
-/** The hash that identifies the measured quantity. */
+/** Returns the hash that identifies the measured quantity. */
 export function quantityOf({ si }: Pick<UnitInSi, 'si'>): bigint {
   return fieldHash('vouchsafe:quantity:2', new Encoder().text(si).finish());
 }
 
 /**
- * Returns the unit to record for a number column. If its range or step does not fit the conversion, braces turn the unit into a custom
- * unit.
+ * Returns the unit to record for a number column. If the column's values in SI units would not fit the circuit, the unit is put in
+ * braces. A unit in braces is not converted.
  */
 export function recordedUnit(column: Pick<Column, 'unit' | 'decimals'>, least: bigint, greatest: bigint): string {
   const { numerator, denominator, shift } = conversionOf({ ...column, kind: 'number' });

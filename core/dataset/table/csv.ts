@@ -17,7 +17,7 @@ export interface CsvStyle {
 
 const byteOrderMark = '\uFEFF';
 
-/** The bytes of the file, a block of rows at a time. */
+/** Yields the bytes of the CSV file, one block of rows at a time. */
 export async function* csvOf(table: Table, { decimalComma = false }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
   const delimiter = decimalComma ? ';' : ',';
   const zone = zoneOf(table.columns);
@@ -48,7 +48,7 @@ export function cellText({ kind, decimals }: Pick<Column, 'kind' | 'decimals'>, 
   return kind === 'time' ? isoText(integer, decimals) : decimalText(integer, decimals);
 }
 
-/** Seconds since 1970 with decimals, as a time in UTC. */
+/** Formats fixed-point seconds since 1970 as an ISO 8601 time in UTC. */
 function isoText(integer: bigint, decimals: number): string {
   const [seconds = '0', fraction] = decimalText(integer, decimals).split('.');
   const whole = BigInt(seconds) - (integer < 0n && fraction !== undefined && /[1-9]/.test(fraction) ? 1n : 0n);
@@ -58,7 +58,7 @@ function isoText(integer: bigint, decimals: number): string {
   return time.toISOString().replace('.000Z', `${decimals > 0 ? `.${String(rest).padStart(decimals, '0')}` : ''}Z`);
 }
 
-/** Spreadsheets run texts that begin like a formula; a space in front keeps them text. */
+/** Quotes a text for CSV if needed. A text that looks like a formula gets a leading space, so spreadsheets do not run it. */
 export function quoted(text: string): string {
   const safe = /^[=+\-@\t\r]/.test(text) ? ` ${text}` : text;
   return /[",;\n\r]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;

@@ -10,11 +10,11 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
-/** Returns each column's name with its unit. Set `tellsZone` for formats whose times carry no zone. */
-export function exportedNames(columns: readonly Column[], tellsZone: boolean): readonly string[] {
+/** Returns each column's name with its unit. Set `includesZone` for formats whose times carry no zone. */
+export function exportedNames(columns: readonly Column[], includesZone: boolean): readonly string[] {
   const names = new Set<string>();
   for (const { title, unit, kind } of columns) {
-    const detail = kind === 'time' ? (tellsZone ? zoneName(columns) : '') : unit;
+    const detail = kind === 'time' ? (includesZone ? zoneName(columns) : '') : unit;
     const name = detail === '' ? title : `${title} (${detail})`;
     let own = name;
     for (let count = 2; names.has(own); count++) own = `${name} ${count}`;
@@ -23,7 +23,7 @@ export function exportedNames(columns: readonly Column[], tellsZone: boolean): r
   return [...names];
 }
 
-/** All cells, a block of rows at a time. */
+/** Yields all cells, one block of rows at a time. */
 export async function* blocksOf(table: Table): AsyncGenerator<readonly Cells[]> {
   const readers = table.columns.map(({ kind }, position): AsyncIterator<Cells> => {
     const cells: AsyncIterable<Cells> = kind === 'text' ? table.texts(position) : table.integers(position);
@@ -33,13 +33,13 @@ export async function* blocksOf(table: Table): AsyncGenerator<readonly Cells[]> 
     yield await Promise.all(readers.map(async (reader) => (await reader.next()).value as Cells));
 }
 
-/** The zone of a table's times. Null for UTC or an unknown zone. */
+/** Returns the zone of a table's times, or null for UTC or an unknown zone. */
 export function zoneOf(columns: readonly Column[]): Zone | null {
   const name = columns.find(({ kind }) => kind === 'time')?.zone;
   return name === undefined ? null : Zone.named(name);
 }
 
-/** `UTC`, `UTC+01:00` or `Europe/Berlin`. */
+/** Returns the name of the table's time zone, such as `UTC`, `UTC+01:00` or `Europe/Berlin`. */
 export function zoneName(columns: readonly Column[]): string {
   return zoneOf(columns)?.name.replace(/^[+-]/, 'UTC$&') ?? 'UTC';
 }
@@ -48,7 +48,7 @@ export function zoneName(columns: readonly Column[]): string {
 export function onClock(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
   const second = 10n ** BigInt(decimals);
   const seconds = Number(integer / second);
-  // Zones have rules for a few centuries only.
+  // Use UTC for very distant times, because zone rules cover only a few centuries.
   const offset = zone === null || Math.abs(seconds) > 1e10 ? 0 : Math.round(zone.offsetAt(seconds) / 60);
   return { local: integer + BigInt(offset * 60) * second, offset };
 }

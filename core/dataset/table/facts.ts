@@ -32,7 +32,7 @@ const names = {
 /** Facts before this index are counts and texts. The others have the column's unit. */
 export const FIRST_MEASURE = 6;
 const MILLION = 1_000_000n;
-/** Limits of the cache of text numbers: its entries, and the length of a text. */
+/** Limits for the cache in {@link textNumbers}: the number of entries, and the length of a cached text. */
 const REMEMBERED_TEXTS_MAX = 1 << 16;
 const REMEMBERED_LENGTH_MAX = 1 << 8;
 
@@ -124,7 +124,7 @@ export function textNumber(text: string): bigint {
   return fieldHash('vouchsafe:text:2', new Encoder().bytes(folded).finish()) >> 185n;
 }
 
-/** A cached {@link textNumber}, because most texts of a column repeat. */
+/** Returns a caching version of {@link textNumber}, because most texts of a column repeat. */
 export function textNumbers(): (text: string) => bigint {
   const known = new Map<string, bigint>();
   return (text) => {
@@ -147,7 +147,7 @@ function countFacts(values: number, rows: number): bigint[] {
   return facts;
 }
 
-/** Seconds of a time column as text, such as `12.5` for 125 with one decimal. */
+/** Formats a fixed-point integer. For example, 125 with one decimal place becomes `12.5`. */
 export function decimalText(integer: bigint, decimals: number): string {
   if (decimals <= 0) return String(integer * powerOfTen(-decimals));
   const digits = String(integer < 0n ? -integer : integer).padStart(decimals + 1, '0');

@@ -12,14 +12,14 @@ const encoder = new TextEncoder();
 /** Below this magnitude, deltas and their codes fit exactly in a JavaScript number. */
 const PLAIN_END = 2 ** 51;
 const HALF = 2 ** 32;
-/** The upper half of {@link EMPTY}; the lower one is 0. */
+/** The upper 32 bits of {@link EMPTY}. The lower 32 bits are 0. */
 const EMPTY_HIGH = Number(EMPTY >> 32n);
 
 export function encodeIntegers(cells: BigInt64Array): Uint8Array {
   return encodePlainIntegers(cells) ?? encodeAnyIntegers(cells);
 }
 
-/** A fast path without bigints, which are ten times slower. Returns null if a cell needs a bigint. */
+/** Encodes the cells without using bigints, which are ten times slower. Returns null if a cell needs a bigint. */
 function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
   const view = new DataView(cells.buffer, cells.byteOffset, cells.byteLength);
   const { length } = cells;
@@ -60,7 +60,7 @@ function encodeAnyIntegers(cells: BigInt64Array): Uint8Array {
 
 /** @throws MalformedTable */
 export function decodeIntegers(planes: Uint8Array, rows: number): BigInt64Array {
-  requireTable(planes.length === PLANES * rows, 'a frame of integers has 8 bytes a row');
+  requireTable(planes.length === PLANES * rows, 'a frame of integers must have 8 bytes per row');
   const cells = new BigInt64Array(rows);
   let last = 0n;
   for (let row = 0; row < rows; row++) {
@@ -71,7 +71,7 @@ export function decodeIntegers(planes: Uint8Array, rows: number): BigInt64Array 
     }
     const zigzag = code - 1n;
     last += (zigzag & 1n) === 0n ? zigzag >> 1n : -(zigzag >> 1n) - 1n;
-    requireTable(last > -INTEGER_END && last < INTEGER_END, 'an integer is below 2^63 in size');
+    requireTable(last > -INTEGER_END && last < INTEGER_END, 'the magnitude of an integer must be below 2^63');
     cells[row] = last;
   }
   return cells;
@@ -108,13 +108,13 @@ export function decodeTexts(bytes: Uint8Array, rows: number): string[] {
   const texts: string[] = [];
   let at = 0;
   for (let row = 0; row < rows; row++) {
-    requireTable(at + 4 <= bytes.length, 'a frame of texts holds every row');
+    requireTable(at + 4 <= bytes.length, 'a frame of texts must hold every row');
     const end = at + 4 + view.getUint32(at);
-    requireTable(end <= bytes.length, 'a frame of texts holds every row');
+    requireTable(end <= bytes.length, 'a frame of texts must hold every row');
     texts.push(decodedText(decoder, bytes.subarray(at + 4, end)));
     at = end;
   }
-  requireTable(at === bytes.length, 'nothing follows the last text of a frame');
+  requireTable(at === bytes.length, 'a frame must end after its last text');
   return texts;
 }
 
@@ -122,6 +122,6 @@ function decodedText(decoder: { decode(bytes: Uint8Array): string }, bytes: Uint
   try {
     return decoder.decode(bytes);
   } catch {
-    requireTable(false, 'texts are valid UTF-8');
+    requireTable(false, 'texts must be valid UTF-8');
   }
 }

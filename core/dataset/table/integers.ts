@@ -17,7 +17,7 @@ export function greatestCommonDivisor(a: bigint, b: bigint): bigint {
   return left;
 }
 
-/** 10^exponent, for an exponent of at least 0. */
+/** Returns 10^exponent. The exponent must not be negative. */
 export function powerOfTen(exponent: number): bigint {
   return 10n ** BigInt(exponent);
 }

@@ -40,16 +40,16 @@ export interface Manifest {
   readonly original: { readonly name: string; readonly size: number } | null;
 }
 
-/** The bytes before the frames. */
+/** Encodes the start of a payload: magic bytes, version and manifest. */
 export function encodeManifest(value: Manifest): Uint8Array {
   const { columns, rows, seed, original } = value;
   const members = columns.map(({ kind, title, unit, decimals, rounded, zone }) => ({ kind, title, unit, decimals, rounded, zone }));
   const text = utf8(JSON.stringify({ columns: members, rows, seed, original }));
-  requireTable(text.length <= MANIFEST_BYTES_MAX, 'the manifest has 1 MiB at most');
+  requireTable(text.length <= MANIFEST_BYTES_MAX, 'the manifest must not exceed 1 MiB');
   return concatBytes(utf8(MAGIC), new Encoder().uint(PAYLOAD_VERSION, 2).bytes(text).finish());
 }
 
-/** This program cannot read the payload's version. The owner may still be honest. */
+/** This program cannot read the payload's version. This does not mean that the owner is at fault. */
 export class UnknownPayloadVersion extends Error {
   override name = 'UnknownPayloadVersion';
   readonly version: number;
@@ -68,11 +68,11 @@ export interface PayloadBytes {
 /** @throws MalformedTable, UnknownPayloadVersion */
 export async function readManifest(bytes: PayloadBytes): Promise<Manifest> {
   const prefix = new Decoder(await bytes.exactly(PREFIX_BYTES));
-  requireTable(new TextDecoder('latin1').decode(prefix.fixed(MAGIC.length)) === MAGIC, 'a payload begins with its name');
+  requireTable(new TextDecoder('latin1').decode(prefix.fixed(MAGIC.length)) === MAGIC, 'a payload must begin with the magic bytes');
   const version = prefix.count(2);
   if (version !== PAYLOAD_VERSION) throw new UnknownPayloadVersion(version);
   const length = prefix.count(4);
-  requireTable(length <= MANIFEST_BYTES_MAX, 'the manifest has 1 MiB at most');
+  requireTable(length <= MANIFEST_BYTES_MAX, 'the manifest must not exceed 1 MiB');
   const read = manifest.safeParse(jsonOf(await bytes.exactly(length)));
   if (!read.success) throw new MalformedTable(`the manifest is malformed: ${read.error.issues[0]?.path.join('.')}`);
   checkColumns(read.data.columns);
@@ -83,7 +83,7 @@ function jsonOf(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
   } catch {
-    throw new MalformedTable('the manifest is JSON in UTF-8');
+    throw new MalformedTable('the manifest must be JSON in UTF-8');
   }
 }
 
@@ -91,7 +91,7 @@ export function blockCount(rows: number): number {
   return Math.ceil(rows / BLOCK_ROWS);
 }
 
-/** The number of rows in a block. */
+/** Returns the number of rows in a block. */
 export function blockRows(rows: number, block: number): number {
   return Math.min(BLOCK_ROWS, rows - block * BLOCK_ROWS);
 }

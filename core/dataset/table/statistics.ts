@@ -1,6 +1,6 @@
 /** Computes a column's statistics and gaps for display. Proofs use the exact facts instead (facts.ts). */
 
-/** Rows in the order of their times. Null is an empty cell; `times` is empty in a table without times. */
+/** A batch of rows in time order. An empty cell is null. `times` is empty if the table has no time column. */
 export interface Readings {
   readonly values: readonly (number | null)[];
   readonly times: readonly (number | null)[];
@@ -14,19 +14,22 @@ interface Period {
 export interface Statistics {
   readonly values: number;
   readonly missing: number;
-  /** Null without values. */
+  /** Null if the column has no values. */
   readonly range: { readonly least: number; readonly mean: number; readonly greatest: number } | null;
-  /** Null unless there are readings at two times. `step` is the median time between two readings. */
+  /** Null unless the readings have at least two different times. `step` is the median interval between consecutive readings. */
   readonly time: (Period & { readonly step: number; readonly gaps: number; readonly longest: Period[] }) | null;
 }
 
-/** A pause longer than this many steps is a gap. A missed reading counts, but a late one does not. */
+/**
+ * An interval is a gap if it exceeds the median interval by this factor. A missed reading causes a gap, but a slightly late reading
+ * does not.
+ */
 const GAP_STEPS = 1.5;
 const GAPS_LISTED = 5;
-/** The median uses at most this many steps, sampled evenly over the column. */
+/** The median uses at most this many intervals, sampled evenly over the column. */
 const SAMPLED_STEPS = 8192;
 
-/** Reads the column twice, in constant memory. */
+/** Computes the statistics. Reads the column twice, in constant memory. */
 export async function statisticsOf(read: () => AsyncIterable<Readings>): Promise<Statistics> {
   let sampled: number[] = [];
   let [steps, stride, from, to] = [0, 1, 0, 0];

@@ -1,6 +1,6 @@
 /**
- * The table of a dataset (docs/data-and-proofs.md, "The table"). Importers only fill it, and every reader checks its limits. Columns
- * are read in blocks to bound memory use.
+ * The table of a dataset (docs/data-and-proofs.md, "The table"). Code that reads a table must check the format's limits. Columns are
+ * read in blocks to bound memory use.
  */
 import { utf8 } from '../../base/bytes.ts';
 import type { KINDS } from './constants.ts';
@@ -12,11 +12,11 @@ export type ColumnKind = (typeof KINDS)[number];
 export interface Column {
   readonly kind: ColumnKind;
   readonly title: string;
-  /** A UCUM code, or any other text. Empty: no unit. */
+  /** A UCUM code, or any other text. Empty if the column has no unit. */
   readonly unit: string;
   /** A number or time is stored as the integer value * 10^decimals. */
   readonly decimals: number;
-  /** Whether a cell of the imported file had more decimals. */
+  /** Whether the import rounded any cell to fit `decimals`. */
   readonly rounded: boolean;
   /** The zone in which a time column is exported. Cells are in UTC, and no proof depends on the zone. */
   readonly zone?: string;
@@ -27,13 +27,13 @@ export const EMPTY = -(1n << 63n);
 /** The magnitude of every stored value is below this limit. */
 export const INTEGER_END = 1n << 63n;
 
-/** A table whose cells can be read more than once. Rows come in blocks of BLOCK_ROWS; the last one may be shorter. */
+/** A table whose cells can be read more than once. Rows come in blocks of BLOCK_ROWS. The last block may be shorter. */
 export interface Table {
   readonly columns: readonly Column[];
   readonly rows: number;
-  /** The integers of a number or time column; {@link EMPTY} for an empty cell. */
+  /** Yields the integers of a number or time column. An empty cell is {@link EMPTY}. */
   integers(position: number): AsyncIterable<BigInt64Array>;
-  /** The texts of a text column; the empty text for an empty cell. */
+  /** Yields the texts of a text column. An empty cell is an empty string. */
   texts(position: number): AsyncIterable<readonly string[]>;
 }
 
@@ -49,22 +49,22 @@ export function requireTable(condition: boolean, rule: string): asserts conditio
 
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
-/** Least and greatest `decimals` by kind. */
+/** The minimum and maximum of `decimals` for each column kind. */
 export const decimalsOf = { number: [-11, 27], time: [0, 9], text: [0, 0] } as const;
 
 /** Checks the columns' metadata. @throws MalformedTable */
 export function checkColumns(columns: readonly Column[]): void {
-  requireTable(columns.filter(({ kind }) => kind === 'time').length <= 1, 'there is one time column at most');
+  requireTable(columns.filter(({ kind }) => kind === 'time').length <= 1, 'a table must have at most one time column');
   for (const { kind, title, unit, decimals } of columns) {
     const [least, greatest] = decimalsOf[kind];
     requireTable(
       Number.isInteger(decimals) && decimals >= least && decimals <= greatest,
-      `a ${kind} column has ${least} to ${greatest} decimals`,
+      `a ${kind} column must have ${least} to ${greatest} decimals`,
     );
-    requireTable(title.isWellFormed() && unit.isWellFormed(), 'titles and units are Unicode');
-    requireTable(jsonBytes(title) <= TITLE_BYTES_MAX, `a title takes ${TITLE_BYTES_MAX} bytes of JSON at most`);
-    requireTable(jsonBytes(unit) <= UNIT_BYTES_MAX, `a unit takes ${UNIT_BYTES_MAX} bytes of JSON at most`);
-    requireTable(kind === 'number' || unit === (kind === 'time' ? 's' : ''), `the unit of a ${kind} column is fixed`);
+    requireTable(title.isWellFormed() && unit.isWellFormed(), 'titles and units must be valid Unicode');
+    requireTable(jsonBytes(title) <= TITLE_BYTES_MAX, `a title must not exceed ${TITLE_BYTES_MAX} bytes of JSON`);
+    requireTable(jsonBytes(unit) <= UNIT_BYTES_MAX, `a unit must not exceed ${UNIT_BYTES_MAX} bytes of JSON`);
+    requireTable(kind === 'number' || unit === (kind === 'time' ? 's' : ''), `a ${kind} column has the wrong unit`);
   }
 }
 

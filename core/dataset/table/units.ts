@@ -33,8 +33,8 @@ const ZERO: Fraction = [0n, 1n];
 const bases = ['kg', 'm', 's', 'A', 'K', 'mol', 'cd', 'lm', 'deg', 'rad', 'Bq', 'Gy', 'Sv', 'bit'];
 
 /**
- * Symbols without prefixes: the factor, and the SI unit as a product of base units. The tonne is here because people write `kt` for knots and
- * `ft` for feet.
+ * Symbols that take no prefix, each with its factor and its SI base units. The tonne (`t`) takes no prefix, because people write `kt`
+ * for knots and `ft` for feet.
  */
 const plainSymbols: Readonly<Record<string, readonly [factor: string, si: string]>> = {
   '%': ['0.01', ''],
@@ -128,7 +128,7 @@ const prefixes: Readonly<Record<string, number>> = {
 };
 const binaryPrefixes: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40 };
 
-/** Units with an offset. They cannot be part of a product, where their meaning would differ. */
+/** Units with an offset. They cannot be part of a product, because there they would mean a temperature difference. */
 const offsetUnits = new Map<string, UnitInSi>([
   ['Cel', { si: 'K', factor: ONE, offset: [5463n, 20n] }],
   ['[degF]', { si: 'K', factor: [5n, 9n], offset: [45967n, 180n] }],
@@ -193,7 +193,7 @@ function readProduct(unit: string): UnitInSi | null {
   return { si: spelled(dimension), factor, offset: ZERO };
 }
 
-/** A symbol with its exponent, such as `m3` or `s-1`. */
+/** Parses a symbol with its exponent, such as `m3` or `s-1`. */
 function readPower(text: string): { readonly symbol: Symbol; readonly exponent: number } | null {
   const [, name = '', exponent = '1'] = /^(.*?)(-?[1-9])?$/su.exec(text) ?? [];
   const symbol = symbols.get(name);
@@ -217,7 +217,7 @@ function allSymbols(): ReadonlyMap<string, Symbol> {
   for (const [name, [text, si]] of Object.entries(metricSymbols)) {
     const factor = fractionOf(text);
     for (const [prefix, exponent] of Object.entries(prefixes)) {
-      // `min` is the minute, `Pa` the pascal, `cd` the candela: a symbol is never read as a prefix and another symbol.
+      // An existing symbol takes precedence over a prefixed symbol with the same spelling.
       if (!(`${prefix}${name}` in plainSymbols || `${prefix}${name}` in metricSymbols))
         add(`${prefix}${name}`, multiplied(factor, powerOfTenOf(exponent)), si);
     }
@@ -238,7 +238,7 @@ function powerOfTenOf(exponent: number): Fraction {
   return exponent < 0 ? [1n, powerOfTen(-exponent)] : [powerOfTen(exponent), 1n];
 }
 
-/** The exact value of decimal text, or of two integers with a slash between them. */
+/** Parses a decimal such as `0.01` or a ratio such as `463/900` into an exact fraction. */
 function fractionOf(text: string): Fraction {
   const [numerator = '', denominator] = text.split('/');
   if (denominator !== undefined) return [BigInt(numerator), BigInt(denominator)];

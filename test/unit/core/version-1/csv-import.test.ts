@@ -96,7 +96,7 @@ describe('the import refuses', () => {
       { columns: [value(0, 2, 16)] },
       'DATASET_CELL_REFUSED',
       3,
-      /327\.68 is outside -327\.66 to 327\.67, which 16 bits hold with 2 decimal places/,
+      /327\.68 is outside -327\.66 to 327\.67, the range of 16 bits with 2 decimal places/,
     ],
     ['an invalid time', 'a,b\n2020-01-01,1\nsoon,2\n', withTime, 'DATASET_CELL_REFUSED', 3, /not a time/],
     ['a missing time', 'a,b\n2020-01-01,1\n,2\n', withTime, 'DATASET_CELL_REFUSED', 3, /time is missing/],

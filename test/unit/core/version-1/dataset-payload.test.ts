@@ -123,7 +123,7 @@ describe('a payload', () => {
       for await (const chunk of payloadBytes(manifest, folder)) length += chunk.length;
       return length;
     };
-    await expect(writing()).rejects.toThrow('as long as its manifest says');
+    await expect(writing()).rejects.toThrow('must have the length given in the manifest');
     await folder.close();
     expect(payloadLength(manifest)).toBeLessThan(expected.length + 200);
   });

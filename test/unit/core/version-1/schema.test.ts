@@ -23,10 +23,10 @@ describe('schema', () => {
 
   const refused: readonly (readonly [string, readonly unknown[], RegExp])[] = [
     ['no column', [], /columns/],
-    ['only text', [{ source: 0, name: 'note', type: 'text' }], /no column is promised/],
+    ['only text', [{ source: 0, name: 'note', type: 'text' }], /no number, time or category column/],
     ['one column twice', [value, { ...value, source: 2 }], /two columns are called "value"/],
     ['two time columns', [time, { ...time, source: 3 }], /two columns are called "time"/],
-    ['a number column called "time"', [{ ...value, name: 'time' }], /kept for the time column/],
+    ['a number column called "time"', [{ ...value, name: 'time' }], /reserved for the time column/],
     ['a time column not called "time"', [{ ...time, name: 'when' }], /columns\.0\.name/],
     ['a width of 24 bits', [{ ...value, width: 24 }], /columns\.0\.width/],
     ['a negative scale', [{ ...value, scale: -1 }], /columns\.0\.scale/],

@@ -174,7 +174,7 @@ test.each<[AnswerOptions, string]>([
   [{ table: '2' }, 'no table 2'],
   [{ headerLine: '9' }, 'Line 9 is empty'],
   [{ time: ['T'] }, 'do not form a time'],
-  [{ start: '2024-01-30' }, 'no column counts'],
+  [{ start: '2024-01-30' }, 'no column holds elapsed time'],
   [{ sensor: ['T'] }, 'three different columns'],
 ])('refuses %j', async (options, what) => {
   await expect(read(`time,T\n${rows}`, options)).rejects.toMatchObject({ text: { what: expect.stringContaining(what) } });
