@@ -54,10 +54,10 @@ export async function restoreFirstOffer(home: FirstHome, keyed: Keyed<bigint>, m
       'offer',
       offerId,
       `The shares of the grant of offer ${offerId}`,
-      'Only the proxies have them: they go on serving the consumer, but this home cannot post the delivery on the chain.',
+      'Only the storage nodes have them. They still serve the buyer, but this home cannot post the delivery on the chain.',
     );
   else if (work.state !== 'ended' && (await documents.load(datasetDocument(work.datasetId), datasetWorkSchema)) === undefined)
-    miss('offer', offerId, `The way on with offer ${offerId}`, 'Its dataset could not be restored.');
+    miss('offer', offerId, `The remaining steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: known !== undefined };
 }
 

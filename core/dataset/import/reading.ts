@@ -275,6 +275,8 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
   const kept = filled.filter(({ position }) => !countsRows(plan, pass, position));
   if (kept.length < filled.length) decisions.push(say`A column without a name that only counts the rows is left out.`);
   const series = settleSeries(pass, recipes[plan.series?.value ?? -1], known, decisions);
+  if (pass.series.size >= SERIES_MAX)
+    decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
   const recorded = series.length > 0 ? series.map(({ recipe }) => recipe) : kept;
   describeMissing(recorded, answers, decisions, questions);
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
