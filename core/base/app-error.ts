@@ -10,11 +10,11 @@ export type ErrorData = Readonly<Record<string, string | number | boolean | null
 
 /** The three sentences that a user reads. */
 export interface ErrorText<Text extends Said = string> {
-  /** What happened. */
+  /** Says what happened. */
   readonly what: Text;
-  /** What it means for the data, the keys or the money. */
+  /** Says what the failure means for the data, the keys or the money. */
   readonly consequence: Text;
-  /** What to do next. */
+  /** Tells the user what to do next. */
   readonly remedy: Text;
 }
 

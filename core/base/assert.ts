@@ -1,6 +1,6 @@
 /** Assertions: conditions that hold unless the program itself is wrong. */
 
-/** Thrown by {@link assert}; never caught to continue. */
+/** Thrown by {@link assert}. The program must never catch this error and continue. */
 export class AssertionError extends Error {
   override name = 'AssertionError';
 }

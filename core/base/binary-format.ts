@@ -26,11 +26,11 @@ export function decodeAs<T>(format: Format<T>, bytes: Uint8Array): T {
   return value;
 }
 
-/** An integer from 0 to `max`. `max` must be a safe integer. */
+/** The format of an integer from 0 to `max`. `max` must be a safe integer. */
 export function uint(byteLength: number, max = Math.min(Number.MAX_SAFE_INTEGER, 2 ** (8 * byteLength) - 1)): Format<number> {
   return {
     write: (encoder, value) => {
-      assert(value <= max, `integer is at most ${max}`);
+      assert(value <= max, `integer must be at most ${max}`);
       encoder.uint(value, byteLength);
     },
     read: (decoder) => {
@@ -41,22 +41,22 @@ export function uint(byteLength: number, max = Math.min(Number.MAX_SAFE_INTEGER,
   };
 }
 
-/** One byte, 0 or 1. */
+/** A boolean, encoded as one byte that is 0 or 1. */
 export const flag: Format<boolean> = {
   write: (encoder, value) => encoder.uint(value ? 1 : 0, 1),
   read: (decoder) => uint(1, 1).read(decoder) === 1,
 };
 
-/** Bytes of a fixed length. */
+/** The format of bytes of a fixed length. */
 export function fixed(length: number): Format<Uint8Array> {
   return { write: (encoder, value) => encoder.fixed(value, length), read: (decoder) => decoder.fixed(length) };
 }
 
-/** Bytes with a length prefix. */
+/** The format of bytes with a length prefix. */
 export function bytes(lengthMax: number): Format<Uint8Array> {
   return {
     write: (encoder, value) => {
-      assert(value.length <= lengthMax, `field has at most ${lengthMax} bytes`);
+      assert(value.length <= lengthMax, `field must have at most ${lengthMax} bytes`);
       encoder.bytes(value);
     },
     read: (decoder) => decoder.bytes(lengthMax),
@@ -69,7 +69,7 @@ export const hash: Format<Hex> = {
   read: (decoder) => toHex(decoder.fixed(32)),
 };
 
-/** A 2-byte count, followed by the items. */
+/** Encodes a list as a 2-byte count, followed by the items. */
 export function list<T>(item: Format<T>, lengthMax: number): Format<readonly T[]> {
   const length = uint(2, lengthMax);
   return {
@@ -81,7 +81,7 @@ export function list<T>(item: Format<T>, lengthMax: number): Format<readonly T[]
   };
 }
 
-/** A presence flag, followed by the value if there is one. */
+/** Encodes a nullable value as a presence flag, followed by the value unless it is null. */
 export function optional<T>(format: Format<T>): Format<T | null> {
   return {
     write: (encoder, value) => {
@@ -92,16 +92,16 @@ export function optional<T>(format: Format<T>): Format<T | null> {
   };
 }
 
-/** An enumeration, encoded as the index of the value. */
-export function oneOf<T extends string>(...words: readonly T[]): Format<T> {
-  const position = uint(1, words.length - 1);
+/** Encodes an enumeration as the index of the value. */
+export function oneOf<T extends string>(...choices: readonly T[]): Format<T> {
+  const position = uint(1, choices.length - 1);
   return {
-    write: (encoder, value) => position.write(encoder, words.indexOf(value)),
-    read: (decoder) => words[position.read(decoder)] as T,
+    write: (encoder, value) => position.write(encoder, choices.indexOf(value)),
+    read: (decoder) => choices[position.read(decoder)] as T,
   };
 }
 
-/** Fields one after another, in the order in which they are given here. */
+/** Encodes the fields of an object one after another, in the order of `formats`. */
 export function fields<T extends object>(formats: { readonly [Name in keyof T]-?: Format<T[Name]> }): Format<T> {
   const entries = Object.entries(formats) as [keyof T, Format<T[keyof T]>][];
   return {
@@ -112,7 +112,7 @@ export function fields<T extends object>(formats: { readonly [Name in keyof T]-?
   };
 }
 
-/** A tagged union: one byte for `kind`, followed by the other fields. */
+/** Encodes a tagged union as one byte for `kind`, followed by the other fields. */
 export function alternatives<T extends { readonly kind: string }>(
   cases: {
     readonly [Kind in T['kind']]: readonly [tag: number, format: Format<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>>];
@@ -121,11 +121,11 @@ export function alternatives<T extends { readonly kind: string }>(
   const known = Object.entries(cases) as [T['kind'], readonly [number, Format<object>]][];
   const byKind = new Map(known);
   const byTag = new Map(known.map(([kind, [tag, format]]) => [tag, { kind, format }]));
-  assert(byTag.size === known.length, 'every kind has a tag of its own');
+  assert(byTag.size === known.length, 'every kind must have a unique tag');
   return {
     write: (encoder, value) => {
       const found = byKind.get(value.kind);
-      assert(found !== undefined, `${value.kind} has a format`);
+      assert(found !== undefined, `${value.kind} must have a format`);
       encoder.uint(found[0], 1);
       found[1].write(encoder, value);
     },

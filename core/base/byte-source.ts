@@ -1,4 +1,4 @@
-/** Reading a stream of bytes in pieces of known length. */
+/** Reads a stream of bytes in pieces of known length. */
 import { concatBytes } from './bytes.ts';
 
 export class ByteSource {
@@ -13,7 +13,7 @@ export class ByteSource {
     this.#earlyEnd = earlyEnd;
   }
 
-  /** Between 1 and `length` bytes, without copying. */
+  /** Reads between 1 and `length` bytes, without copying them. */
   async atMost(length: number): Promise<Uint8Array> {
     if (await this.ended()) throw this.#earlyEnd();
     const piece = this.#chunk.subarray(0, length);
@@ -21,7 +21,7 @@ export class ByteSource {
     return piece;
   }
 
-  /** Exactly `length` bytes. */
+  /** Reads exactly `length` bytes. */
   async exactly(length: number): Promise<Uint8Array> {
     const pieces: Uint8Array[] = [];
     for (let left = length; left > 0; ) {

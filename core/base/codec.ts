@@ -17,43 +17,43 @@ export class Encoder {
   #buffer = spareBuffers.pop() ?? new Uint8Array(bufferBytes);
   #length = 0;
 
-  /** An unsigned integer of `byteLength` bytes. */
+  /** Appends an unsigned integer of `byteLength` bytes. */
   uint(value: bigint | number, byteLength: number): this {
     if (typeof value === 'bigint') return this.fixed(toBigEndian(value, byteLength), byteLength);
     // Fast path without bigint, because most fields are small numbers.
-    assert(Number.isSafeInteger(value) && value >= 0, 'a number in an encoding is a safe integer');
+    assert(Number.isSafeInteger(value) && value >= 0, 'a number in an encoding must be a safe integer');
     this.#reserve(byteLength);
     let rest = value;
     for (let index = this.#length - 1; index >= this.#length - byteLength; index--) {
       this.#buffer[index] = rest % 256;
       rest = Math.floor(rest / 256);
     }
-    assert(rest === 0, `integer fits ${byteLength} bytes`);
+    assert(rest === 0, `integer must fit into ${byteLength} bytes`);
     return this;
   }
 
-  /** Bytes of a fixed length, without a prefix. */
+  /** Appends bytes of a fixed length, without a prefix. */
   fixed(bytes: Uint8Array, length: number): this {
-    assert(bytes.length === length, `field has ${length} bytes`);
+    assert(bytes.length === length, `field must have ${length} bytes`);
     this.#reserve(length);
     this.#buffer.set(bytes, this.#length - length);
     return this;
   }
 
-  /** Bytes with a 4-byte length prefix. */
+  /** Appends bytes with a 4-byte length prefix. */
   bytes(bytes: Uint8Array): this {
     return this.uint(bytes.length, 4).fixed(bytes, bytes.length);
   }
 
-  /** A text in UTF-8, as {@link bytes}. */
+  /** Appends a text in UTF-8, with a 4-byte length prefix. */
   text(text: string): this {
     return this.bytes(utf8(text));
   }
 
   finish(): Uint8Array {
-    assert(this.#buffer !== finished, 'an encoder finishes once');
+    assert(this.#buffer !== finished, 'finish must be called only once');
     const encoding = this.#buffer.slice(0, this.#length);
-    this.#buffer.fill(0, 0, this.#length); // it may have been a secret
+    this.#buffer.fill(0, 0, this.#length); // the buffer may hold a secret
     if (this.#buffer.length === bufferBytes && spareBuffers.length < spareBuffersMax) spareBuffers.push(this.#buffer);
     this.#buffer = finished;
     return encoding;
@@ -61,7 +61,7 @@ export class Encoder {
 
   /** Extends the encoding by `length` bytes. */
   #reserve(length: number): void {
-    assert(this.#buffer !== finished, 'nothing is appended to a finished encoding');
+    assert(this.#buffer !== finished, 'a finished encoding must not be extended');
     this.#length += length;
     if (this.#length <= this.#buffer.length) return;
     const larger = new Uint8Array(Math.max(2 * this.#buffer.length, this.#length));
@@ -70,7 +70,7 @@ export class Encoder {
   }
 }
 
-/** Malformed input. Callers convert it to their own verdict or error. */
+/** Thrown for malformed input. Callers convert it to their own result or error. */
 export class DecodeError extends Error {
   override name = 'DecodeError';
 }
@@ -88,10 +88,10 @@ export class Decoder {
     return fromBigEndian(this.fixed(byteLength));
   }
 
-  /** An unsigned integer that is a safe JavaScript number. */
+  /** Reads an unsigned integer, which must not exceed `Number.MAX_SAFE_INTEGER`. */
   count(byteLength: number): number {
     const begin = this.#take(byteLength);
-    // Avoids bigint. An oversized value may be rounded, but never to a safe integer.
+    // This loop avoids bigint. A value that is too large may lose precision, but it still fails the check below.
     let value = 0;
     for (let index = begin; index < this.#offset; index++) value = 256 * value + (this.#input[index] as number);
     if (value > Number.MAX_SAFE_INTEGER) throw new DecodeError('integer too large');
@@ -103,14 +103,14 @@ export class Decoder {
     return this.#input.slice(begin, this.#offset);
   }
 
-  /** A byte string of at most `lengthMax` bytes. */
+  /** Reads a byte string of at most `lengthMax` bytes. */
   bytes(lengthMax: number): Uint8Array {
     const length = this.count(4);
     if (length > lengthMax) throw new DecodeError(`field longer than ${lengthMax} bytes`);
     return this.fixed(length);
   }
 
-  /** A UTF-8 text of at most `lengthMax` bytes; malformed UTF-8 is refused. */
+  /** Reads a UTF-8 text of at most `lengthMax` bytes. Malformed UTF-8 is refused. */
   text(lengthMax: number): string {
     try {
       return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(this.bytes(lengthMax));

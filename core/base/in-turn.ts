@@ -3,12 +3,12 @@
 /** Runs a step after all earlier ones have ended. */
 export type InTurn = <Result>(step: () => Promise<Result>) => Promise<Result>;
 
-/** A new, empty queue. */
+/** Creates an empty queue. */
 export function takeTurns(): InTurn {
   let last: Promise<unknown> = Promise.resolve();
   return (step) => {
     const result = last.then(step);
-    last = result.catch(() => undefined); // the caller of that step gets its error
+    last = result.catch(() => undefined); // the caller still gets the error through `result`
     return result;
   };
 }

@@ -1,9 +1,12 @@
-/** Terms of use are a text. A standard licence is a fixed text that every program knows, so these texts never change. */
+/**
+ * The standard licences that an owner can choose as terms of use. A licence is recognized by its hash, so these texts must never
+ * change.
+ */
 
-/** With at most three bytes of JSON for each character, the text fits one request to a proxy. */
+/** The maximum length of terms of use. Even at three bytes of JSON per character, the text fits into one request to a proxy. */
 export const TERMS_LENGTH_MAX = 20_000;
 
-/** By their SPDX identifiers. */
+/** The licence texts, keyed by SPDX identifier. */
 export const licences = {
   'CC-BY-4.0': 'Creative Commons Attribution 4.0 International\nhttps://creativecommons.org/licenses/by/4.0/legalcode',
   'CC-BY-NC-4.0': 'Creative Commons Attribution-NonCommercial 4.0 International\nhttps://creativecommons.org/licenses/by-nc/4.0/legalcode',

@@ -2,7 +2,7 @@
 
 /** Maximum number of proxies in a network. */
 export const proxiesMax = 32;
-/** In UTF-16 code units. */
+/** Maximum length of a network's name, in UTF-16 code units. */
 export const networkNameMax = 80;
 /** Number of words in a recovery phrase. */
 export const phraseWordCount = 24;

@@ -1,12 +1,12 @@
 /** Ports for time and randomness. The pure layers receive them as arguments and never use globals. */
 
 export interface Clock {
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Returns the milliseconds since 1970-01-01 UTC. */
   nowMs(): number;
 }
 
 /** Randomness from the operating system (or from a seed in tests). */
 export interface Random {
-  /** `length` unpredictable bytes. */
+  /** Returns `length` unpredictable bytes. */
   bytes(length: number): Uint8Array;
 }

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { Said, Sentence, SentenceValue } from './sentence.ts';
 
-/** `text` validates each string. `depth` limits how deeply sentences can nest. */
+/** Returns the schema of a sentence. `text` validates each string, and `depth` limits how deeply sentences can nest. */
 export function saidShape(text: z.ZodType<string>, depth: number): z.ZodType<Said> {
   return depth === 0 ? text : z.union([text, sentenceShape(text, depth)]);
 }

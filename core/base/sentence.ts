@@ -17,7 +17,7 @@ export interface Sentence {
   readonly values: readonly SentenceValue[];
 }
 
-/** Plain text is a sentence without values. */
+/** A message for the user. A plain string counts as a sentence without values. */
 export type Said = string | Sentence;
 
 /** Template tag that creates a sentence: say`There is no file ${path}.` */
@@ -73,7 +73,7 @@ export function spoken(said: Said, speech: Speech): string {
     if (typeof value === 'number') return speech.number(value);
     return 'atMs' in value ? speech.moment(value) : spoken(value, speech);
   });
-  return speech.template(said.template).replaceAll(/\{(\d+)\}/g, (place, index: string) => written[Number(index)] ?? place);
+  return speech.template(said.template).replaceAll(/\{(\d+)\}/g, (placeholder, index: string) => written[Number(index)] ?? placeholder);
 }
 
 /** Renders a sentence in English, for logs and the command line. */

@@ -1,13 +1,13 @@
 /** Normalizes text that users type, paste or save. Editors add byte-order marks and line breaks, and copying adds invisible characters. */
 import { type Hex, isHex } from './bytes.ts';
 
-/** Text of a file in UTF-8 or UTF-16, with or without a byte-order mark. */
+/** Decodes a file in UTF-8 or UTF-16, with or without a byte-order mark. */
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
-  // JSON and CSV begin with characters whose upper byte in UTF-16 is zero.
+  // Without a byte-order mark, a zero byte indicates UTF-16, because JSON and CSV files begin with an ASCII character.
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  // The decoder drops the mark.
+  // TextDecoder removes the byte-order mark.
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 

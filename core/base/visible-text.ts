@@ -10,12 +10,12 @@
 const invisible =
   /(?![\t\n\r\u200c-\u200d\u0600-\u0605\u06dd\u070f\u08e2])[\p{Cc}\p{Cf}\p{Co}\p{Cs}\u2028\u2029\u115f\u1160\u3164\uffa0]/gu;
 
-/** Replaces each invisible character with a mark. Idempotent, and never makes the text longer. */
+/** Replaces each invisible character with U+FFFD. The function is idempotent and never makes the text longer. */
 export function visibleText(text: string): string {
   return text.replace(invisible, '\ufffd');
 }
 
-/** Like {@link visibleText}, but on one line. Otherwise a title could imitate the program's terminal output. */
+/** Like {@link visibleText}, but also replaces tabs and line breaks. Otherwise a title could imitate the program's terminal output. */
 export function visibleLine(text: string): string {
   return visibleText(text).replace(/[\t\n\r]/g, ' ');
 }

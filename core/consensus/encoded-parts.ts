@@ -11,13 +11,11 @@ import type { MemberSignature } from './signing.ts';
 import type { EpochStart, LockedBlock, NewView, ProvenViewChange, ViewChange } from './view-change.ts';
 import type { Certificate, GroupVote, MemberVote, Phase } from './vote.ts';
 
-/** Bytes of a block in the ledger's encoding: its transactions, and room for its header and their lengths. */
+/** The maximum size of an encoded block. It allows for the transactions, their length prefixes and the header. */
 export const proposedBlockBytesMax = 4_198_400;
-/** Bytes of an Ed25519 signature (RFC 8032). */
+/** The length of an Ed25519 signature (RFC 8032). */
 export const signatureBytes = 64;
-/** Members of all groups. */
 const membersMax = groupsMax * groupMembersMax;
-/** The highest number that a member may have. */
 export const memberIdMax = membersMax - 1;
 
 const groupNumber = uint(2, groupsMax - 1);

@@ -35,15 +35,15 @@ import type { Envelope } from './runtime.ts';
 
 /** Maximum size of an encoded envelope. It fits the largest block with its certificate and receipts. */
 export const envelopeBytesMax = 6_291_456;
-/** Messages in one encoded envelope. */
+/** Maximum number of messages in one encoded envelope. */
 export const envelopeMessagesMax = 1_024;
-/** Bytes of a transaction in the ledger's encoding. */
+/** Maximum size of an encoded transaction. */
 export const spreadTransactionBytesMax = 131_072;
 
 /** Maximum sizes of a certificate and of a block's receipts. Gas bounds the receipts, because each byte of a log costs 8 gas. */
 const certificateBytesMax = 524_288;
 const receiptsBytesMax = 4_194_304;
-/** Bytes of a key of the state: its kind, an address and a slot. */
+/** Maximum size of a state key, which consists of a kind byte, an address and a storage slot. */
 const stateKeyBytesMax = 53;
 
 type Rest<Union extends { readonly kind: string }, Kind extends Union['kind']> = Omit<Extract<Union, { readonly kind: Kind }>, 'kind'>;
@@ -140,7 +140,7 @@ const message: Format<Message> = alternatives<Message>({
   ],
 });
 
-/** Epoch and number of messages. */
+/** The envelope's header holds the epoch (8 bytes) and the number of messages (2 bytes). */
 const envelopeHeadBytes = 10;
 
 /** Encodes an envelope as one or more frames, in sending order. */
@@ -164,13 +164,13 @@ export function encodeEnvelope({ epoch, messages }: Envelope): Uint8Array[] {
   return encodings;
 }
 
-/** Reads one encoding. Errors: DecodeError. */
+/** Decodes one frame. @throws DecodeError */
 export function decodeEnvelope(encoding: Uint8Array): Envelope {
   if (encoding.length > envelopeBytesMax) throw new DecodeError(`envelope longer than ${envelopeBytesMax} bytes`);
   const decoder = new Decoder(encoding);
   const epoch = counter.read(decoder);
   const messages = list(message, envelopeMessagesMax).read(decoder);
-  if (messages.length === 0) throw new DecodeError('an envelope holds a message');
+  if (messages.length === 0) throw new DecodeError('an envelope must hold at least one message');
   decoder.finish();
   return { epoch, messages };
 }
@@ -184,7 +184,7 @@ function encodePieces(whole: Message): readonly Uint8Array[] {
   if (known !== undefined) return known;
   const encoding = encodeAs(message, whole);
   const halves = encoding.length <= envelopeBytesMax - envelopeHeadBytes ? [] : halve(whole);
-  assert(halves !== null, 'a message of one part fits an envelope');
+  assert(halves !== null, 'a message that cannot be split must fit into an envelope');
   const pieces = halves.length === 0 ? [encoding] : halves.flatMap(encodePieces);
   encoded.set(whole, pieces);
   return pieces;

@@ -1,6 +1,7 @@
 /**
- * Proofs of misbehaviour: double votes, double proposals and amnesia. Each consists of one member's signatures, so anyone can verify
- * it. The signatures of an honest member must never form a proof. See docs/consensus.md, "Misbehaviour".
+ * Proofs of misbehaviour: double votes, double proposals and amnesia (omitting a lock). Each proof consists of one validator's
+ * signatures, so anyone can verify it. The signatures of an honest validator must never form a proof. See docs/consensus.md,
+ * "Misbehaviour".
  */
 import type { Committee, MemberId } from './committee.ts';
 import { isProposal, type Proposal } from './proposal.ts';
@@ -11,16 +12,16 @@ import { isMemberVote, type MemberVote } from './vote.ts';
 export type Evidence =
   /** One member voted for two hashes in the same phase, height and view. */
   | { readonly kind: 'two-votes'; readonly first: MemberVote; readonly second: MemberVote }
-  /** One member's proposals of two hashes for one height and view. */
+  /** One member proposed two different blocks for the same height and view. */
   | { readonly kind: 'two-proposals'; readonly first: Proposal; readonly second: Proposal }
-  /** One member signed a COMMIT, and then a VIEW-CHANGE that names neither that block nor a later lock. */
+  /** One member signed a COMMIT, and then a VIEW-CHANGE that reports neither that block nor a later lock. */
   | { readonly kind: 'amnesia'; readonly commit: MemberVote; readonly viewChange: ViewChange };
 
 export function accusedBy(evidence: Evidence): MemberId {
   return evidence.kind === 'amnesia' ? evidence.commit.member : evidence.first.member;
 }
 
-/** Whether the evidence is valid. */
+/** Returns whether the evidence is valid. */
 export function isProof(committee: Committee, verify: Verify, evidence: Evidence): boolean {
   switch (evidence.kind) {
     case 'two-votes': {
@@ -55,7 +56,7 @@ export function isProof(committee: Committee, verify: Verify, evidence: Evidence
   }
 }
 
-/** Whether a member's VIEW-CHANGE omits the lock of its own earlier COMMIT. */
+/** Returns whether a member's VIEW-CHANGE omits the lock of its own earlier COMMIT. */
 export function forgets(viewChange: ViewChange, commit: MemberVote): boolean {
   const { phase, member, height, view, blockHash } = commit;
   if (phase !== 'commit' || member !== viewChange.member || view >= viewChange.newView) return false;

@@ -1,6 +1,6 @@
 /** Limits a batch by count and by total size. */
 
-/** Returns the longest prefix within both bounds. The first value is always included, because its producer limits its size. */
+/** Returns the longest prefix of `values` within both bounds. The first value is always included, so the caller must limit its size. */
 export function firstFitting<Value>(
   values: readonly Value[],
   bounds: { readonly count: number; readonly bytes: number },

@@ -6,12 +6,12 @@ export const groupMembersMin = 3;
 /** Maximum size of a committee. It also bounds the size of a certificate. */
 export const groupsMax = 64;
 export const groupMembersMax = 64;
-/** Bytes of an Ed25519 public key (RFC 8032). */
+/** The length of an Ed25519 public key (RFC 8032). */
 export const publicKeyBytes = 32;
 
 /** Interval between two ticks of the state machine. */
 export const tickMs = 25;
-/** The first view timer of a height; it doubles with each view since the last final block. */
+/** The initial view timeout at each height. It doubles with each view change since the last final block. */
 export const viewTimeoutMs = 1_500;
 export const viewTimeoutMaxMs = 30_000;
 /** Minimum time left on the view timer after a vote. */
@@ -20,18 +20,18 @@ export const voteGraceMs = 500;
 export const replicationTimeoutMs = 500;
 /** How often a member polls another group while it makes no progress. */
 export const pollMs = 250;
-/** The shortest time between two answers to polls of one member. */
+/** Minimum time between two replies to the same member's polls. */
 export const pollAnswerMs = 50;
 export const heartbeatMs = 100;
 /** Minimum election timeout. Each follower picks a random timeout of up to twice this value. */
 export const electionMs = 500;
-/** An election cooldown ends after this many maximum election timeouts. */
+/** The length of an election cooldown, as a multiple of the longest election timeout. */
 export const cooldownTimeouts = 3;
 /** How often votes and VIEW-CHANGEs are resent while there is no progress. */
 export const resendMs = 1_000;
-/** After this long without being final, a transaction goes to every member. */
+/** A transaction that is still pending after this time is broadcast to every member. */
 export const transactionSpreadMs = 500;
-/** How long a leader hint stays valid after the last message from that leader. */
+/** How long another group's leader is assumed to be active after its last message. */
 export const leaderHintMs = 1_000;
 
 /** A view change starts once this many final blocks with spare room have left out an executable transaction. */
@@ -39,54 +39,54 @@ export const blocksLeftOutMax = 5;
 
 /** The highest accepted height, view, term or log index. Honest members never reach it, and counting up from it cannot overflow. */
 export const counterMax = 2 ** 48;
-/** Count and total size of the Raft entries kept for slow followers. A follower that is further behind catches up with blocks. */
+/** Maximum count and total size of the Raft entries kept for slow followers. A follower that is further behind fetches blocks instead. */
 export const logEntriesMax = 256;
 export const logBytesMax = 33_554_432;
-/** Count and total size of the entries in one append. One entry always fits. */
+/** Maximum count and total size of the entries in one append. One entry always fits. */
 export const appendEntriesMax = 32;
 export const appendBytesMax = 4_194_304;
 /** How far a pre-vote's term may exceed the last leader's term. The limit grows by this amount with each tick without a leader. */
 export const termLeapMax = 1_000;
-/** Slots (phase, height, view) for which votes are kept, per member and per group. The highest slots stay. */
+/** Maximum number of slots (phase, height, view) whose votes are kept, per member and per group. The lowest slots are evicted first. */
 export const voteSlotsMax = 16;
-/** Votes and proposals in one reply to a recovering member. */
+/** Maximum number of votes and proposals in one reply to a recovering member. */
 export const knownVotesMax = 32;
-/** Conflicting votes kept per member and slot. Two are enough to prove misbehaviour. */
+/** Maximum number of conflicting votes kept per member and slot. Two are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;
-/** This member's votes and proposals kept for resending. Only those of earlier views are evicted. */
+/** Maximum number of its own votes and proposals that a member keeps for resending. The current view's are never evicted. */
 export const ownVotesMax = 64;
 /** Votes and PRE-PREPAREs are kept for this many heights above the last final block, because peers may be one block ahead. */
 export const heightsAheadMax = 2;
-/** PRE-PREPAREs kept per proposer for upcoming heights and views. */
+/** Maximum number of PRE-PREPAREs kept per proposer for upcoming heights and views. */
 export const prePreparesPerProposerMax = 2;
-/** Count and total size of cached block bodies that are not final. Bodies needed for progress are never evicted. */
+/** Maximum count and total size of cached block bodies that are not final. Bodies needed for progress are never evicted. */
 export const bodiesMax = 256;
 export const bodiesBytesMax = 67_108_864;
-/** Execution results cached for one height. */
+/** Maximum number of execution results cached for one height. */
 export const verdictsMax = 64;
-/** Outstanding requests for block bodies. */
+/** Maximum number of outstanding requests for block bodies. */
 export const wantedBodiesMax = 8;
-/** Entries tracked as expected from the leader, and entries tracked as replicated. */
+/** Maximum number of entries that a follower expects from its leader. The set of replicated entries has the same limit. */
 export const expectedEntriesMax = 256;
-/** Proofs of misbehaviour that a member tracks, one per signer and kind. */
+/** Maximum number of proofs of misbehaviour that a member tracks, one per signer and kind. */
 export const proofsMax = 256;
-/** Count and total size of the blocks in one catch-up reply. One block always fits. */
+/** Maximum count and total size of the blocks in one catch-up reply. One block always fits. */
 export const catchUpBlocksMax = 16;
 export const catchUpBytesMax = 4_194_304;
-/** Nodes tracked by the rate limit for catch-up replies. This covers all members and observers. */
+/** Maximum number of nodes tracked by the rate limit for catch-up replies. This covers all members and observers. */
 export const servedNodesMax = 8_192;
-/** Transactions that are watched until they are final. */
+/** Maximum number of transactions that are watched until they are final. */
 export const spreadTransactionsMax = 10_000;
-/** Count and total size of the transactions in one message. One transaction always fits. */
+/** Maximum count and total size of the transactions in one message. One transaction always fits. */
 export const messageTransactionsMax = 200;
 export const messageTransactionBytesMax = 1_048_576;
 
 /** A node that is this many blocks behind is offered a snapshot. */
 export const farBehindBlocks = 4_096;
-/** Blocks with their receipts in one snapshot reply. */
+/** Maximum number of blocks with their receipts in one snapshot reply. */
 export const pastBlocksMax = 128;
-/** State entries in one snapshot reply, and the size of one value. The largest value is a contract's code. */
+/** Maximum number of state entries in one snapshot reply, and maximum size of one value. The largest value is a contract's code. */
 export const stateEntriesMax = 1_024;
 export const stateValueBytesMax = 24_576;
-/** Total size of a snapshot reply, not counting its last entry. */
+/** Maximum total size of a snapshot reply, not counting its last entry. */
 export const snapshotBytesMax = 1_048_576;

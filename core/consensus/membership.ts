@@ -1,6 +1,6 @@
 /**
- * The rules for membership changes. The block that contains a change is the last of its epoch. A network always has at least 4 groups
- * of 3 members, because a smaller one cannot tolerate both kinds of fault: an unsafe group and a crashed member.
+ * The rules for changing the validators (members). The block that contains a change is the last block of its epoch. A network needs at
+ * least 4 groups to tolerate an unsafe group, and 3 members per group to tolerate a crashed member.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -9,7 +9,7 @@ import { groupMembersMax, groupMembersMin, groupsMax, groupsMin, publicKeyBytes 
 /** The Ed25519 public keys of each group's members. */
 export type Members = readonly (readonly Uint8Array[])[];
 
-/** One change of the membership. At 4 groups of 3 a member can only be replaced, in one step: removing it first is refused. */
+/** One change of the membership. `replace` is needed because a group of 3 would become too small if a member were removed first. */
 type MembershipChange =
   | { readonly kind: 'add'; readonly group: number; readonly key: Uint8Array }
   | { readonly kind: 'remove'; readonly key: Uint8Array }
@@ -17,19 +17,19 @@ type MembershipChange =
 
 /** Returns why these members cannot form a network, or null if they can. */
 export function membershipFault(members: Members): Sentence | null {
-  if (members.length < groupsMin || members.length > groupsMax) return say`a network has ${groupsMin} to ${groupsMax} groups`;
+  if (members.length < groupsMin || members.length > groupsMax) return say`a network must have ${groupsMin} to ${groupsMax} groups`;
   if (members.some((group) => group.length < groupMembersMin || group.length > groupMembersMax))
-    return say`a group has ${groupMembersMin} to ${groupMembersMax} members`;
+    return say`a group must have ${groupMembersMin} to ${groupMembersMax} validators`;
   const keys = members.flat();
-  if (keys.some((key) => key.length !== publicKeyBytes)) return say`a public key has ${publicKeyBytes} bytes`;
-  if (new Set(keys.map(toHex)).size !== keys.length) return say`every key is named once`;
+  if (keys.some((key) => key.length !== publicKeyBytes)) return say`a public key must have ${publicKeyBytes} bytes`;
+  if (new Set(keys.map(toHex)).size !== keys.length) return say`every key must be unique`;
   return null;
 }
 
-/** The members after a change, or why it is refused. */
+/** Applies a change. Returns the new members, or the reason why the change is refused. */
 export function changeMembers(members: Members, change: MembershipChange): { readonly members: Members } | { readonly fault: Sentence } {
   const changed = apply(members, change);
-  if (changed === null) return { fault: say`the change names a group or key that is not there` };
+  if (changed === null) return { fault: say`the change refers to a group or key that does not exist` };
   const fault = membershipFault(changed);
   return fault === null ? { members: changed } : { fault };
 }
@@ -57,11 +57,13 @@ export function transitionFault(members: Members, next: Members): Sentence | nul
   const has = new Set(next.flat().map(toHex));
   const leaving = members.flat().filter((key) => !has.has(toHex(key)));
   const coming = next.flatMap((keys, group) => keys.filter((key) => !had.has(toHex(key))).map((key) => ({ key, group })));
-  if (leaving.length > 1 || coming.length > 1) return say`one member is changed at a time`;
+  if (leaving.length > 1 || coming.length > 1) return say`only one validator may be changed at a time`;
   const change = changeOf(leaving[0], coming[0]);
   const reached = change === null ? { members } : changeMembers(members, change);
   if ('fault' in reached) return reached.fault;
-  return isSame(reached.members, next) ? null : say`remaining members must keep their group and position, and a new member comes last`;
+  return isSame(reached.members, next)
+    ? null
+    : say`remaining validators must keep their group and position, and a new validator must come last`;
 }
 
 function changeOf(leaving: Uint8Array | undefined, coming: { key: Uint8Array; group: number } | undefined): MembershipChange | null {

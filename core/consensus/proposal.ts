@@ -1,4 +1,4 @@
-/** A proposed block, and the proposer's signature that binds it to one height and view. */
+/** Defines a proposed block, and the signature with which the proposer binds the block to one height and view. */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee } from './committee.ts';
 import type { Members } from './membership.ts';
@@ -19,14 +19,14 @@ export interface ProposedBlock {
   readonly bytes: Uint8Array;
 }
 
-/** The primary leader's signature: at most one hash for a height and view. */
+/** The signature of the primary group's leader on a block. An honest leader signs at most one block per height and view. */
 export interface Proposal extends MemberSignature {
   readonly height: number;
   readonly view: number;
   readonly blockHash: Hex;
 }
 
-/** The bytes that a leader signs for a proposal. */
+/** Returns the bytes that a leader signs for a proposal. */
 export function proposalBytes(
   committee: Committee,
   { height, view, blockHash }: Pick<Proposal, 'height' | 'view' | 'blockHash'>,
@@ -34,7 +34,7 @@ export function proposalBytes(
   return signedIn(committee, proposalTag).uint(height, 8).uint(view, 8).fixed(fromHex(blockHash), 32).finish();
 }
 
-/** Whether a proposal is signed by a member of the group that proposes in its view. */
+/** Returns whether a proposal is signed by a member of the group that proposes in its view. */
 export function isProposal(committee: Committee, verify: Verify, proposal: Proposal): boolean {
   const { member, view, signature } = proposal;
   return (

@@ -6,7 +6,7 @@ import type { Hex } from '../base/bytes.ts';
 import type { ProposedBlock } from './proposal.ts';
 import type { DurableRecord } from './record.ts';
 
-/** The records that are still needed when the blocks up to `settledHeight` are durable in the ledger, in their order. */
+/** Returns the records that are still needed once the blocks up to `settledHeight` are durable in the ledger. Keeps their order. */
 export function neededRecords(written: readonly DurableRecord[], settledHeight: number): readonly DurableRecord[] {
   const lost = written.filter(({ kind }) => kind === 'lost').slice(0, 1);
   return [...lost, ...neededInEpoch(withEpochs(written.filter(({ kind }) => kind !== 'lost')), settledHeight)];
@@ -47,7 +47,7 @@ function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
   return whole;
 }
 
-/** The indexes of the records that determine the view, how it was entered, the latest VIEW-CHANGE and the Raft term. */
+/** Returns the indexes of the records that determine the view, how it was entered, the latest VIEW-CHANGE and the Raft term. */
 function viewRecords(records: readonly DurableRecord[]): number[] {
   let view = 0;
   let risenAt = -1;
@@ -68,7 +68,7 @@ function viewRecords(records: readonly DurableRecord[]): number[] {
   ];
 }
 
-/** The minimum view that a record implies. */
+/** Returns the minimum view that a record implies. */
 function viewOf(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':

@@ -35,7 +35,7 @@ export function encodeRecord(record: DurableRecord): Uint8Array {
   return encodeAs(durableRecord, record);
 }
 
-/** Reverses {@link encodeRecord}. Errors: DecodeError. */
+/** Reverses {@link encodeRecord}. @throws DecodeError */
 export function decodeRecord(bytes: Uint8Array): DurableRecord {
   return decodeAs(durableRecord, bytes);
 }

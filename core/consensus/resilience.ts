@@ -4,14 +4,14 @@
  */
 import { majorityOf, quorumOf, unsafeGroupsOf } from './committee.ts';
 
-/** A group's size, and how many of its members can vote now. */
+/** The size of a group (`members`), and the number of its validators that can vote now (`able`). */
 export interface GroupStrength {
   readonly members: number;
   readonly able: number;
 }
 
 interface GroupResilience {
-  /** Members needed for a group vote. */
+  /** The number of members needed for a group vote. */
   readonly majority: number;
   readonly canVote: boolean;
   /** How many more members the group can lose and still vote. */
@@ -21,10 +21,10 @@ interface GroupResilience {
 /** The fault tolerance of a network. */
 export interface Resilience {
   readonly makesBlocks: boolean;
-  /** Groups that a block needs. */
+  /** The number of groups that must vote for a block. */
   readonly quorum: number;
   readonly groupsThatVote: number;
-  /** Whole groups that may still fail; the others then need their majorities. */
+  /** How many more groups may fail completely, provided that the other groups keep their majorities. */
   readonly groupsToSpare: number;
   /** How many more members may fail, in any groups, without stopping the chain. */
   readonly membersToSpare: number;

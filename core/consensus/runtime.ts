@@ -27,7 +27,7 @@ export interface VoteLog {
 export interface ConsensusLedger {
   /** The highest block that is durable in the ledger. */
   readonly height: number;
-  /** Executes a block on the head. The timestamp is checked only if the block is fresh, that is, first proposed in the current view. */
+  /** Executes a block on top of the head. The timestamp is checked only for a fresh block, which was first proposed in the current view. */
   execute(block: ProposedBlock, isFresh: boolean, done: (isValid: boolean) => void): void;
   /** Builds a block on the head. The result is null if there are no transactions or the head has changed. */
   build(
@@ -39,11 +39,11 @@ export interface ConsensusLedger {
   read(fromHeight: number, done: (blocks: readonly CertifiedBlock[], epoch: number) => void): void;
   /** Adds a transaction to the mempool. Returns false if it is known, final or refused. */
   accept(transaction: Uint8Array): boolean;
-  /** Whether a transaction is neither final nor refused. */
+  /** Returns whether a transaction is neither final nor refused. */
   isPending(transaction: Uint8Array): boolean;
   /** Whether the mempool has an executable transaction. */
   readonly hasExecutable: boolean;
-  /** The executable transactions, in block order. */
+  /** Returns the executable transactions, in block order. */
   executable(): Iterable<Uint8Array>;
 }
 
@@ -64,7 +64,7 @@ interface RuntimeOptions {
   readonly isWellFormed: (block: ProposedBlock) => boolean;
   /** Verifies a message. This is expensive, so a caller may supply a caching version. */
   readonly isAuthentic?: typeof isAuthentic;
-  /** A number from 0 to `bound` - 1. */
+  /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
@@ -103,7 +103,7 @@ export class Runtime {
   #polledAt = 0;
   /** The tick at which each node was last sent blocks, oldest first. */
   readonly #servedAt = new Map<Hex, number>();
-  /** The tick since which transactions have waited without a proposal. */
+  /** The tick at which transactions began to wait for a proposal. */
   #waitingSince = 0;
   /** The earliest tick for the next catch-up read. It is infinite while a read runs. */
   #readsAgainAt = 0;
@@ -175,7 +175,7 @@ export class Runtime {
     return this.#machine;
   }
 
-  /** The last final block that is durable here. */
+  /** This node's last final block. */
   get final(): { readonly height: number; readonly blockHash: Hex } {
     return this.#machine?.status.final ?? this.#followed;
   }
@@ -240,13 +240,13 @@ export class Runtime {
     if (this.#transactions.isBatchFull) this.#sendSubmitted();
   }
 
-  /** The ledger's mempool or head changed. */
+  /** Notifies the state machine that the ledger's mempool or head has changed. */
   notifyExecutable(): void {
     this.#machine?.step({ kind: 'executable', waits: this.#options.ledger.hasExecutable });
     this.#pump();
   }
 
-  /** The ledger found an executable transaction left out of too many blocks that had room. */
+  /** Notifies the state machine that too many blocks with spare room have left out an executable transaction. */
   notifyLeftOut(): void {
     this.#spreadWaiting();
     this.#machine?.step({ kind: 'left-out' });
@@ -299,7 +299,10 @@ export class Runtime {
     return isNew;
   }
 
-  /** Handles an observer or a node in another epoch. Sends blocks if it is behind, and polls for blocks if it is ahead. */
+  /**
+   * Handles messages from an observer or from another epoch. Sends blocks if the sender is behind. Polls for blocks if the sender is
+   * ahead.
+   */
   #answerOutsider(from: Hex, epoch: number, messages: readonly Message[]): void {
     for (const message of messages)
       if (message.kind === 'poll' && epoch <= this.committee.epoch) this.#serve(from, message.finalHeight + 1);

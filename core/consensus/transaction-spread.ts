@@ -1,6 +1,6 @@
 /**
- * Forwards transactions to the leaders in batches. A transaction that stays pending is broadcast to all members, with exponential
- * backoff. The broadcast starts their view timers, so they replace a silent primary.
+ * Forwards transactions to the leaders in batches. A transaction that stays pending is broadcast to all validators, with exponential
+ * backoff. The broadcast starts their view timers, so they replace a primary group that does not propose.
  */
 import { firstFitting } from './fitting.ts';
 import { messageTransactionBytesMax, messageTransactionsMax, spreadTransactionsMax, tickMs, transactionSpreadMs } from './limits.ts';
@@ -35,7 +35,10 @@ export class TransactionSpread {
     return batches;
   }
 
-  /** Queues a transaction and tracks it until it is final. Beyond `spreadTransactionsMax`, it is sent once and not tracked. */
+  /**
+   * Queues a transaction and tracks it until it is final. If `spreadTransactionsMax` are tracked already, the transaction is sent only
+   * once.
+   */
   add(transaction: Uint8Array, now: number): void {
     if (this.#watched.has(transaction)) return;
     this.#submitted.push(transaction);

@@ -9,7 +9,7 @@ import { type Certificate, isCertificate, isValidSlot } from './vote.ts';
 
 const viewChangeTag = utf8('vouchsafe:rbft:statement:1');
 
-/** The block that a member must not forget: a quorum of groups PREPAREd it in `view`. */
+/** A block that a quorum of groups PREPAREd in `view`. A member that holds this lock must report it in a VIEW-CHANGE. */
 export interface LockedBlock {
   readonly view: number;
   readonly blockHash: Hex;
@@ -30,14 +30,14 @@ export interface ProvenViewChange {
   readonly viewChange: ViewChange;
   /** The certificate of the block at `finalHeight`. Null if this epoch has no final block yet. */
   readonly finalCertificate: Certificate | null;
-  /** The PREPARE certificate of the lock, where there is one. */
+  /** The PREPARE certificate of the lock, or null if there is no lock. */
   readonly lockCertificate: Certificate | null;
 }
 
 /** Starts a view, and determines which block its primary may propose. */
 export interface NewView {
   readonly view: number;
-  /** From a majority in each of Q groups. */
+  /** The VIEW-CHANGEs of a quorum of groups, from a majority in each group. */
   readonly viewChanges: readonly ViewChange[];
   /** Proves the highest final height in `viewChanges`. Null if this epoch has no final block yet. */
   readonly finalCertificate: Certificate | null;
@@ -51,7 +51,7 @@ export interface EpochStart {
   readonly blockHash: Hex;
 }
 
-/** The bytes that a member signs for a VIEW-CHANGE. */
+/** Returns the bytes that a member signs for a VIEW-CHANGE. */
 export function viewChangeBytes(committee: Committee, group: GroupId, viewChange: Omit<ViewChange, 'signature'>): Uint8Array {
   const { member, newView, finalHeight, finalHash, lock } = viewChange;
   const encoder = signedIn(committee, viewChangeTag)
@@ -65,7 +65,7 @@ export function viewChangeBytes(committee: Committee, group: GroupId, viewChange
   return encoder.finish();
 }
 
-/** Checks only the signature. The fields may still be false. */
+/** Checks only the signature. It does not check that the reported final block and lock exist. */
 export function isViewChangeSigned(committee: Committee, verify: Verify, viewChange: ViewChange): boolean {
   const { member, newView, finalHeight, signature } = viewChange;
   return (

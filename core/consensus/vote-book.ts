@@ -16,7 +16,7 @@ export type SignedRecord =
   | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | { readonly kind: 'proposal'; readonly proposal: Proposal };
 
-/** The result of a signing request. A `new` signature must be persisted. A `known` one was made earlier. */
+/** The result of a signing request. A `new` signature must be persisted. A `known` signature was made earlier. */
 export type Signed<Value> = { readonly outcome: 'new' | 'known'; readonly value: Value } | { readonly outcome: 'refused' };
 
 const refused = { outcome: 'refused' } as const;
@@ -74,17 +74,17 @@ export class VoteBook {
     return this.#viewChange;
   }
 
-  /** Votes at a height, to be sent again. */
+  /** Returns this member's votes at a height, for resending. */
   votesAt(height: number): MemberVote[] {
     return [...this.#votes.values()].filter((vote) => vote.height === height);
   }
 
-  /** The vote in a phase of a height and view, if one was signed. */
+  /** Returns this member's vote for the phase, height and view, or undefined if it has not voted. */
   voteIn({ phase, height, view }: Omit<Ballot, 'blockHash'>): MemberVote | undefined {
     return this.#votes.get(ballotKey({ phase, height, view }));
   }
 
-  /** The proposal made at a height and view. */
+  /** Returns the proposal made at a height and view. */
   proposalAt(height: number, view: number): Proposal | undefined {
     return this.#proposals.get(slotKey(height, view));
   }
@@ -94,17 +94,17 @@ export class VoteBook {
     this.#isMute = false;
   }
 
-  /** Whether the book has this vote. Votes at final heights are not kept. */
+  /** Returns whether the book has this vote. Votes at final heights are not kept. */
   knowsVote(vote: MemberVote): boolean {
     return this.#votes.get(ballotKey(vote))?.blockHash === vote.blockHash;
   }
 
-  /** Whether the book has this proposal. Proposals at final heights are not kept. */
+  /** Returns whether the book has this proposal. Proposals at final heights are not kept. */
   knowsProposal({ height, view, blockHash }: Proposal): boolean {
     return this.#proposals.get(slotKey(height, view))?.blockHash === blockHash;
   }
 
-  /** Whether a VIEW-CHANGE equals the latest one in the book, or is older. */
+  /** Returns whether a VIEW-CHANGE equals this member's latest VIEW-CHANGE, or is for an earlier view. */
   knowsViewChange({ newView, finalHeight, finalHash, lock }: ViewChange): boolean {
     const own = this.#viewChange;
     if (own === null || newView > own.newView) return false;

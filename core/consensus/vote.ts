@@ -22,10 +22,10 @@ export interface Ballot {
 /** One member's signature on a ballot. */
 export interface MemberVote extends Ballot, MemberSignature {}
 
-/** A majority of one group. */
+/** The votes of a majority of one group for the same ballot. */
 export interface GroupVote extends Ballot {
   readonly group: GroupId;
-  /** Exactly a majority, from distinct members. */
+  /** Exactly as many signatures as the majority needs, each from a different member. */
   readonly signatures: readonly MemberSignature[];
 }
 
@@ -34,7 +34,7 @@ export interface Certificate extends Ballot {
   readonly groups: readonly { readonly group: GroupId; readonly signatures: readonly MemberSignature[] }[];
 }
 
-/** The bytes that a member signs for a ballot. */
+/** Returns the bytes that a member signs for a ballot. */
 export function voteBytes(committee: Committee, group: GroupId, { phase, height, view, blockHash }: Ballot): Uint8Array {
   return signedIn(committee, voteTag)
     .uint(group, 2)
@@ -45,7 +45,7 @@ export function voteBytes(committee: Committee, group: GroupId, { phase, height,
     .finish();
 }
 
-/** Whether the height and view are within `counterMax`. */
+/** Returns whether the height and view are within `counterMax`. */
 export function isValidSlot({ height, view }: { readonly height: number; readonly view: number }): boolean {
   return height <= counterMax && view <= counterMax;
 }
@@ -56,7 +56,7 @@ export function isMemberVote(committee: Committee, verify: Verify, vote: MemberV
   return verify(committee.publicKey(vote.member), voteBytes(committee, committee.groupOf(vote.member), vote), vote.signature);
 }
 
-/** Whether a group vote has valid signatures from a majority of distinct members. */
+/** Returns whether a group vote has valid signatures from a majority of distinct members. */
 export function isGroupVote(committee: Committee, verify: Verify, vote: GroupVote): boolean {
   const { group, signatures } = vote;
   if (!Number.isInteger(group) || group < 0 || group >= committee.groups || !isValidSlot(vote)) return false;
@@ -69,7 +69,7 @@ export function isGroupVote(committee: Committee, verify: Verify, vote: GroupVot
   );
 }
 
-/** Whether a certificate holds the votes of a quorum of distinct groups. */
+/** Returns whether a certificate holds the votes of a quorum of distinct groups. */
 export function isCertificate(committee: Committee, verify: Verify, certificate: Certificate): boolean {
   const { groups, phase, height, view, blockHash } = certificate;
   if (groups.length !== committee.quorum) return false;

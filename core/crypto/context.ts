@@ -1,14 +1,14 @@
 /**
- * Contexts bind an encapsulation to one dataset, and a re-encryption key to one grant. They are hashed, so each has exactly one
- * encoding (docs/formats.md).
- * Invariant: the identities in a context name the same chain, contract and id as its other fields.
+ * A source context binds an encapsulated key to one dataset. A grant context binds a re-encryption key to one offer. Contexts are
+ * hashed, so each has exactly one encoding (docs/formats.md).
+ * Invariant: the identities in a context contain the same chain, contract and id as the context's other fields.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
 import { identityLengthMax, parseIdentity } from './identity.ts';
 
-/** `ctx`: describes the encrypted dataset. Re-encryption leaves it unchanged. */
+/** Describes the encrypted dataset (`ctx` in docs/paper-scheme.md). Re-encryption leaves this context unchanged. */
 export interface SourceContext {
   readonly chainId: bigint;
   /** Address of DataRecords. */
@@ -19,15 +19,15 @@ export interface SourceContext {
   readonly owner: Hex;
   /** ID_u, the dataset's identity. */
   readonly ownerIdentity: string;
-  /** 32 bytes, a field element of BN254 big-endian. */
+  /** The root of the dataset's commitment: a BN254 field element as 32 big-endian bytes. */
   readonly datasetRoot: Hex;
-  /** Bytes of the payload before encryption. */
+  /** The length of the payload before encryption, in bytes. */
   readonly plaintextLength: bigint;
-  /** Plaintext bytes of every chunk but the last. */
+  /** The number of plaintext bytes per chunk. The last chunk may be shorter. */
   readonly chunkSize: number;
 }
 
-/** `grantCtx`: describes the offer that a re-encryption key belongs to. */
+/** Describes the offer that a re-encryption key belongs to (`grantCtx` in docs/paper-scheme.md). */
 export interface GrantContext {
   readonly chainId: bigint;
   /** Address of the market. */
@@ -37,13 +37,12 @@ export interface GrantContext {
   readonly ownerIdentity: string;
   /** ID_d, the identity of this offer's receiver. */
   readonly receiverIdentity: string;
-  /** Hash of the one header of ID_u, 32 bytes. */
+  /** The 32-byte hash of the dataset's header. */
   readonly headerHash: Hex;
 }
 
 const sourceTag = 'vouchsafe:source-context:1';
 const grantTag = 'vouchsafe:grant-context:1';
-/** Bytes of the longest tag. */
 const tagLengthMax = 32;
 
 function sourceContextIsConsistent(context: SourceContext): boolean {
@@ -70,9 +69,8 @@ function grantContextIsConsistent(context: GrantContext): boolean {
   );
 }
 
-/** The bytes of `ctx`. */
 export function encodeSourceContext(context: SourceContext): Uint8Array {
-  assert(sourceContextIsConsistent(context), 'the identity of a source context names its dataset');
+  assert(sourceContextIsConsistent(context), 'the identity in a source context must match its dataset');
   return new Encoder()
     .text(sourceTag)
     .uint(context.chainId, 8)
@@ -86,7 +84,7 @@ export function encodeSourceContext(context: SourceContext): Uint8Array {
     .finish();
 }
 
-/** Reads `ctx`; throws DecodeError on anything that {@link encodeSourceContext} does not write. */
+/** Decodes a source context. @throws DecodeError unless the encoding is canonical and its fields are consistent */
 export function decodeSourceContext(bytes: Uint8Array): SourceContext {
   const decoder = new Decoder(bytes);
   if (decoder.text(tagLengthMax) !== sourceTag) throw new DecodeError('not a source context of version 1');
@@ -101,13 +99,12 @@ export function decodeSourceContext(bytes: Uint8Array): SourceContext {
     chunkSize: decoder.count(4),
   };
   decoder.finish();
-  if (!sourceContextIsConsistent(context)) throw new DecodeError('the identity of the source context names another dataset');
+  if (!sourceContextIsConsistent(context)) throw new DecodeError('the identity of the source context belongs to another dataset');
   return context;
 }
 
-/** The bytes of `grantCtx`. */
 export function encodeGrantContext(context: GrantContext): Uint8Array {
-  assert(grantContextIsConsistent(context), 'the identities of a grant context name its dataset and its offer');
+  assert(grantContextIsConsistent(context), 'the identities in a grant context must match its dataset and offer');
   return new Encoder()
     .text(grantTag)
     .uint(context.chainId, 8)
@@ -119,7 +116,7 @@ export function encodeGrantContext(context: GrantContext): Uint8Array {
     .finish();
 }
 
-/** Reads `grantCtx`; throws DecodeError on anything that {@link encodeGrantContext} does not write. */
+/** Decodes a grant context. @throws DecodeError unless the encoding is canonical and its fields are consistent */
 export function decodeGrantContext(bytes: Uint8Array): GrantContext {
   const decoder = new Decoder(bytes);
   if (decoder.text(tagLengthMax) !== grantTag) throw new DecodeError('not a grant context of version 1');
@@ -132,6 +129,6 @@ export function decodeGrantContext(bytes: Uint8Array): GrantContext {
     headerHash: toHex(decoder.fixed(32)),
   };
   decoder.finish();
-  if (!grantContextIsConsistent(context)) throw new DecodeError('the identities of the grant context name another dataset or offer');
+  if (!grantContextIsConsistent(context)) throw new DecodeError('the identities of the grant context belong to another dataset or offer');
   return context;
 }

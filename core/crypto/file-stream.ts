@@ -15,25 +15,25 @@ import { encodeSourceContext, type SourceContext } from './context.ts';
 
 const magic = utf8('vouchenc');
 const formatVersion = 1;
-/** Magic, version (2 bytes), chunk size (4 bytes). */
+/** The header holds the magic bytes, the version (2 bytes) and the chunk size (4 bytes). */
 export const fileHeaderBytes = magic.length + 2 + 4;
 
 export const chunkBytesMin = 4 * 1024;
 export const chunkBytesMax = 4 * 1024 * 1024;
-/** Stays far below the AES-GCM limit for one key: 2^36 blocks give an attacker an advantage below 2^-56. */
+/** This size is far below the AES-GCM limit for one key. With 2^36 blocks, an attacker's advantage is below 2^-56. */
 export const plaintextBytesMax = 2 ** 40;
 
 /** The header is authenticated because the file key derives from it. */
 interface FileHeader {
-  /** Plaintext bytes of every chunk but the last: a power of two from {@link chunkBytesMin} to {@link chunkBytesMax}. */
+  /** The number of plaintext bytes in a full chunk. It is a power of two from {@link chunkBytesMin} to {@link chunkBytesMax}. */
   readonly chunkBytes: number;
 }
 
 /** The parameters of a file's encryption, apart from the key. */
 export interface FileLabel {
-  /** The encoded source context: associated data of every chunk. */
+  /** The encoded source context. It is the associated data of every chunk. */
   readonly context: Uint8Array;
-  /** Length of the plaintext, which the context names too. */
+  /** The length of the plaintext. It equals the length in the context. */
   readonly plaintextBytes: number;
   readonly chunkBytes: number;
 }
@@ -41,7 +41,7 @@ export interface FileLabel {
 /** The reason for refusing a ciphertext. `changed` covers all other authentication failures. */
 export type FileDefect = 'truncated' | 'trailing' | 'changed';
 
-/** The label of the file that a source context describes. */
+/** Returns the label of the file that a source context describes. */
 export function fileLabelOf(context: SourceContext): FileLabel {
   return {
     context: encodeSourceContext(context),
@@ -52,9 +52,9 @@ export function fileLabelOf(context: SourceContext): FileLabel {
 
 const refetch = say`Download the encrypted file again from a storage node.`;
 
-/** The error for a refused ciphertext. `chunk` counts from 0. */
+/** Returns the error for a refused ciphertext. `chunk` counts from 0. */
 export function fileRefused(defect: FileDefect, chunk: number): AppError {
-  const consequence = say`Nothing of the file was released; only whole authenticated files appear under their name.`;
+  const consequence = say`No part of the decrypted file was saved.`;
   const data = { chunk };
   switch (defect) {
     case 'truncated':
@@ -75,7 +75,7 @@ export function fileRefused(defect: FileDefect, chunk: number): AppError {
         {
           what:
             chunk === 0
-              ? 'The first chunk of the encrypted file does not open: it was changed, or the key or the source context belongs to another file.'
+              ? 'The first chunk of the encrypted file cannot be decrypted. It was changed, or the key or the source context belongs to another file.'
               : say`Chunk ${chunk} of the encrypted file was changed, moved or exchanged.`,
           consequence,
           remedy: refetch,
@@ -91,23 +91,23 @@ export function isChunkSize(chunkBytes: number): boolean {
   );
 }
 
-/** Number of chunks of a plaintext: an empty one has a single empty chunk. */
+/** Returns the number of chunks. An empty plaintext has one empty chunk. */
 export function chunkCount(plaintextBytes: number, chunkBytes: number): number {
   assert(
     Number.isInteger(plaintextBytes) && plaintextBytes >= 0 && plaintextBytes <= plaintextBytesMax,
-    'plaintext length within the format',
+    'the plaintext length must be within the limit of the format',
   );
-  assert(isChunkSize(chunkBytes), 'chunk size of the format');
+  assert(isChunkSize(chunkBytes), 'the chunk size must be a supported power of two');
   return Math.max(1, Math.ceil(plaintextBytes / chunkBytes));
 }
 
-/** Bytes of the encrypted file of a plaintext of `plaintextBytes`, header included. */
+/** Returns the size of the encrypted file, including its header. */
 export function ciphertextLength(plaintextBytes: number, chunkBytes: number): number {
   return fileHeaderBytes + plaintextBytes + aeadTagBytes * chunkCount(plaintextBytes, chunkBytes);
 }
 
 export function encodeFileHeader(header: FileHeader): Uint8Array {
-  assert(isChunkSize(header.chunkBytes), 'chunk size of the format');
+  assert(isChunkSize(header.chunkBytes), 'the chunk size must be a supported power of two');
   return new Encoder().fixed(magic, magic.length).uint(formatVersion, 2).uint(header.chunkBytes, 4).finish();
 }
 
@@ -119,7 +119,7 @@ export function decodeFileHeader(bytes: Uint8Array): FileHeader {
   const consequence = say`Nothing of it was decrypted.`;
   if (bytes.length < fileHeaderBytes || !equalBytes(bytes.subarray(0, magic.length), magic))
     throw new AppError('FILE_NOT_ENCRYPTED', {
-      what: 'The file is not a Vouchsafe ciphertext: its first bytes are not those of the format.',
+      what: 'The file does not start with the header of an encrypted Vouchsafe file.',
       consequence,
       remedy: 'Choose the encrypted file of the dataset, or download it again from a storage node.',
     });
@@ -149,13 +149,13 @@ export function decodeFileHeader(bytes: Uint8Array): FileHeader {
   return { chunkBytes };
 }
 
-/** The key of the chunks: HKDF-SHA-256 of the 32 encapsulated bytes with the header as salt. */
+/** Derives the key for the chunks from the encapsulated key. Uses HKDF-SHA-256 with the header as salt. */
 function fileKey(aead: Aead, encapsulatedKey: Uint8Array, header: FileHeader): AeadKey {
-  assert(encapsulatedKey.length === 32, 'an encapsulated key has 32 bytes');
+  assert(encapsulatedKey.length === 32, 'an encapsulated key must have 32 bytes');
   return aead.key(hkdf(sha256, encapsulatedKey, encodeFileHeader(header), utf8('vouchsafe:1:file'), 32));
 }
 
-/** 11 bytes of counter, big-endian, and the flag of the last chunk. */
+/** Writes the nonce: an 11-byte big-endian counter, then one byte that is 1 for the last chunk. */
 function writeNonce(nonce: Uint8Array, index: number, last: boolean): void {
   // A safe integer fills the low 7 of the 11 bytes.
   for (let position = 10, rest = index; position >= 4; position--, rest = Math.floor(rest / 256)) nonce[position] = rest % 256;
@@ -179,7 +179,7 @@ export class FileSealer {
    * @param context the encoded source context.
    */
   constructor(aead: Aead, encapsulatedKey: Uint8Array, context: Uint8Array, header: FileHeader) {
-    assert(!sealedWith.has(encapsulatedKey), 'every attempt to encrypt takes a fresh key');
+    assert(!sealedWith.has(encapsulatedKey), 'every encryption attempt must use a fresh key');
     sealedWith.add(encapsulatedKey);
     this.#key = fileKey(aead, encapsulatedKey, header);
     this.#chunkBytes = header.chunkBytes;
@@ -187,14 +187,14 @@ export class FileSealer {
   }
 
   /**
-   * Encrypts the next chunk into `sealed` ({@link aeadTagBytes} longer). Only the last chunk may be short. It may be empty only in an
-   * empty file.
+   * Encrypts the next chunk into `sealed`, which is {@link aeadTagBytes} longer than `plaintext`. Only the last chunk may be short. A
+   * chunk may be empty only if the file is empty.
    */
   seal(sealed: Uint8Array, plaintext: Uint8Array, last: boolean): void {
-    assert(!this.#ended, 'nothing follows the last chunk');
+    assert(!this.#ended, 'no chunk may follow the last chunk');
     assert(
       plaintext.length === this.#chunkBytes || (last && plaintext.length < this.#chunkBytes && (plaintext.length > 0 || this.#index === 0)),
-      'every chunk but the last is full',
+      'every chunk but the last must be full',
     );
     writeNonce(this.#nonce, this.#index, last);
     this.#key.sealInto(sealed, this.#nonce, this.#context, plaintext);
@@ -217,17 +217,17 @@ export class FileOpener {
     this.#context = context;
   }
 
-  /** Number of the chunk that {@link open} takes next, from 0. */
+  /** The zero-based index of the chunk that {@link open} decrypts next. */
   get nextChunk(): number {
     return this.#index;
   }
 
   /**
-   * Decrypts the next chunk into `plaintext` ({@link aeadTagBytes} shorter). Returns null on success. Otherwise returns the defect and
-   * leaves no data in `plaintext`.
+   * Decrypts the next chunk into `plaintext`, which is {@link aeadTagBytes} shorter than `sealed`. Returns null on success. Otherwise
+   * returns the defect and leaves no data in `plaintext`.
    */
   open(plaintext: Uint8Array, sealed: Uint8Array, last: boolean): FileDefect | null {
-    assert(sealed.length === this.#chunkBytes + aeadTagBytes || last, 'every chunk but the last is full');
+    assert(sealed.length === this.#chunkBytes + aeadTagBytes || last, 'every chunk but the last must be full');
     if (sealed.length < aeadTagBytes + (this.#index === 0 ? 0 : 1)) return 'truncated';
     if (this.#fits(plaintext, sealed, last)) {
       this.#index++;

@@ -1,6 +1,6 @@
 /**
- * Tests membership in GT, the subgroup of order p of Fp12. Decoders must check it: an element with a factor of small order would pass a
- * fragment's proof after a few tries.
+ * Tests whether an element of Fp12 is in GT, the subgroup of order p. Decoders must run this test. Otherwise a proxy could multiply its
+ * fragment by an element of small order, and find a valid proof after a few tries.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { DecodeError } from '../base/codec.ts';
@@ -11,7 +11,7 @@ const { Fp12 } = bls12_381.fields;
 /** An element of noble's tower Fp12 = Fp6[w], Fp6 = Fp2[v]. */
 export type Fp12Element = typeof Fp12.ONE;
 
-/** |u| of the curve's parameter u = -0xd201000000010000. */
+/** The absolute value of the curve parameter u = -0xd201000000010000. */
 export const parameterMagnitude = bls12_381.params.ateLoopSize;
 
 /**
@@ -28,9 +28,9 @@ export function hasGroupOrder(value: Fp12Element): boolean {
   return isCyclotomic && Fp12.eql(Fp12.frobeniusMap(value, 1), Fp12.conjugate(Fp12._cyclotomicExp(value, parameterMagnitude)));
 }
 
-/** Reads the encoding of an element of order p; throws DecodeError on any other bytes. */
+/** Decodes an element of GT. @throws DecodeError unless the element has order p */
 export function decodeGroupElement(bytes: Uint8Array): Fp12Element {
-  if (bytes.length !== gtBytes) throw new DecodeError(`an element of GT has ${gtBytes} bytes`);
+  if (bytes.length !== gtBytes) throw new DecodeError(`an element of GT must have ${gtBytes} bytes`);
   let value: Fp12Element;
   try {
     value = Fp12.fromBytes(bytes);
@@ -38,6 +38,6 @@ export function decodeGroupElement(bytes: Uint8Array): Fp12Element {
     throw new DecodeError('not an element of GT', { cause: error });
   }
   if (Fp12.eql(value, Fp12.ONE)) throw new DecodeError('the identity of GT is refused');
-  if (!hasGroupOrder(value)) throw new DecodeError('not of the order of GT');
+  if (!hasGroupOrder(value)) throw new DecodeError('the element is outside the subgroup GT');
   return value;
 }

@@ -24,13 +24,13 @@ import {
 import { encodeHeader } from './scheme-encodings.ts';
 import { identityScalar, keyOf, randomnessOf } from './scheme-hashes.ts';
 
-/** Setup: the PKG's master secret and the parameters that it publishes. */
+/** Setup: generates the master secret and the public parameters of the private key generator (PKG). */
 export function setUp(engine: PairingEngine, random: Random): { masterSecret: MasterSecret; publicParameters: PublicParameters } {
   const masterSecret = { a: randomScalar(random), b: randomScalar(random), c: randomScalar(random) };
   return { masterSecret, publicParameters: publicParametersOf(engine, masterSecret) };
 }
 
-/** KeyGen: a key of `identity`, with a fresh t. Keys of one identity differ and open the same headers. */
+/** KeyGen: generates a key for `identity`. Each call returns a different key, but all keys of one identity open the same headers. */
 export function generateIdentityKey(engine: PairingEngine, masterSecret: MasterSecret, identity: string, random: Random): IdentityKey {
   for (;;) {
     const key = identityKeyOf(engine, masterSecret, identityScalar(identity), randomScalar(random));
@@ -38,17 +38,17 @@ export function generateIdentityKey(engine: PairingEngine, masterSecret: MasterS
   }
 }
 
-/** Whether `key` is a key of `identity` under these parameters. Anyone who receives a key checks it. */
+/** Returns whether `key` belongs to `identity` under these parameters. Every received key must pass this check. */
 export function checkIdentityKey(engine: PairingEngine, parameters: PublicParameters, identity: string, key: IdentityKey): boolean {
   return identityKeyFits(engine, parameters, identityPoint(engine, parameters, identityScalar(identity)), key);
 }
 
-/** A uniform element of GT other than the identity. */
+/** Returns a uniformly random element of GT other than 1. */
 export function randomElement(engine: PairingEngine, random: Random): GtElement {
   return engine.powerGt(engine.gt, randomScalar(random));
 }
 
-/** Encapsulates the element `m` for `identity`; `context` is encoded. Determined by its arguments: r = H4(m, context). */
+/** Encapsulates the element `m` for `identity` and an encoded context. The result is deterministic, because r = H4(m, context). */
 export function encapsulateElement(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -60,7 +60,7 @@ export function encapsulateElement(
   return encapsulationOf(engine, parameters, point, m, randomnessOf(engine, m, context));
 }
 
-/** Whether `header` is the encapsulation of `m` for this identity and context, C1 included. */
+/** Returns whether `header` is the encapsulation of `m` for this identity and context. All parts are compared, including C1. */
 export function isEncapsulationOf(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -86,7 +86,10 @@ export function decapsulateElement(
   return isEncapsulationOf(engine, parameters, identity, m, context, header) ? m : null;
 }
 
-/** Encapsulate: a fresh data-encryption key of 32 bytes for the dataset of `context`, and its header. Needs no secret and no network. */
+/**
+ * Encapsulate: generates a 32-byte data-encryption key for the dataset, and the header that contains it. Needs no secret and works
+ * offline.
+ */
 export function encapsulate(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -99,7 +102,7 @@ export function encapsulate(
   return { header, key: keyOf(engine, m, encoded) };
 }
 
-/** Decapsulate: the data-encryption key with the dataset's own identity key, or null if the header does not open. */
+/** Decapsulate: recovers the data-encryption key, using the dataset's identity key. Returns null if the header does not match. */
 export function decapsulate(
   engine: PairingEngine,
   parameters: PublicParameters,

@@ -1,5 +1,5 @@
 /**
- * An identity names one dataset or one received offer, never a person. A leaked key therefore opens only that item.
+ * An identity stands for one dataset or one received offer, never for a person. A leaked key therefore opens only that item.
  * Identities are ASCII and have exactly one spelling:
  * vouchsafe:1:dataset:<chainId>:<contract>:<pseudonym>:<datasetId>
  * vouchsafe:1:receive:<chainId>:<contract>:<pseudonym>:<offerId>
@@ -9,7 +9,7 @@ import type { Hex } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
 
 interface IdentityOwner {
-  /** Chain on which the contract lives, below 2^64. */
+  /** The id of the contract's chain. It is below 2^64. */
   readonly chainId: bigint;
   /** The contract that records the id: DataRecords for a dataset, the market for an offer. 20 bytes. */
   readonly contract: Hex;
@@ -45,11 +45,11 @@ const pattern = new RegExp(
 export function formatIdentity(identity: Identity): string {
   const id = identity.kind === 'dataset' ? identity.datasetId : identity.offerId;
   const text = `vouchsafe:1:${identity.kind}:${identity.chainId}:${identity.contract}:${identity.pseudonym}:${id}`;
-  assert(isIdentity(text), 'the fields of an identity have the widths of its grammar');
+  assert(isIdentity(text), 'the fields of an identity must have valid lengths');
   return text;
 }
 
-/** Reads an identity; throws DecodeError on any other text. */
+/** Parses an identity. @throws DecodeError if the text is not a canonical identity */
 export function parseIdentity(text: string): Identity {
   const match = text.length > identityLengthMax ? null : pattern.exec(text);
   if (match === null) throw new DecodeError('not an identity');

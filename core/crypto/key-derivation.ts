@@ -23,7 +23,7 @@ import { type RequestKey, requestKeyFrom } from './request-key.ts';
 /** Indices of accounts and pseudonyms are non-hardened BIP-32 indices. */
 const keyIndexMax = 0x7fff_ffff;
 
-/** The BIP-39 seed (64 bytes) from which a person's keys derive: as secret as the phrase. */
+/** The 64-byte BIP-39 seed from which a person's keys are derived. It must be kept as secret as the phrase. */
 type PersonSeed = Uint8Array & { readonly __brand: 'PersonSeed' };
 
 /** A secp256k1 key and its chain address in lower case. */
@@ -42,15 +42,14 @@ export interface PseudonymKeys {
   readonly messageKey: MessageKey;
 }
 
-/** A fresh phrase of 24 words with 256 bits of entropy. */
+/** Generates a recovery phrase of 24 words, with 256 bits of entropy. */
 export function createPhrase(random: Random): string {
   return entropyToMnemonic(random.bytes(32), wordlist);
 }
 
 /**
- * The phrase in its canonical form: 24 words in lower case with single spaces.
- * @throws AppError `PHRASE_WORD_COUNT`, `PHRASE_UNKNOWN_WORD` (data.wordNumber counts from 1) or
- * `PHRASE_WRONG_CHECKSUM`. No error repeats a word.
+ * Returns the phrase in its canonical form: 24 lower-case words, separated by single spaces. Errors never contain a word of the phrase.
+ * @throws AppError `PHRASE_WORD_COUNT`, `PHRASE_UNKNOWN_WORD` (data.wordNumber counts from 1) or `PHRASE_WRONG_CHECKSUM`
  */
 export function parsePhrase(text: string): string {
   const words = wordsOf(text);
@@ -81,7 +80,7 @@ export function parsePhrase(text: string): string {
   const phrase = words.join(' ');
   if (!validateMnemonic(phrase, wordlist)) {
     throw new AppError('PHRASE_WRONG_CHECKSUM', {
-      what: 'All 24 words are known, but together they are not a valid phrase: the checksum does not fit.',
+      what: 'All 24 words are known, but together they are not a valid phrase: the checksum does not match.',
       consequence,
       remedy: 'A word is wrong or two are in the wrong order. Compare each word and its place with your written copy.',
     });
@@ -89,19 +88,19 @@ export function parsePhrase(text: string): string {
   return phrase;
 }
 
-/** The BIP-39 seed of a phrase, without the optional BIP-39 passphrase. Errors as {@link parsePhrase}. */
+/** Derives the BIP-39 seed of a phrase, without the optional BIP-39 passphrase. Throws the same errors as {@link parsePhrase}. */
 export async function seedOfPhrase(phrase: string): Promise<PersonSeed> {
   return (await mnemonicToSeed(parsePhrase(phrase))) as PersonSeed;
 }
 
 function chainAccount(seed: PersonSeed, index: number): ChainAccount {
-  assert(Number.isInteger(index) && index >= 0 && index <= keyIndexMax, 'key index is a non-hardened BIP-32 index');
+  assert(Number.isInteger(index) && index >= 0 && index <= keyIndexMax, 'key index must be a non-hardened BIP-32 index');
   const { privateKey } = HDKey.fromMasterSeed(seed).derive(`m/44'/60'/1'/0/${index}`);
-  assert(privateKey !== null, 'a path from a master seed has a private key');
+  assert(privateKey !== null, 'a path from a master seed must have a private key');
   return { privateKey, address: addressOfPrivateKey(privateKey) };
 }
 
-/** The chain address of a secp256k1 private key: the last 20 bytes of Keccak-256 of the uncompressed point. */
+/** Returns the chain address of a secp256k1 private key: the last 20 bytes of Keccak-256 of the uncompressed point. */
 export function addressOfPrivateKey(privateKey: Uint8Array): Hex {
   return toHex(keccak_256(secp256k1.getPublicKey(privateKey, false).subarray(1)).subarray(12));
 }
@@ -110,7 +109,7 @@ function labelledKey(seed: PersonSeed, label: string): Uint8Array {
   return hkdf(sha256, seed, undefined, utf8(`vouchsafe:1:${label}`), 32);
 }
 
-/** The keys of pseudonym `index`: account `m/44'/60'/1'/0/index`, request key and message key by label. */
+/** Derives the keys of pseudonym `index`. The account uses the path `m/44'/60'/1'/0/index`, and the other keys use HKDF labels. */
 export function pseudonymKeys(seed: PersonSeed, index: number): PseudonymKeys {
   return {
     index,
@@ -120,7 +119,7 @@ export function pseudonymKeys(seed: PersonSeed, index: number): PseudonymKeys {
   };
 }
 
-/** The key that signs a person's application. It identifies the person to the PKG and never appears on the chain. */
+/** Returns the key that signs a person's application. It identifies the person to the PKG and never appears on the chain. */
 export function applicantKey(seed: PersonSeed): RequestKey {
   return requestKeyFrom(labelledKey(seed, 'applicant-key'));
 }

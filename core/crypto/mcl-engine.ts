@@ -14,18 +14,16 @@ import { encodeScalar, type Scalar } from './scalar.ts';
 
 /** An address in the module's memory. */
 type Address = number;
-/** (result, operand) */
 type UnaryOperation = (result: Address, operand: Address) => number;
-/** (result, left, right) */
 type BinaryOperation = (result: Address, left: Address, right: Address) => number;
-/** (element) -> 1 or 0 */
+/** Returns 1 for true and 0 for false. */
 type Predicate = (element: Address) => number;
-/** (buffer, capacity, element) -> bytes written, 0 on failure */
+/** Returns the number of bytes written, or 0 on failure. */
 type Serializer = (buffer: Address, capacity: number, element: Address) => number;
-/** (element, buffer, length) -> bytes read, 0 on failure */
+/** Returns the number of bytes read, or 0 on failure. */
 type Deserializer = (element: Address, buffer: Address, length: number) => number;
 
-/** The part of the module that is used: mcl's C interface (bn.h), and the helpers that copy in and out through its stack. */
+/** The functions that this file uses: mcl's C interface (bn.h), and the helpers that pass values through the module's stack. */
 interface MclModule {
   _mclBn_init(curve: number, compiledFor: number): number;
   _mclBn_setETHserialization(enabled: number): void;
@@ -69,9 +67,9 @@ interface MclModule {
 }
 
 const curveBls12381 = 5;
-/** MCLBN_COMPILED_TIME_VAR: 10 times the 64-bit words of a scalar, plus those of a coordinate. */
+/** MCLBN_COMPILED_TIME_VAR = 10 * 4 + 6, because a scalar has four 64-bit words and a coordinate has six. */
 const compiledFor = 46;
-/** MCL_MAP_TO_MODE_HASH_TO_CURVE: RFC 9380. */
+/** MCL_MAP_TO_MODE_HASH_TO_CURVE, which selects the method of RFC 9380. */
 const mapToModeRfc9380 = 5;
 
 const scalarWords = 8;
@@ -81,7 +79,7 @@ const g2Words = 6 * coordinateWords;
 const gtWords = 12 * coordinateWords;
 
 const words = (element: G1Element | G2Element | GtElement): Uint32Array => {
-  assert(element instanceof Uint32Array, 'the element was made by the mcl engine');
+  assert(element instanceof Uint32Array, 'the element must come from the mcl engine');
   return element;
 };
 const element1 = (value: Uint32Array): G1Element => value as unknown as G1Element;
@@ -98,7 +96,7 @@ function swapCoefficients(bytes: Uint8Array): Uint8Array {
   return swapped;
 }
 
-/** The product of the pairings of pairs of points: one final exponentiation for all. */
+/** Computes a product of pairings with a single final exponentiation. */
 function pairingProduct(module: MclModule, factors: Parameters<PairingEngine['pairingProduct']>): GtElement {
   const result = new Uint32Array(gtWords);
   const stack = module.stackSave();
@@ -128,7 +126,7 @@ function hashToG2(module: MclModule, message: Uint8Array, tag: string): G2Elemen
       module.sallocBytes(tagBytes),
       tagBytes.length,
     );
-    assert(failed === 0, 'every message hashes to a point of G2');
+    assert(failed === 0, 'every message must hash to a point of G2');
     module.copyFromHeap32(result, address);
   } finally {
     module.stackRestore(stack);
@@ -163,7 +161,7 @@ function instantiate(module: MclModule): PairingEngine {
     serializer: Serializer,
     isIdentity: Predicate,
   ) => {
-    if (bytes.length !== length) throw new DecodeError(`an element of ${group} has ${length} bytes`);
+    if (bytes.length !== length) throw new DecodeError(`an element of ${group} must have ${length} bytes`);
     const result = new Uint32Array(wordCount);
     try {
       module.callDeserialize(deserializer, result, bytes);
@@ -180,7 +178,7 @@ function instantiate(module: MclModule): PairingEngine {
     element2(decode('G2', bytes, g2Bytes, g2Words, module._mclBnG2_deserialize, module._mclBnG2_serialize, module._mclBnG2_isZero));
 
   const decodeGt = (bytes: Uint8Array) => {
-    // mcl's own test of membership takes three times as long.
+    // This call checks subgroup membership. mcl's own check takes three times as long.
     decodeGroupElement(bytes);
     const result = new Uint32Array(gtWords);
     module.callDeserialize(module._mclBnGT_deserialize, result, swapCoefficients(bytes));
@@ -223,15 +221,15 @@ function instantiate(module: MclModule): PairingEngine {
   };
 }
 
-/** Makes the engine: compiles the WebAssembly module and gives it an instance of its own. */
+/** Compiles the WebAssembly module and creates an engine with its own instance. */
 export async function createMclEngine(): Promise<PairingEngine> {
   const module: MclModule = await createModule({
-    cryptoGetRandomValues: () => assert(false, 'mcl draws no randomness: it comes through the Random port'),
+    cryptoGetRandomValues: () => assert(false, 'mcl must not request randomness outside the Random port'),
   });
-  assert(module._mclBn_init(curveBls12381, compiledFor) === 0, 'mcl has the curve BLS12-381');
+  assert(module._mclBn_init(curveBls12381, compiledFor) === 0, 'mcl must support the curve BLS12-381');
   module._mclBn_setETHserialization(1);
   module._mclBn_verifyOrderG1(1);
   module._mclBn_verifyOrderG2(1);
-  assert(module._mclBn_setMapToMode(mapToModeRfc9380) === 0, 'mcl hashes to the curve as RFC 9380 says');
+  assert(module._mclBn_setMapToMode(mapToModeRfc9380) === 0, 'mcl must support the hash-to-curve method of RFC 9380');
   return instantiate(module);
 }

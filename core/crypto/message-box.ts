@@ -19,7 +19,7 @@ export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;
 const encapsulatedBytes = 32;
 const tagBytes = 16;
-/** Version, encapsulated key and tag. */
+/** A box adds a version byte, the encapsulated key and the authentication tag to the plaintext. */
 export const boxOverheadBytes = 1 + encapsulatedBytes + tagBytes;
 
 /** An X25519 key. */
@@ -38,21 +38,21 @@ export interface BoxLabel {
 
 const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() });
 
-/** The message key whose X25519 private key is `privateKey` (32 bytes). */
+/** Derives the key pair from a 32-byte X25519 private key. */
 export function messageKeyFrom(privateKey: Uint8Array): MessageKey {
-  assert(privateKey.length === 32, 'an X25519 private key has 32 bytes');
+  assert(privateKey.length === 32, 'an X25519 private key must have 32 bytes');
   return { privateKey, publicKey: x25519.getPublicKey(privateKey) };
 }
 
-/** The HPKE `info` of a box (docs/formats.md, "Message boxes"). */
+/** Returns the HPKE `info` of a box (docs/formats.md, "Message boxes"). */
 export function boxInfo(label: BoxLabel): Uint8Array {
   return new Encoder().text('vouchsafe:1:box').text(label.purpose).bytes(label.context).finish();
 }
 
 /**
- * Seals `plaintext` (at most {@link boxPlaintextBytesMax} bytes) for the holder of `recipientPublicKey`.
- * `associatedData` is bound but not carried.
- * @throws AppError `BOX_RECIPIENT_INVALID` when the key is no usable X25519 public key.
+ * Encrypts `plaintext` (at most {@link boxPlaintextBytesMax} bytes) for the holder of `recipientPublicKey`. `associatedData` is
+ * authenticated, but is not stored in the box.
+ * @throws AppError `BOX_RECIPIENT_INVALID` if the key is not a usable X25519 public key
  */
 export async function sealBox(
   random: Random,
@@ -61,8 +61,8 @@ export async function sealBox(
   plaintext: Uint8Array,
   associatedData: Uint8Array = new Uint8Array(),
 ): Promise<Uint8Array> {
-  assert(plaintext.length <= boxPlaintextBytesMax, 'a box holds at most 1 MiB');
-  // RFC 9180 section 4: GenerateKeyPair may be DeriveKeyPair of Nsk fresh random bytes.
+  assert(plaintext.length <= boxPlaintextBytesMax, 'a box must hold at most 1 MiB');
+  // RFC 9180, section 4, allows deriving the ephemeral key pair from 32 random bytes.
   const ephemeralSeed = random.bytes(32);
   try {
     const { enc, ct } = await suite.seal(

@@ -17,7 +17,7 @@ export interface G2Element {
   readonly [group]: 'G2';
 }
 
-/** An element of GT, the paper's G2. Opaque: only the engine that made it can use it. */
+/** An element of GT, which the paper calls G2. Opaque: only the engine that made it can use it. */
 export interface GtElement {
   readonly [group]: 'GT';
 }
@@ -47,7 +47,7 @@ export interface PairingEngine {
   addG2(left: G2Element, right: G2Element): G2Element;
   subtractG2(left: G2Element, right: G2Element): G2Element;
   multiplyG2(point: G2Element, scalar: Scalar): G2Element;
-  /** RFC 9380 hash-to-curve, suite BLS12381G2_XMD:SHA-256_SSWU_RO_, under the given domain-separation tag. */
+  /** Hashes a message to G2 with a domain-separation tag (RFC 9380, suite BLS12381G2_XMD:SHA-256_SSWU_RO_). */
   hashToG2(message: Uint8Array, tag: string): G2Element;
 
   /** e(g, h), which generates GT. */
@@ -57,14 +57,14 @@ export interface PairingEngine {
   powerGt(base: GtElement, exponent: Scalar): GtElement;
   equalGt(left: GtElement, right: GtElement): boolean;
 
-  /** The product of the pairings of all factors (at least one); they share one final exponentiation. */
+  /** Computes the product of one or more pairings, with a single final exponentiation. */
   pairingProduct(...factors: readonly [PairingFactor, ...PairingFactor[]]): GtElement;
 
-  /** {@link g1Bytes} bytes. */
+  /** Returns {@link g1Bytes} bytes. */
   encodeG1(point: G1Element): Uint8Array;
-  /** {@link g2Bytes} bytes. */
+  /** Returns {@link g2Bytes} bytes. */
   encodeG2(point: G2Element): Uint8Array;
-  /** {@link gtBytes} bytes. */
+  /** Returns {@link gtBytes} bytes. */
   encodeGt(element: GtElement): Uint8Array;
 
   /** Throws DecodeError unless the bytes are the canonical encoding of a point of order p. */

@@ -29,14 +29,17 @@ import {
 import { type Grant, isThresholdGroup, type ProxyShare } from './scheme-encodings.ts';
 import { challengeOf, grantHash, headerHash, identityScalar, keyOf, maskOf } from './scheme-hashes.ts';
 
-/** rk = (K1, K2, R). Secret: with the receiver's key it opens the owner's identity. */
+/** The re-encryption key rk = (K1, K2, R). It is secret, because together with the receiver's key it reveals the dataset's identity key. */
 export interface ReEncryptionKey {
   readonly k1: G2Element;
   readonly k2: G2Element;
   readonly receiverHeader: Header;
 }
 
-/** ReKeyGen: the owner makes it alone, from its dataset's identity key, for the receiver and offer of `context`. */
+/**
+ * ReKeyGen: derives a re-encryption key from the dataset's identity key, for the receiver and offer in `context`. The owner needs no
+ * other party for this.
+ */
 export function generateReEncryptionKey(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -64,7 +67,7 @@ export function shareReEncryptionKey(
   proxies: readonly Uint8Array[],
   random: Random,
 ): { grant: Grant; shares: readonly ProxyShare[] } {
-  assert(isThresholdGroup(threshold, proxies), 'a grant has t of n distinct proxies');
+  assert(isThresholdGroup(threshold, proxies), 'a grant must have t of n distinct proxies');
   const coefficients = Array.from({ length: threshold - 1 }, () => randomScalar(random));
   const points = sharesOf(engine, key.k2, coefficients, proxies.length);
   return {
@@ -81,13 +84,13 @@ export function shareReEncryptionKey(
 
 function firstPoints(grant: Grant): [SharedValue, ...SharedValue[]] {
   const points = grant.commitments.slice(0, grant.threshold).map((value, position) => ({ index: position + 1, value }));
-  assert(points[0] !== undefined, 'a grant has at least one commitment');
+  assert(points[0] !== undefined, 'a grant must have at least one commitment');
   return points as [SharedValue, ...SharedValue[]];
 }
 
 /**
- * Whether W_1..W_n lie on one polynomial of degree below t. Otherwise only some sets of fragments would work, and the wrong party would
- * be blamed. Proxies and receivers refuse such a grant.
+ * Returns whether W_1..W_n lie on one polynomial of degree below t. Otherwise only some sets of fragments would work, and the wrong
+ * party would be blamed. Proxies and receivers refuse such a grant.
  */
 export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
   const points = firstPoints(grant);
@@ -96,13 +99,13 @@ export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
     .every((commitment, position) => engine.equalGt(commitment, interpolate(engine, points, grant.threshold + 1 + position)));
 }
 
-/** Whether `share` matches its commitment in the grant. A proxy checks this before it stores the share. */
+/** Returns whether `share` matches its commitment in the grant. A proxy checks this before it stores the share. */
 export function checkProxyShare(engine: PairingEngine, grant: Grant, share: ProxyShare): boolean {
   const commitment = grant.commitments[share.index - 1];
   return commitment !== undefined && engine.equalGt(commitmentOf(engine, share.share), commitment);
 }
 
-/** A proxy's answer: its fragment of the header that `context` names, with the proof. The share has passed {@link checkProxyShare}. */
+/** Computes a proxy's fragment for a header, with a proof of correctness. The share must have passed {@link checkProxyShare}. */
 export function createFragment(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -113,13 +116,13 @@ export function createFragment(
   random: Random,
 ): Fragment {
   const commitment = grant.commitments[share.index - 1];
-  assert(commitment !== undefined, 'the share belongs to the grant');
+  assert(commitment !== undefined, 'the share must belong to the grant');
   const { respond, ...claim } = fragmentOf(engine, header.c2, share.share, randomScalar(random));
   const statement = { index: share.index, ...claim };
   return { ...statement, s: respond(challengeOf(engine, parameters, context, commitment, statement)) };
 }
 
-/** Whether the proxy of `fragment.index` made it from its share, for this header and grant. If not, that proxy is at fault. */
+/** Returns whether the fragment was computed from the proxy's share, for this header and grant. If not, that proxy is at fault. */
 export function verifyFragment(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -133,19 +136,22 @@ export function verifyFragment(
   return fragmentFits(engine, header.c2, commitment, fragment, challengeOf(engine, parameters, context, commitment, fragment));
 }
 
-/** e(C2, K2) from exactly t verified fragments of distinct proxies. */
+/** Computes e(C2, K2) from exactly t verified fragments of distinct proxies. */
 export function combineFragments(engine: PairingEngine, grant: Grant, fragments: readonly Fragment[]): GtElement {
-  assert(fragments.length === grant.threshold, 'exactly t fragments are combined');
+  assert(fragments.length === grant.threshold, 'exactly t fragments must be combined');
   const points = fragments.map(({ index, f }) => ({ index, value: f }));
   return interpolate(engine, points as [SharedValue, ...SharedValue[]], 0);
 }
 
-/** ReEncrypt: T = m * e(C2, H2(X, grantCtx)), from the combined fragments. */
+/** ReEncrypt: computes T = m * e(C2, H2(X, grantCtx)) from the combined fragments. */
 export function reEncrypt(engine: PairingEngine, grant: Grant, header: Header, combined: GtElement): GtElement {
   return transformationOf(engine, header, grant.k1, combined);
 }
 
-/** Whether K1, K2 (by the grant's commitments) and X belong together and to the owner's identity. If not, the owner is at fault. */
+/**
+ * Returns whether K1, K2 and X form a valid key for the owner's identity. K2 is checked through the grant's commitments. If the check
+ * fails, the owner is at fault.
+ */
 export function checkReEncryptionKey(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -165,7 +171,7 @@ export interface Delivery {
   /** The original header, as stored. */
   readonly header: Header;
   readonly grant: Grant;
-  /** In any order. The caller has checked the signatures. At least t, from distinct proxies, must have valid proofs. */
+  /** The fragments, in any order. The caller must check their signatures. Opening needs valid fragments from t different proxies. */
   readonly fragments: readonly Fragment[];
   /** Values from the chain: the hashes, t and n, and the identity of the offer's receiver. */
   readonly recorded: {
@@ -211,7 +217,7 @@ const faultParty = {
   HEADER: 'owner',
 } as const satisfies Record<OpenFault, 'receiver' | 'supplier' | 'proxies' | 'owner'>;
 
-/** The result of {@link open}. `faultyProxies` lists the indices with invalid proofs in ascending order, even if opening succeeded. */
+/** The result of {@link open}. `faultyProxies` lists the proxies with invalid proofs by ascending index, even if opening succeeded. */
 export type OpenVerdict =
   | { readonly opened: true; readonly key: Uint8Array; readonly faultyProxies: readonly number[] }
   | {
@@ -221,7 +227,7 @@ export type OpenVerdict =
       readonly faultyProxies: readonly number[];
     };
 
-/** Whether the grant's t and n match the recorded values. */
+/** Returns whether the grant's t and n match the recorded values. */
 export function isOfRecordedSize({ threshold, proxies }: Grant, recorded: Pick<Delivery['recorded'], 'threshold' | 'proxies'>): boolean {
   return threshold === recorded.threshold && proxies.length === recorded.proxies;
 }
@@ -233,7 +239,7 @@ export function open(engine: PairingEngine, parameters: PublicParameters, receiv
   const faultyProxies = () => [...faulty].sort((left, right) => left - right);
   const refused = (fault: OpenFault): OpenVerdict => ({ opened: false, fault, party: faultParty[fault], faultyProxies: faultyProxies() });
 
-  // Use the identity from the chain. Otherwise a grant that names another receiver would shift the blame to this key.
+  // Use the identity from the chain. Otherwise the receiver would be blamed for a grant that the owner made for someone else.
   if (!checkIdentityKey(engine, parameters, recorded.receiverIdentity, receiverKey)) return refused('RECEIVING_KEY');
   if (toHex(headerHash(engine, sourceContext, header)) !== recorded.headerHash) return refused('HEADER_NOT_RECORDED');
   if (toHex(grantHash(engine, grantContext, grant)) !== recorded.grantHash) return refused('GRANT_NOT_RECORDED');

@@ -14,18 +14,18 @@ export interface RequestKey {
   readonly publicKey: Uint8Array;
 }
 
-/** The key whose RFC 8032 seed is `privateKey` (32 bytes). */
+/** Derives the key pair from a 32-byte RFC 8032 seed. */
 export function requestKeyFrom(privateKey: Uint8Array): RequestKey {
-  assert(privateKey.length === 32, 'an Ed25519 private key has 32 bytes');
+  assert(privateKey.length === 32, 'an Ed25519 private key must have 32 bytes');
   return { privateKey, publicKey: ed25519.getPublicKey(privateKey) };
 }
 
-/** The 64-byte Ed25519 signature of `message`. */
+/** Returns the 64-byte Ed25519 signature of `message`. */
 export function signWithRequestKey(key: RequestKey, message: Uint8Array): Uint8Array {
   return ed25519.sign(message, key.privateKey);
 }
 
-/** Whether `signature` is the strict Ed25519 signature of `message` under `publicKey`; false for anything malformed. */
+/** Verifies an Ed25519 signature under the strict rules. Returns false for malformed input. */
 export function verifyRequestSignature(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== requestPublicKeyBytes || signature.length !== requestSignatureBytes) return false;
   return ed25519.verify(signature, message, publicKey, { zip215: false });

@@ -19,7 +19,7 @@ export const groupOrder = Fr.ORDER;
 /** Length of an encoded scalar, big-endian. */
 export const scalarBytes = 32;
 
-/** Any integer modulo p. */
+/** Reduces an integer modulo p. */
 export function toScalar(value: bigint): Scalar {
   return Fr.create(value) as Scalar;
 }
@@ -32,13 +32,13 @@ export function multiplyScalars(left: Scalar, right: Scalar): Scalar {
   return Fr.mul(left, right) as Scalar;
 }
 
-/** `dividend / divisor` modulo p; the divisor is not zero. */
+/** Returns `dividend / divisor` modulo p. The divisor must not be zero. */
 export function divideScalars(dividend: Scalar, divisor: Scalar): Scalar {
-  assert(divisor !== 0n, 'no scalar is divided by zero');
+  assert(divisor !== 0n, 'the divisor must not be zero');
   return Fr.div(dividend, divisor) as Scalar;
 }
 
-/** A uniform scalar other than zero: 48 bytes modulo p, whose bias is below 2^-128. */
+/** Returns a random nonzero scalar. Reducing 48 random bytes modulo p keeps the bias below 2^-128. */
 export function randomScalar(random: Random): Scalar {
   for (;;) {
     const scalar = toScalar(fromBigEndian(random.bytes(48)));
@@ -50,14 +50,14 @@ export function encodeScalar(scalar: Scalar): Uint8Array {
   return toBigEndian(scalar, scalarBytes);
 }
 
-/** Throws DecodeError unless the bytes are a reduced scalar other than zero. */
+/** Decodes a scalar. @throws DecodeError unless the value is from 1 to p - 1 */
 export function decodeScalar(bytes: Uint8Array): Scalar {
   const value = fromBigEndian(bytes);
   if (bytes.length !== scalarBytes || value === 0n || value >= groupOrder) throw new DecodeError('not a scalar of BLS12-381');
   return value as Scalar;
 }
 
-/** The value at `x` of the polynomial with the given coefficients, the constant first. */
+/** Evaluates a polynomial at `x`. The first coefficient is the constant term. */
 export function evaluatePolynomial(coefficients: readonly Scalar[], x: number): Scalar {
   return coefficients.reduceRight(
     (value, coefficient) => addScalars(multiplyScalars(value, toScalar(BigInt(x))), coefficient),
@@ -65,9 +65,12 @@ export function evaluatePolynomial(coefficients: readonly Scalar[], x: number): 
   );
 }
 
-/** The Lagrange coefficient of `index` for interpolation at `x`. `indices` must be distinct and include `index`. */
+/** Returns the Lagrange coefficient of `index` for interpolation at `x`. `indices` must be distinct and include `index`. */
 export function lagrangeCoefficient(index: number, indices: readonly number[], x: number): Scalar {
-  assert(new Set(indices).size === indices.length && indices.includes(index), 'interpolation takes distinct points');
+  assert(
+    new Set(indices).size === indices.length && indices.includes(index),
+    'interpolation points must be distinct and include the index',
+  );
   let numerator = toScalar(1n);
   let denominator = toScalar(1n);
   for (const other of indices) {

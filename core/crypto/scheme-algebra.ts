@@ -6,14 +6,14 @@
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';
 import { addScalars, divideScalars, evaluatePolynomial, lagrangeCoefficient, multiplyScalars, type Scalar, toScalar } from './scalar.ts';
 
-/** MSK = (a, b, c). It can decrypt every header. */
+/** The master secret key MSK = (a, b, c). It can decrypt every header. */
 export interface MasterSecret {
   readonly a: Scalar;
   readonly b: Scalar;
   readonly c: Scalar;
 }
 
-/** PK. h^a, h^b, h^c and g^c are never published: any of them opens headers. */
+/** The public key PK. The values h^a, h^b, h^c and g^c must never be published, because they can be used to decrypt headers. */
 export interface PublicParameters {
   readonly pa: G1Element;
   readonly pb: G1Element;
@@ -33,9 +33,9 @@ export interface Header {
   readonly c4: G1Element;
 }
 
-/** A proxy's part of e(C2, K2), and the proof that it comes from the share behind W. */
+/** A proxy's part of e(C2, K2), with a proof that the proxy used the share committed to in W_i. */
 export interface Fragment {
-  /** Which proxy of the grant, from 1. */
+  /** The proxy's number in the grant, starting at 1. */
   readonly index: number;
   /** F_i = e(C2, K2_i). */
   readonly f: GtElement;
@@ -47,13 +47,13 @@ export interface Fragment {
   readonly s: G2Element;
 }
 
-/** A value of GT at one point of the polynomial that shares K2. */
+/** One point of the secret-sharing polynomial of K2, mapped into GT. */
 export interface SharedValue {
   readonly index: number;
   readonly value: GtElement;
 }
 
-/** Pa = g^a, Pb = g^b, Zc = e(g,h)^c. */
+/** Computes Pa = g^a, Pb = g^b, Zc = e(g,h)^c. */
 export function publicParametersOf(engine: PairingEngine, secret: MasterSecret): PublicParameters {
   return {
     pa: engine.multiplyG1(engine.g1, secret.a),
@@ -62,12 +62,12 @@ export function publicParametersOf(engine: PairingEngine, secret: MasterSecret):
   };
 }
 
-/** F(ID) = Pa * Pb^I = g^(a + b*I). */
+/** Computes F(ID) = Pa * Pb^I = g^(a + b*I). */
 export function identityPoint(engine: PairingEngine, parameters: PublicParameters, identity: Scalar): G1Element {
   return engine.addG1(parameters.pa, engine.multiplyG1(parameters.pb, identity));
 }
 
-/** A1 = h^((c+t)/(a+b*I)), A2 = h^t. Returns null if A1 is undefined or the identity element. The caller then draws a new t. */
+/** Computes A1 = h^((c+t)/(a+b*I)), A2 = h^t. Returns null if A1 is undefined or the identity element. The caller then draws a new t. */
 export function identityKeyOf(engine: PairingEngine, secret: MasterSecret, identity: Scalar, t: Scalar): IdentityKey | null {
   const numerator = addScalars(secret.c, t);
   const denominator = addScalars(secret.a, multiplyScalars(secret.b, identity));
@@ -75,12 +75,12 @@ export function identityKeyOf(engine: PairingEngine, secret: MasterSecret, ident
   return { a1: engine.multiplyG2(engine.g2, divideScalars(numerator, denominator)), a2: engine.multiplyG2(engine.g2, t) };
 }
 
-/** e(F(ID), A1) = Zc * e(g, A2), which holds for the keys of that identity only. */
+/** Checks e(F(ID), A1) = Zc * e(g, A2). The equation holds only for keys of that identity. */
 export function identityKeyFits(engine: PairingEngine, parameters: PublicParameters, point: G1Element, key: IdentityKey): boolean {
   return engine.equalGt(engine.pairingProduct([point, key.a1], [engine.negateG1(engine.g1), key.a2]), parameters.zc);
 }
 
-/** C1 = m * Zc^r, C2 = g^r, C4 = F(ID)^r. */
+/** Computes C1 = m * Zc^r, C2 = g^r, C4 = F(ID)^r. */
 export function encapsulationOf(engine: PairingEngine, parameters: PublicParameters, point: G1Element, m: GtElement, r: Scalar): Header {
   return {
     c1: engine.multiplyGt(m, engine.powerGt(parameters.zc, r)),
@@ -89,14 +89,14 @@ export function encapsulationOf(engine: PairingEngine, parameters: PublicParamet
   };
 }
 
-/** m = C1 * e(C2, A2) / e(C4, A1). */
+/** Computes m = C1 * e(C2, A2) / e(C4, A1). */
 export function decapsulationOf(engine: PairingEngine, key: IdentityKey, header: Header): GtElement {
   return engine.multiplyGt(header.c1, engine.pairingProduct([header.c2, key.a2], [engine.negateG1(header.c4), key.a1]));
 }
 
 /**
- * K2_i = K2 * h^f(i) for i = 1..count, where f(0) = 0 and `coefficients` are those of x, x^2, ...:
- * any coefficients.length + 1 shares determine K2.
+ * Computes the shares K2_i = K2 * h^f(i) for i = 1..count. The polynomial f has f(0) = 0, and `coefficients` belong to x, x^2 and so
+ * on. Any `coefficients.length + 1` shares determine K2.
  */
 export function sharesOf(engine: PairingEngine, k2: G2Element, coefficients: readonly Scalar[], count: number): G2Element[] {
   const polynomial = [toScalar(0n), ...coefficients];
@@ -105,12 +105,12 @@ export function sharesOf(engine: PairingEngine, k2: G2Element, coefficients: rea
   );
 }
 
-/** W_i = e(g, K2_i). */
+/** Computes W_i = e(g, K2_i). */
 export function commitmentOf(engine: PairingEngine, share: G2Element): GtElement {
   return engine.pairingProduct([engine.g1, share]);
 }
 
-/** F_i = e(C2, K2_i) and the first message of its proof for Y = h^y; `respond` completes it with the challenge. */
+/** Computes F_i = e(C2, K2_i) and the first message of its proof, with Y = h^y. `respond` computes the response to the challenge. */
 export function fragmentOf(
   engine: PairingEngine,
   c2: G1Element,
@@ -125,14 +125,17 @@ export function fragmentOf(
   };
 }
 
-/** e(g, S) = t1 * W_i^ch and e(C2, S) = t2 * F_i^ch. Every element has order p: a factor of small order would pass. */
+/**
+ * Checks e(g, S) = t1 * W_i^ch and e(C2, S) = t2 * F_i^ch. All elements must have order p, because this check can miss a factor of
+ * small order.
+ */
 export function fragmentFits(engine: PairingEngine, c2: G1Element, commitment: GtElement, fragment: Fragment, challenge: Scalar): boolean {
   const holds = (point: G1Element, first: GtElement, image: GtElement) =>
     engine.equalGt(engine.pairingProduct([point, fragment.s]), engine.multiplyGt(first, engine.powerGt(image, challenge)));
   return holds(engine.g1, fragment.t1, commitment) && holds(c2, fragment.t2, fragment.f);
 }
 
-/** The value at `x` of the polynomial in the exponent through the given points. */
+/** Interpolates the points in the exponent, and returns the value at `x`. */
 export function interpolate(engine: PairingEngine, points: readonly [SharedValue, ...SharedValue[]], x: number): GtElement {
   const indices = points.map((point) => point.index);
   return points
@@ -140,17 +143,17 @@ export function interpolate(engine: PairingEngine, points: readonly [SharedValue
     .reduce((product, factor) => engine.multiplyGt(product, factor));
 }
 
-/** T = C1 * e(C2, K2) / e(C4, K1), given e(C2, K2). */
+/** Computes T = C1 * e(C2, K2) / e(C4, K1), given e(C2, K2). */
 export function transformationOf(engine: PairingEngine, header: Header, k1: G2Element, masked: GtElement): GtElement {
   return engine.divideGt(engine.multiplyGt(header.c1, masked), engine.pairingProduct([header.c4, k1]));
 }
 
-/** m = T / e(C2, mask). */
+/** Computes m = T / e(C2, mask). */
 export function unmaskingOf(engine: PairingEngine, transformation: GtElement, c2: G1Element, mask: G2Element): GtElement {
   return engine.divideGt(transformation, engine.pairingProduct([c2, mask]));
 }
 
-/** e(F(ID_u), K1) * e(g, mask) = Zc * e(g, K2), given e(g, K2). */
+/** Checks e(F(ID_u), K1) * e(g, mask) = Zc * e(g, K2), given e(g, K2). */
 export function reEncryptionKeyFits(
   engine: PairingEngine,
   parameters: PublicParameters,

@@ -10,27 +10,27 @@ import { type G2Element, type GtElement, g1Bytes, g2Bytes, gtBytes, type Pairing
 import { decodeScalar, encodeScalar, scalarBytes } from './scalar.ts';
 import type { Fragment, Header, IdentityKey, MasterSecret, PublicParameters } from './scheme-algebra.ts';
 
-/** A proxy is named by its Ed25519 request key. */
+/** A proxy is identified by its Ed25519 public key. */
 const proxyKeyBytes = 32;
 
 /** The public parts of a shared re-encryption key: everything except the shares. */
 export interface Grant {
-  /** t: how many proxies must answer. */
+  /** The number of proxies needed to re-encrypt (t). */
   readonly threshold: number;
-  /** The Ed25519 keys of proxies 1..n, distinct. */
+  /** The distinct Ed25519 keys of proxies 1..n. */
   readonly proxies: readonly Uint8Array[];
   readonly k1: G2Element;
-  /** W_1..W_n. */
+  /** The commitments W_1..W_n to the proxies' shares. */
   readonly commitments: readonly GtElement[];
   /** R, the encapsulation of X for the receiver. */
   readonly receiverHeader: Header;
 }
 
-/** One proxy's share of a re-encryption key. Secret. */
+/** One proxy's secret share of a re-encryption key. */
 export interface ProxyShare {
-  /** Which proxy of the grant, from 1. */
+  /** The proxy's number in the grant, starting at 1. */
   readonly index: number;
-  /** K2_i. */
+  /** The share K2_i. */
   readonly share: G2Element;
 }
 
@@ -63,7 +63,7 @@ function takeHeader(decoder: Decoder, engine: PairingEngine): Header {
   return { c2: engine.decodeG1(c2), c4: engine.decodeG1(c4), c1: engine.decodeGt(c1) };
 }
 
-/** 97 bytes. Secret. */
+/** Returns 97 bytes, which must be kept secret. */
 export function encodeMasterSecret(secret: MasterSecret): Uint8Array {
   return begin()
     .fixed(encodeScalar(secret.a), scalarBytes)
@@ -80,7 +80,7 @@ export function decodeMasterSecret(bytes: Uint8Array): MasterSecret {
   }));
 }
 
-/** 673 bytes. */
+/** Returns 673 bytes. */
 export function encodePublicParameters(engine: PairingEngine, parameters: PublicParameters): Uint8Array {
   return begin()
     .fixed(engine.encodeG1(parameters.pa), g1Bytes)
@@ -97,7 +97,7 @@ export function decodePublicParameters(engine: PairingEngine, bytes: Uint8Array)
   }));
 }
 
-/** 193 bytes. Secret. */
+/** Returns 193 bytes, which must be kept secret. */
 export function encodeIdentityKey(engine: PairingEngine, key: IdentityKey): Uint8Array {
   return begin().fixed(engine.encodeG2(key.a1), g2Bytes).fixed(engine.encodeG2(key.a2), g2Bytes).finish();
 }
@@ -109,7 +109,7 @@ export function decodeIdentityKey(engine: PairingEngine, bytes: Uint8Array): Ide
   }));
 }
 
-/** 673 bytes. */
+/** Returns 673 bytes. */
 export function encodeHeader(engine: PairingEngine, header: Header): Uint8Array {
   return putHeader(begin(), engine, header).finish();
 }
@@ -118,7 +118,7 @@ export function decodeHeader(engine: PairingEngine, bytes: Uint8Array): Header {
   return decodeAll(bytes, 'a header', (decoder) => takeHeader(decoder, engine));
 }
 
-/** Whether t, n and the proxies' keys are those of a grant: 1 <= t <= n <= {@link proxiesMax}, keys of 32 bytes, distinct. */
+/** Returns whether 1 <= t <= n <= {@link proxiesMax}, and the n proxies have distinct 32-byte keys. */
 export function isThresholdGroup(threshold: number, proxies: readonly Uint8Array[]): boolean {
   return (
     Number.isInteger(threshold) &&
@@ -130,10 +130,10 @@ export function isThresholdGroup(threshold: number, proxies: readonly Uint8Array
   );
 }
 
-/** 771 + 608 n bytes. */
+/** Returns 771 + 608 * n bytes for n proxies. */
 export function encodeGrant(engine: PairingEngine, grant: Grant): Uint8Array {
   const count = grant.proxies.length;
-  assert(isThresholdGroup(grant.threshold, grant.proxies) && grant.commitments.length === count, 'a grant has t of n proxies');
+  assert(isThresholdGroup(grant.threshold, grant.proxies) && grant.commitments.length === count, 'a grant must have t of n proxies');
   const encoder = begin().uint(grant.threshold, 1).uint(count, 1);
   for (const key of grant.proxies) encoder.fixed(key, proxyKeyBytes);
   encoder.fixed(engine.encodeG2(grant.k1), g2Bytes);
@@ -145,9 +145,9 @@ export function decodeGrant(engine: PairingEngine, bytes: Uint8Array): Grant {
   return decodeAll(bytes, 'a grant', (decoder) => {
     const threshold = decoder.count(1);
     const count = decoder.count(1);
-    if (count > proxiesMax) throw new DecodeError(`a grant has at most ${proxiesMax} proxies`);
+    if (count > proxiesMax) throw new DecodeError(`a grant must have at most ${proxiesMax} proxies`);
     const proxies = Array.from({ length: count }, () => decoder.fixed(proxyKeyBytes));
-    if (!isThresholdGroup(threshold, proxies)) throw new DecodeError('not a threshold of distinct proxies');
+    if (!isThresholdGroup(threshold, proxies)) throw new DecodeError('a grant must have distinct proxies and a valid threshold');
     const k1 = engine.decodeG2(decoder.fixed(g2Bytes));
     const commitments = Array.from({ length: count }, () => engine.decodeGt(decoder.fixed(gtBytes)));
     return { threshold, proxies, k1, commitments, receiverHeader: takeHeader(decoder, engine) };
@@ -156,11 +156,11 @@ export function decodeGrant(engine: PairingEngine, bytes: Uint8Array): Grant {
 
 function takeIndex(decoder: Decoder): number {
   const index = decoder.count(1);
-  if (index < 1 || index > proxiesMax) throw new DecodeError(`a proxy's index lies in 1..${proxiesMax}`);
+  if (index < 1 || index > proxiesMax) throw new DecodeError(`a proxy's index must be in 1..${proxiesMax}`);
   return index;
 }
 
-/** 98 bytes. Secret. */
+/** Returns 98 bytes, which must be kept secret. */
 export function encodeProxyShare(engine: PairingEngine, share: ProxyShare): Uint8Array {
   return begin().uint(share.index, 1).fixed(engine.encodeG2(share.share), g2Bytes).finish();
 }
@@ -169,7 +169,7 @@ export function decodeProxyShare(engine: PairingEngine, bytes: Uint8Array): Prox
   return decodeAll(bytes, 'a share', (decoder) => ({ index: takeIndex(decoder), share: engine.decodeG2(decoder.fixed(g2Bytes)) }));
 }
 
-/** 1826 bytes. */
+/** Returns 1826 bytes. */
 export function encodeFragment(engine: PairingEngine, fragment: Fragment): Uint8Array {
   return begin()
     .uint(fragment.index, 1)

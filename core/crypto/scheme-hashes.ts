@@ -1,6 +1,6 @@
 /**
- * The hash functions of the scheme (paper section 6.2: H1 to H4), each under its own tag, over inputs
- * that are length-prefixed. Tags, inputs and known answers are frozen in docs/formats.md.
+ * The hash functions of the scheme (H1 to H4 in paper section 6.2). Each has its own domain-separation tag and length-prefixed inputs.
+ * docs/formats.md lists the tags, inputs and test vectors, which must never change.
  */
 import { hash_to_field } from '@noble/curves/abstract/hash-to-curve.js';
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -32,34 +32,34 @@ const keyBytes = 32;
 const contextBytesMax = 2048;
 const grantBytesMax = 32 * 1024;
 
-/** RFC 9380 hash_to_field into the scalars of BLS12-381: one element, 48 bytes, expand_message_xmd with SHA-256. */
+/** Hashes a message to one BLS12-381 scalar. Uses hash_to_field of RFC 9380, with expand_message_xmd and SHA-256. */
 function hashToScalar(message: Uint8Array, tag: string): Scalar {
   const [[scalar] = []] = hash_to_field(message, 1, { DST: tag, expand: 'xmd', hash: sha256, p: groupOrder, m: 1, k: 128 });
-  assert(scalar !== undefined && scalar !== 0n, 'no known input hashes to zero');
+  assert(scalar !== undefined && scalar !== 0n, 'a hash to a scalar must not be zero');
   return scalar as Scalar;
 }
 
-/** I(ID), never zero. */
+/** Hashes an identity to the nonzero scalar I(ID). */
 export function identityScalar(identity: string): Scalar {
   return hashToScalar(new Encoder().text(identity).finish(), hashTags.identity);
 }
 
-/** H2: the mask of a re-encryption key, from X and the encoded grant context. */
+/** H2: derives the mask of a re-encryption key from X and the encoded grant context. */
 export function maskOf(engine: PairingEngine, x: GtElement, context: Uint8Array): G2Element {
   return engine.hashToG2(new Encoder().fixed(engine.encodeGt(x), gtBytes).bytes(context).finish(), hashTags.mask);
 }
 
-/** H3: the {@link keyBytes} bytes of the data-encryption key, from m and the encoded context. */
+/** H3: derives the data-encryption key from m and the encoded context. */
 export function keyOf(engine: PairingEngine, m: GtElement, context: Uint8Array): Uint8Array {
   return hkdf(sha256, engine.encodeGt(m), utf8(hashTags.key), context, keyBytes);
 }
 
-/** H4: the randomness r of an encapsulation, from m and the encoded context. */
+/** H4: derives the randomness r of an encapsulation from m and the encoded context. */
 export function randomnessOf(engine: PairingEngine, m: GtElement, context: Uint8Array): Scalar {
   return hashToScalar(new Encoder().fixed(engine.encodeGt(m), gtBytes).bytes(context).finish(), hashTags.randomness);
 }
 
-/** ch: the challenge of a fragment's proof. */
+/** Computes the challenge `ch` for a fragment's proof. */
 export function challengeOf(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -76,22 +76,22 @@ export function challengeOf(
   return hashToScalar(encoder.finish(), hashTags.challenge);
 }
 
-/** The bytes whose SHA-256 is {@link headerHash}. Version 1 posts them on the chain in a dispute. */
+/** Returns the bytes whose SHA-256 is {@link headerHash}. Version 1 posts them on the chain in a dispute. */
 export function headerPreimage(engine: PairingEngine, context: SourceContext, header: Header): Uint8Array {
   return new Encoder().text(hashTags.header).bytes(encodeSourceContext(context)).bytes(encodeHeader(engine, header)).finish();
 }
 
-/** The hash of a header, which is on chain. */
+/** Returns the header's hash, which is recorded on the chain. */
 export function headerHash(engine: PairingEngine, context: SourceContext, header: Header): Uint8Array {
   return sha256(headerPreimage(engine, context, header));
 }
 
-/** The bytes whose SHA-256 is {@link grantHash}. Version 1 posts them on the chain in a dispute. */
+/** Returns the bytes whose SHA-256 is {@link grantHash}. Version 1 posts them on the chain in a dispute. */
 export function grantPreimage(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
   return new Encoder().text(hashTags.grant).bytes(encodeGrantContext(context)).bytes(encodeGrant(engine, grant)).finish();
 }
 
-/** Reads {@link grantPreimage}; throws DecodeError on anything else. */
+/** Reverses {@link grantPreimage}. @throws DecodeError if the bytes are malformed */
 export function decodeGrantPreimage(engine: PairingEngine, bytes: Uint8Array): { grantContext: GrantContext; grant: Grant } {
   const decoder = new Decoder(bytes);
   if (decoder.text(hashTags.grant.length) !== hashTags.grant) throw new DecodeError('not a grant');
@@ -101,12 +101,12 @@ export function decodeGrantPreimage(engine: PairingEngine, bytes: Uint8Array): {
   return { grantContext, grant };
 }
 
-/** The hash of a grant, which is on chain: of grantCtx, t, n, the proxies, K1, W_1..W_n and R. */
+/** Returns the grant's hash, which is recorded on the chain. It covers grantCtx, t, n, the proxies, K1, W_1..W_n and R. */
 export function grantHash(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
   return sha256(grantPreimage(engine, context, grant));
 }
 
-/** The hash of the public parameters, which is on chain and in the network file. */
+/** Returns the hash of the public parameters. The chain and the network file both contain this hash. */
 export function publicParametersHash(engine: PairingEngine, parameters: PublicParameters): Uint8Array {
   return sha256(new Encoder().text(hashTags.publicParameters).bytes(encodePublicParameters(engine, parameters)).finish());
 }

@@ -13,14 +13,14 @@ import type { Random } from '../base/ports.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { type Aead, aeadNonceBytes, aeadTagBytes } from './aead.ts';
 
-/** Cost of one guess of a passphrase. */
+/** The Argon2id parameters, which set the cost of guessing a passphrase. */
 export interface PassphraseCost {
   readonly memoryKibibytes: number;
   readonly passes: number;
   readonly lanes: number;
 }
 
-/** 64 MiB and three passes: about half a second, RFC 9106's second recommended option with one lane. */
+/** RFC 9106's second recommended option (64 MiB, three passes), but with one lane. It takes about half a second. */
 const passphraseCostDefault: PassphraseCost = { memoryKibibytes: 64 * 1024, passes: 3, lanes: 1 };
 /** Limits the cost of reading a hostile file: 256 MiB and ten passes take a few seconds. */
 const passphraseCostMax: PassphraseCost = { memoryKibibytes: 256 * 1024, passes: 10, lanes: 4 };
@@ -48,7 +48,7 @@ const saltBytes = 32;
 const headerDigestBytes = 8;
 const checkBytes = 16;
 const prefixBytes = magic.length + 2;
-/** Kind of lock, memory, passes, lanes, salt. */
+/** After the prefix, the header holds the kind of lock, the memory size, the passes, the lanes and the salt. */
 const headerBytes = prefixBytes + 1 + 4 + 4 + 1 + saltBytes;
 const overheadBytes = headerBytes + headerDigestBytes + checkBytes + aeadTagBytes;
 
@@ -60,7 +60,7 @@ const lockKinds = { passphrase: 1, key: 2 } as const;
  */
 export async function sealDocument(ports: SealingPorts, name: string, lock: DocumentLock, value: unknown): Promise<Uint8Array> {
   const text = JSON.stringify(value);
-  assert(text !== undefined, 'a document is a JSON value');
+  assert(text !== undefined, 'a document must be a JSON value');
   const plaintext = utf8(text);
   if (plaintext.length > documentBytesMax)
     throw new AppError(
@@ -95,8 +95,7 @@ export async function sealDocument(ports: SealingPorts, name: string, lock: Docu
  * was changed), `SEALED_COST_REFUSED`, `SEALED_OTHER_LOCK`, `SEALED_WRONG_PASSPHRASE`, `SEALED_WRONG_KEY`.
  */
 export async function openDocument(ports: SealingPorts, name: string, lock: DocumentLock, sealed: Uint8Array): Promise<unknown> {
-  if (sealed.length < prefixBytes || !equalBytes(sealed.subarray(0, magic.length), magic))
-    throw damaged(name, say`it does not begin like one`);
+  if (sealed.length < prefixBytes || !equalBytes(sealed.subarray(0, magic.length), magic)) throw damaged(name, say`its header is missing`);
   const fields = new Decoder(sealed.subarray(magic.length));
   const version = fields.count(2);
   if (version > formatVersion)
@@ -130,7 +129,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
       },
       { data: { name } },
     );
-  if (kind === lockKinds.passphrase && !isBearable(cost))
+  if (kind === lockKinds.passphrase && !isCostAllowed(cost))
     throw new AppError(
       'SEALED_COST_REFUSED',
       {
@@ -151,8 +150,8 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
 }
 
 /**
- * Refuses a passphrase that is too easy to guess or too long to type.
- * @throws AppError `PASSPHRASE_TOO_SHORT` or `PASSPHRASE_TOO_LONG`.
+ * Refuses a passphrase that is too short or too long.
+ * @throws AppError `PASSPHRASE_TOO_SHORT` or `PASSPHRASE_TOO_LONG`
  */
 export function requireAcceptablePassphrase(passphrase: string): void {
   const length = [...passphrase.normalize('NFKC')].length;
@@ -163,7 +162,7 @@ export function requireAcceptablePassphrase(passphrase: string): void {
     {
       what: short
         ? say`The passphrase has ${length} characters; at least ${passphraseLengthMin} are needed.`
-        : say`The passphrase has ${length} characters; at most ${passphraseLengthMax} are taken.`,
+        : say`The passphrase has ${length} characters; at most ${passphraseLengthMax} are allowed.`,
       consequence: 'Nothing was sealed with it.',
       remedy: 'Choose several words that only you would put together.',
     },
@@ -171,7 +170,7 @@ export function requireAcceptablePassphrase(passphrase: string): void {
   );
 }
 
-function isBearable(cost: PassphraseCost): boolean {
+function isCostAllowed(cost: PassphraseCost): boolean {
   return (
     cost.lanes >= 1 &&
     cost.lanes <= passphraseCostMax.lanes &&
@@ -188,7 +187,7 @@ async function keysOf(
   salt: Uint8Array,
   cost: PassphraseCost,
 ): Promise<{ readonly key: Uint8Array; readonly check: Uint8Array }> {
-  if ('key' in lock) assert(lock.key.length === 32, 'a key that seals documents has 32 bytes');
+  if ('key' in lock) assert(lock.key.length === 32, 'a key that seals documents must have 32 bytes');
   const root = 'key' in lock ? lock.key : await ports.passphraseHash.argon2id(utf8(lock.passphrase.normalize('NFKC')), salt, cost);
   return {
     key: hkdf(sha256, root, salt, utf8('vouchsafe:1:sealed:key'), 32),
@@ -223,7 +222,7 @@ function wrongLock(name: string, lock: DocumentLock): AppError {
         {
           what: say`The passphrase does not open ${name}.`,
           consequence: 'The document is intact and was not changed.',
-          remedy: 'Try again; mind capital letters and the keyboard layout.',
+          remedy: 'Check capital letters and the keyboard layout, then try again.',
         },
         { data: { name } },
       )

@@ -18,8 +18,8 @@ interface BlockBase {
 }
 
 /**
- * The result of adding a transaction. Only an executed one enters the block. `repeated` means that the block already records the same
- * misbehaviour.
+ * The result of adding a transaction. Only an `executed` transaction enters the block. `repeated` means that the transaction reports
+ * misbehaviour that this block already records.
  */
 type Addition =
   | { readonly kind: 'executed'; readonly gasUsed: bigint }
@@ -50,9 +50,9 @@ export class BlockBuilder {
   }
 
   async add(transaction: SignedTransaction): Promise<Addition> {
-    const meaning = checkSystem(transaction, this.#base.system);
-    if (!meaning.ok) return { kind: 'invalid', reason: meaning.reason };
-    const { recordId } = meaning;
+    const verdict = checkSystem(transaction, this.#base.system);
+    if (!verdict.ok) return { kind: 'invalid', reason: verdict.reason };
+    const { recordId } = verdict;
     if (recordId !== null && this.#recorded.has(recordId)) return { kind: 'repeated' };
     const outcome = await this.#execution.run(transaction);
     if (outcome.kind === 'invalid') return outcome;
@@ -64,7 +64,7 @@ export class BlockBuilder {
     return { kind: 'executed', gasUsed };
   }
 
-  /** Ends the execution. */
+  /** Ends the execution and returns the finished block. */
   finish(view: number): ExecutedBlock {
     const change = this.#execution.seal();
     const header = this.#header(view, change.stateRoot);

@@ -3,7 +3,7 @@ import type { Clock } from '../base/ports.ts';
 import type { BlockHeader } from './block.ts';
 import { clockDriftSecondsMax } from './limits.ts';
 
-/** By how many seconds the time of a block is ahead of a clock; negative if it is behind. */
+/** Returns how many seconds a block's timestamp is ahead of the clock. The result is negative if the timestamp is in the past. */
 export function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): number {
   return timestampSeconds - Math.floor(clock.nowMs() / 1000);
 }
@@ -12,5 +12,5 @@ export function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampS
 export function clockComplaint(head: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): string | null {
   const seconds = secondsAhead(head, clock);
   if (seconds <= clockDriftSecondsMax) return null;
-  return `The clock of this machine is ${seconds} seconds behind the chain. If the clock is wrong, set it. If it is right, there is nothing to do: blocks go on, and deadlines wait until the clock has caught up.`;
+  return `The clock of this machine is ${seconds} seconds behind the chain. If the clock is wrong, set it. If it is right, there is nothing to do. The chain keeps running, and deadlines wait until the clock has caught up.`;
 }

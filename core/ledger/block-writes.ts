@@ -17,7 +17,10 @@ import type { ExecutedBlock } from './ordering.ts';
 import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
-/** The writes for any block after genesis. They also remove its transactions from the pending journal. */
+/**
+ * Returns the store writes for a block other than genesis. They also remove the block's transactions from the journal of pending
+ * transactions.
+ */
 export function blockWrites(
   { hash, block, transactions, receipts }: Omit<ExecutedBlock, 'change'>,
   certificate: BlockCertificate,

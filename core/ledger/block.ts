@@ -15,13 +15,13 @@ export interface BlockHeader {
   readonly chainId: number;
   /** 0 is the genesis block. */
   readonly height: number;
-  /** Hash of the block before; in the genesis block, hash of the genesis document. */
+  /** The hash of the previous block. In the genesis block, this is the hash of the genesis document. */
   readonly parentHash: Hex;
   /** Membership epoch in which the block was first proposed. */
   readonly epoch: number;
   /** View in which the block was first proposed. */
   readonly view: number;
-  /** Seconds since 1970-01-01 UTC; never below the parent's. */
+  /** Unix time in seconds. It is never earlier than the parent's timestamp. */
   readonly timestampSeconds: number;
   readonly transactionsRoot: Hex;
   readonly stateRoot: Hex;
@@ -38,7 +38,7 @@ export interface Block {
 
 /** The proof that a block is final: a protocol name, and votes in that protocol's encoding. */
 export interface BlockCertificate {
-  /** `local` (one local proposer, no votes) or the name of an ordering protocol. */
+  /** The name of the consensus protocol, or `local` for a single proposer without votes. */
   readonly kind: string;
   readonly votes: Uint8Array;
 }
@@ -77,7 +77,7 @@ function readHeader(decoder: Decoder): BlockHeader {
   };
 }
 
-/** Keccak-256 of the encoded header. */
+/** Returns the Keccak-256 of the encoded header. */
 export function blockHash(header: BlockHeader, keccak256: Keccak256): Hex {
   return toHex(keccak256(encodeHeader(header)));
 }

@@ -1,4 +1,4 @@
-/** Verifies that an untrusted block is final, using only its certificate and the members of its epoch. */
+/** Verifies that an untrusted block is final, using only its certificate and the validators of its epoch. */
 import { decodeAs } from '../base/binary-format.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -19,7 +19,7 @@ export interface CertifiedBytes {
 }
 
 /** The trusted context for the check. */
-interface CertifiedPlace {
+interface TrustedContext {
   readonly chainId: number;
   readonly height: number;
   readonly committeeOf: (epoch: number) => Committee | undefined;
@@ -32,9 +32,9 @@ type CertifiedVerdict =
   | { readonly ok: true; readonly hash: Hex; readonly block: Block; readonly votes: Certificate; readonly committee: Committee }
   | { readonly ok: false; readonly reason: Sentence };
 
-/** Checks the block at a height. Errors: DecodeError. */
-export function checkCertified({ block: bytes, certificate }: CertifiedBytes, place: CertifiedPlace): CertifiedVerdict {
-  const { chainId, height, committeeOf, verify, keccak256 } = place;
+/** Verifies that the block is final at the expected height. @throws DecodeError */
+export function checkCertified({ block: bytes, certificate }: CertifiedBytes, context: TrustedContext): CertifiedVerdict {
+  const { chainId, height, committeeOf, verify, keccak256 } = context;
   const refused = (reason: Sentence): CertifiedVerdict => ({ ok: false, reason });
   const block = decodeBlock(bytes);
   const { header, transactions } = block;
@@ -42,11 +42,11 @@ export function checkCertified({ block: bytes, certificate }: CertifiedBytes, pl
   if (header.height !== height) return refused(say`it is block ${header.height}`);
   if (header.chainId !== chainId) return refused(say`it belongs to the chain ${header.chainId}`);
   if (header.transactionsRoot !== toHex(orderedTrieRoot(transactions, keccak256)))
-    return refused(say`its transactions are not those that its header names`);
+    return refused(say`its transactions do not match its header`);
   if (certificate.kind !== rbftCertificate) return refused(say`its certificate is of the kind "${certificate.kind}"`);
   const votes = decodeAs(certificateFormat, certificate.votes);
   const committee = committeeOf(header.epoch);
-  if (committee === undefined) return refused(say`it is of epoch ${header.epoch}, whose members are not known`);
+  if (committee === undefined) return refused(say`it belongs to epoch ${header.epoch}, whose validators are unknown`);
   if (votes.phase !== 'commit' || votes.height !== height || votes.blockHash !== hash)
     return refused(say`its certificate is for another block`);
   if (!isCertificate(committee, verify, votes)) return refused(say`its certificate does not hold the signatures of a quorum of groups`);

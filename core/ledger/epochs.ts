@@ -1,4 +1,7 @@
-/** The current and past members, and their recorded misbehaviour. System transactions are checked against this state. */
+/**
+ * Tracks the validators of the current and past epochs, and their recorded misbehaviour. System transactions are checked against this
+ * state.
+ */
 import { decodeAs } from '../base/binary-format.ts';
 import type { Hex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
@@ -39,7 +42,7 @@ export class Epochs implements SystemState {
     this.verify = verify;
     this.#store = store;
     this.#evm = evm;
-    // A block that changes the members is the last of its epoch.
+    // The next epoch already exists if the last block changed the validators.
     const epoch = this.at(headEpoch + 1) ?? this.at(headEpoch);
     if (epoch === undefined) throw corruptStore(say`The members of epoch ${headEpoch} are missing.`);
     this.#epoch = epoch;
@@ -54,7 +57,7 @@ export class Epochs implements SystemState {
     this.#epoch = epoch;
   }
 
-  /** An epoch that has begun. */
+  /** Returns the epoch with this number, or undefined if it has not begun. */
   at(number: number): LedgerEpoch | undefined {
     const bytes = this.#store.get(epochKey(number));
     return bytes === undefined ? undefined : decodeAs(ledgerEpochFormat, bytes);
@@ -74,7 +77,7 @@ export class Epochs implements SystemState {
 
   readonly isRecorded = (id: Hex): boolean => this.#evm.storage(misbehaviourAddress, recordSlotOf(id)).some((byte) => byte !== 0);
 
-  /** The call data that records a proof. Null if the proof is invalid or already recorded. */
+  /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null {
     const committee = this.committeeOf(misbehaviour.epoch);
     if (committee === undefined || !isProof(committee, this.verify, misbehaviour.evidence)) return null;

@@ -58,7 +58,7 @@ function callError(outcome: Exclude<CallOutcome, { kind: 'returned' }>): RpcErro
   );
 }
 
-/** The text of Solidity's `Error(string)`, or null for other revert data. */
+/** Returns the text of Solidity's `Error(string)`, or null for other revert data. */
 function revertReason(data: Uint8Array): string | null {
   try {
     const decoder = new Decoder(data);

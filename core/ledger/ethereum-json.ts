@@ -1,4 +1,4 @@
-/** Blocks, transactions, receipts and logs as the Ethereum JSON-RPC writes them (execution-apis schema). */
+/** Formats blocks, transactions, receipts and logs for the Ethereum JSON-RPC (execution-apis schema). */
 import { toHex } from '../base/bytes.ts';
 import { encodeBlock } from './block.ts';
 import type { FinalBlock, PlacedLog } from './final-blocks.ts';
@@ -12,12 +12,12 @@ const zeroHash = '0x000000000000000000000000000000000000000000000000000000000000
 /** Hash of an empty list of uncles. */
 const noUncles = '0x1dcc4de8dec75d7aab85b567b6ccd41ad312451b948a7413f0a142fd40d49347';
 
-/** A number as a JSON-RPC quantity. */
+/** Formats a number as a JSON-RPC quantity. */
 export function quantity(value: number | bigint): string {
   return `0x${value.toString(16)}`;
 }
 
-/** A block header. Ethereum fields that this chain lacks get their empty values. */
+/** Formats a block header. Ethereum fields that this chain lacks get their empty values. */
 export function headerJson({ hash, block: { header } }: Pick<FinalBlock, 'hash' | 'block'>): Record<string, unknown> {
   return {
     hash,
@@ -42,7 +42,7 @@ export function headerJson({ hash, block: { header } }: Pick<FinalBlock, 'hash' 
   };
 }
 
-/** A block with its transactions, or with their hashes. */
+/** Formats a block. Includes full transactions if `whole` is true, and only their hashes otherwise. */
 export function blockJson(final: FinalBlock, whole: boolean): Record<string, unknown> {
   return {
     ...headerJson(final),
@@ -56,18 +56,18 @@ export function blockJson(final: FinalBlock, whole: boolean): Record<string, unk
   };
 }
 
-/** A transaction. `place` is null while it is pending. */
+/** Formats a transaction. `position` is null while the transaction is pending. */
 export function transactionJson(
   transaction: SignedTransaction,
-  place: { final: FinalBlock; index: number } | null,
+  position: { final: FinalBlock; index: number } | null,
 ): Record<string, unknown> {
   const { fees, signature } = transaction;
   return {
     hash: transaction.hash,
     type: quantity(transaction.type),
-    blockHash: place?.final.hash ?? null,
-    blockNumber: place === null ? null : quantity(place.final.block.header.height),
-    transactionIndex: place === null ? null : quantity(place.index),
+    blockHash: position?.final.hash ?? null,
+    blockNumber: position === null ? null : quantity(position.final.block.header.height),
+    transactionIndex: position === null ? null : quantity(position.index),
     from: transaction.sender,
     to: transaction.to,
     nonce: quantity(transaction.nonce),
@@ -85,7 +85,7 @@ export function transactionJson(
   };
 }
 
-/** The receipt of a transaction of a final block. `logs` are those of the block. */
+/** Formats the receipt of transaction `index`. `logs` must hold all logs of the block. */
 export function receiptJson(final: FinalBlock, index: number, logs: readonly PlacedLog[], keccak256: Keccak256): Record<string, unknown> {
   const transaction = final.transactions[index] as SignedTransaction;
   const receipt = final.receipts[index] as FinalBlock['receipts'][number];

@@ -1,4 +1,7 @@
-/** Log queries, filters and subscriptions. Remote clients may only query, because a filter uses memory until it is removed. */
+/**
+ * Implements log queries, filters and subscriptions. Remote clients cannot create filters, because a filter uses memory until it is
+ * removed.
+ */
 import { toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import { headerJson, logJson, quantity } from './ethereum-json.ts';
@@ -10,7 +13,7 @@ import { filterIdleMsMax, filtersMax, subscriptionsMax } from './limits.ts';
 import { type LogFilter, matchesLog } from './log-filter.ts';
 
 interface Filter {
-  /** Null: a block filter. */
+  /** Null if the filter reports new blocks instead of logs. */
   readonly query: LogQuery | null;
   /** The last height whose changes were fetched. */
   height: number;
@@ -43,7 +46,7 @@ export class LogQueries {
     return from > to ? [] : this.#between(query, from, to, client);
   }
 
-  /** `query` is null for a filter of blocks. */
+  /** Creates a filter and returns its id. If `query` is null, the filter reports new blocks. */
   addFilter(query: LogQuery | null, { guest }: RpcClient): string {
     if (guest !== null) throw new RpcError(rpcErrorCodes.method, 'filters are kept for clients of this machine only: use eth_getLogs');
     const nowMs = this.#clock.nowMs();
@@ -80,12 +83,12 @@ export class LogQueries {
     if (own.size >= subscriptionsMax)
       throw new RpcError(rpcErrorCodes.limit, `more than ${subscriptionsMax} subscriptions on one connection`);
     const id = this.#newId();
-    const tell = (result: unknown): void =>
+    const notify = (result: unknown): void =>
       session.notify(JSON.stringify({ jsonrpc: '2.0', method: 'eth_subscription', params: { subscription: id, result } }));
     const filter = filterOf(query);
     const onBlock = (final: FinalBlock): void => {
-      if (kind === 'newHeads') tell(headerJson(final));
-      else for (const placed of placedLogs(final)) if (matchesLog(filter, placed.log)) tell(logJson(placed));
+      if (kind === 'newHeads') notify(headerJson(final));
+      else for (const placed of placedLogs(final)) if (matchesLog(filter, placed.log)) notify(logJson(placed));
     };
     own.set(id, this.#ledger.onBlock(onBlock));
     return id;
@@ -131,7 +134,7 @@ export class LogQueries {
   }
 }
 
-/** The height that a tag names; undefined where there is no such block. */
+/** Resolves a block tag to a height. Returns undefined if there is no such block. */
 export function heightOfTag(ledger: Ledger, tag: BlockTag): number | undefined {
   const headHeight = ledger.head().header.height;
   if (typeof tag === 'object') return ledger.blocks.heightOf(tag.blockHash);

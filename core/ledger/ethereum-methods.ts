@@ -25,7 +25,7 @@ interface EthereumMethodsOptions {
   readonly clientVersion: string;
 }
 
-/** The table of methods, by name. */
+/** Returns the table of methods, by name. */
 export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<string, RpcMethod> {
   const { ledger, clock, random, keccak256 } = options;
   return new Map<string, RpcMethod>(
@@ -64,13 +64,13 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
   );
 }
 
-/** Blocks, and the transactions in them. */
+/** Returns the methods that read blocks, transactions and receipts. */
 function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcMethod> {
   const blockAt = (height: number | undefined): FinalBlock | undefined => (height === undefined ? undefined : ledger.blocks.at(height));
   const finalTransaction = (transactionHash: Hex): { final: FinalBlock; index: number } | null => {
-    const place = ledger.blocks.placeOf(transactionHash);
-    const final = blockAt(place?.height);
-    return place === undefined || final === undefined ? null : { final, index: place.index };
+    const position = ledger.blocks.placeOf(transactionHash);
+    const final = blockAt(position?.height);
+    return position === undefined || final === undefined ? null : { final, index: position.index };
   };
   const receiptAt = (final: FinalBlock, index: number): unknown => receiptJson(final, index, placedLogs(final), keccak256);
   return {
@@ -87,19 +87,20 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
       return final === undefined ? null : final.receipts.map((_, index) => receiptAt(final, index));
     }),
     eth_getTransactionByHash: method([hash], (transactionHash) => {
-      const place = finalTransaction(transactionHash);
-      if (place !== null) return transactionJson(place.final.transactions[place.index] as FinalBlock['transactions'][number], place);
+      const position = finalTransaction(transactionHash);
+      if (position !== null)
+        return transactionJson(position.final.transactions[position.index] as FinalBlock['transactions'][number], position);
       const waiting = ledger.waiting(transactionHash);
       return waiting === undefined ? null : transactionJson(waiting, null);
     }),
     eth_getTransactionReceipt: method([hash], (transactionHash) => {
-      const place = finalTransaction(transactionHash);
-      return place === null ? null : receiptAt(place.final, place.index);
+      const position = finalTransaction(transactionHash);
+      return position === null ? null : receiptAt(position.final, position.index);
     }),
   };
 }
 
-/** Account state and read-only calls. */
+/** Returns the methods that read account state or run read-only calls. */
 function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
   const requireLatest = (tag: BlockTag): void => {
     const height = heightOfTag(ledger, tag);

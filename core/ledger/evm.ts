@@ -8,11 +8,11 @@ import type { StoreWrite } from './ledger-store.ts';
 import type { Log } from './receipt.ts';
 import type { AccessListEntry, SignedTransaction } from './transaction.ts';
 
-/** The block that a transaction sees. Base fee, difficulty, coinbase and randomness are zero. */
+/** The block properties that a transaction can read. Base fee, difficulty, coinbase and randomness are zero. */
 export interface BlockContext {
   readonly height: number;
   readonly timestampSeconds: number;
-  /** Hash of an earlier block, for BLOCKHASH. */
+  /** Returns the hash of an earlier block, for BLOCKHASH. */
   blockHash(height: number): Hex | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface BlockExecution {
   seal(): StateChange;
 }
 
-/** A call that changes nothing. */
+/** A read-only call. */
 export interface CallRequest {
   readonly from: Hex;
   readonly to: Hex | null;
@@ -68,11 +68,11 @@ export interface Evm {
   /** Builds the genesis state. The committed state must be empty. */
   genesis(accounts: readonly GenesisAccount[]): StateChange;
   begin(context: BlockContext): BlockExecution;
-  /** Makes a sealed change the committed state. Its writes must be durable. */
+  /** Commits the result of `seal`. The caller must make the change's writes durable first. */
   adopt(change: StateChange): void;
   call(request: CallRequest, context: BlockContext): Promise<CallOutcome>;
   account(address: Hex): AccountState;
   code(address: Hex): Uint8Array;
-  /** The 32 bytes of a storage slot. */
+  /** Returns the 32 bytes of a storage slot. */
   storage(address: Hex, slot: Uint8Array): Uint8Array;
 }

@@ -11,7 +11,7 @@ import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { decodeReceipts, type Log, type Receipt } from './receipt.ts';
 import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
 
-/** A final block with everything that clients ask about it. */
+/** A final block with its decoded transactions and receipts. */
 export interface FinalBlock {
   readonly hash: Hex;
   readonly block: Block;
@@ -19,7 +19,7 @@ export interface FinalBlock {
   readonly receipts: readonly Receipt[];
 }
 
-/** A log with its place in the chain. */
+/** A log with its position in the chain. */
 export interface PlacedLog {
   readonly log: Log;
   readonly blockHash: Hex;
@@ -30,7 +30,7 @@ export interface PlacedLog {
   readonly logIndex: number;
 }
 
-/** Logs, or why there are too many to return. */
+/** The matching logs, or the reason why the query is too large. */
 type LogsVerdict = { readonly ok: true; readonly logs: readonly PlacedLog[] } | { readonly ok: false; readonly reason: string };
 
 interface FinalBlocksOptions {
@@ -77,7 +77,7 @@ export class FinalBlocks {
     };
   }
 
-  /** A final block with its certificate; the genesis block has none. */
+  /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined {
     const block = this.#options.store.get(blockKey(height));
     const certificate = this.#options.store.get(certificateKey(height));
@@ -91,7 +91,7 @@ export class FinalBlocks {
     return bytes === undefined ? undefined : new Decoder(bytes).count(8);
   }
 
-  /** Where a transaction is in the chain, once it is final. */
+  /** Returns a transaction's block height and index, or undefined if it is not final. */
   placeOf(transactionHash: Hex): { readonly height: number; readonly index: number } | undefined {
     const bytes = this.#options.store.get(transactionKey(transactionHash));
     if (bytes === undefined) return undefined;
@@ -99,7 +99,7 @@ export class FinalBlocks {
     return { height: decoder.count(8), index: decoder.count(2) };
   }
 
-  /** Logs of the blocks from `fromHeight` to `toHeight`, both included. */
+  /** Returns the matching logs from `fromHeight` to `toHeight`, inclusive. */
   async logs(filter: LogFilter, fromHeight: number, toHeight: number): Promise<LogsVerdict> {
     const heights =
       filter.addresses.length > 0 ? await this.#loggingHeights(filter.addresses, fromHeight, toHeight) : heightRange(fromHeight, toHeight);
@@ -147,7 +147,7 @@ export class FinalBlocks {
   }
 }
 
-/** All logs of a block with their places. */
+/** Returns all logs of a block with their positions. */
 export function placedLogs(final: FinalBlock): PlacedLog[] {
   let logIndex = 0;
   return final.receipts.flatMap((receipt, transactionIndex) =>

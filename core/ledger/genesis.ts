@@ -19,20 +19,20 @@ const format = 'vouchsafe-genesis';
 const version = 1;
 const coinsMax = 2n ** 128n;
 
-const address = z.string().regex(/^0x[0-9a-f]{40}$/, 'address of 20 bytes in lower-case hexadecimal');
+const address = z.string().regex(/^0x[0-9a-f]{40}$/, 'must be an address of 20 bytes in lower-case hexadecimal');
 const coins = z
   .string()
-  .regex(/^(0|[1-9][0-9]{0,38})$/, 'whole number of wei in decimal digits')
-  .refine((text) => BigInt(text) < coinsMax, 'below 2^128');
+  .regex(/^(0|[1-9][0-9]{0,38})$/, 'must be a whole number of wei in decimal digits')
+  .refine((text) => BigInt(text) < coinsMax, 'must be below 2^128');
 
-/** Bytes of a contract's code (EIP-170). */
+/** The maximum size of a contract's code (EIP-170). */
 const codeBytesMax = 24_576;
 const code = z
   .string()
-  .regex(/^0x([0-9a-f]{2})+$/, "a contract's code in lower-case hexadecimal")
+  .regex(/^0x([0-9a-f]{2})+$/, "must be a contract's code in lower-case hexadecimal")
   .max(2 + 2 * codeBytesMax);
 
-/** The highest id of an embedded chain. */
+/** The highest chain id for a network that runs its own validators. */
 export const chainIdMax = 4_294_967_295;
 
 const schema = z.strictObject({
@@ -42,7 +42,7 @@ const schema = z.strictObject({
   timestamp: z.int().min(0).max(253_402_300_799),
   development: z.boolean(),
   alloc: z.record(address, z.strictObject({ balance: coins, code: code.optional() })),
-  /** The account that may change the validators; null where nobody may. */
+  /** The account that may change the validators, or null if they cannot be changed. */
   operator: address.nullable(),
   /** The validators by group. The list is empty only in tests with a single proposer. */
   validators: z
@@ -65,11 +65,11 @@ export function createGenesisDocument(fields: {
   chainId: number;
   timestampSeconds: number;
   development: boolean;
-  /** Wei by address. */
+  /** The initial balance of each address, in wei. */
   alloc: Readonly<Record<string, bigint>>;
-  /** Code of contracts by address. */
+  /** The deployed bytecode of each contract, by address. */
   contracts?: Readonly<Record<Hex, Hex>>;
-  /** By group. */
+  /** The initial validators, by group. */
   validators?: ValidatorList;
   /** The account that may change the validators. */
   operator?: Hex;
@@ -89,7 +89,7 @@ export function createGenesisDocument(fields: {
   });
 }
 
-/** Checks a document that was read from a file or received. Errors: GENESIS_VERSION, GENESIS_INVALID. */
+/** Checks a document that was read from a file or received. @throws AppError `GENESIS_VERSION`, `GENESIS_INVALID` */
 export function parseGenesisDocument(document: unknown): GenesisDocument {
   const stated = z.object({ format: z.literal(format), version: z.int() }).safeParse(document);
   if (stated.success && stated.data.version > version) {
@@ -119,7 +119,7 @@ export interface GenesisAccount {
   readonly code: Uint8Array;
 }
 
-/** Accounts of the genesis block, ordered by address. */
+/** Returns the accounts of the genesis block, ordered by address. */
 export function genesisAccounts(document: GenesisDocument): GenesisAccount[] {
   return Object.entries(document.alloc)
     .map(([key, { balance, code }]) => ({ address: fromHex(key), balance: BigInt(balance), code: fromHex(code ?? '0x') }))
@@ -127,7 +127,7 @@ export function genesisAccounts(document: GenesisDocument): GenesisAccount[] {
     .sort((left, right) => (toHex(left.address) < toHex(right.address) ? -1 : 1));
 }
 
-/** The block at height 0. */
+/** Returns the block at height 0. */
 export function genesisBlock(document: GenesisDocument): Block {
   const trie = new MerklePatriciaTrie({ keccak256: keccak_256, read: () => undefined, root: emptyTrieRoot });
   for (const account of genesisAccounts(document)) {
@@ -151,7 +151,7 @@ export function genesisBlock(document: GenesisDocument): Block {
   };
 }
 
-/** Hash that names the network. */
+/** Returns the hash of the genesis block, which identifies the network. */
 export function genesisHash(document: GenesisDocument): Hex {
   return blockHash(genesisBlock(document).header, keccak_256);
 }

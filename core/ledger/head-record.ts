@@ -1,4 +1,4 @@
-/** The record that names the last final block of a store. Its checksum makes a damaged record evident. */
+/** Encodes the head record, which points to the last final block in a store. A checksum detects damage to the record. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { AppError } from '../base/app-error.ts';
 import { equalBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -21,7 +21,7 @@ export function encodeHeadRecord(record: HeadRecord): Uint8Array {
   return new Encoder().bytes(body).fixed(keccak_256(body), 32).finish();
 }
 
-/** Reverses {@link encodeHeadRecord}. Errors: LEDGER_STORE_VERSION, LEDGER_STORE_CORRUPT. */
+/** Reverses {@link encodeHeadRecord}. @throws AppError `LEDGER_STORE_VERSION`, `LEDGER_STORE_CORRUPT` */
 export function decodeHeadRecord(bytes: Uint8Array): HeadRecord {
   try {
     const outer = new Decoder(bytes);
@@ -55,7 +55,7 @@ function newerVersion(version: number): AppError {
   );
 }
 
-/** The error for a damaged or inconsistent store. */
+/** Returns the error for a damaged or inconsistent store. */
 export function corruptStore(what: Said): AppError {
   return new AppError('LEDGER_STORE_CORRUPT', {
     what,

@@ -15,7 +15,7 @@ export class RpcError extends Error {
   }
 }
 
-/** Codes of JSON-RPC 2.0, and those that Ethereum clients know (EIP-1474; 3 is a reverted execution). */
+/** The error codes of JSON-RPC 2.0 and of Ethereum (EIP-1474). Code 3 means that the execution reverted. */
 export const rpcErrorCodes = {
   parse: -32_700,
   request: -32_600,
@@ -36,7 +36,7 @@ export interface RpcClient {
 
 /** A remote client with a limited budget of processor time. */
 export interface RpcGuest {
-  /** Waits for budget, runs `piece`, and charges the time of its synchronous part. */
+  /** Waits until the client has time left in its budget, then runs `piece`. Only the synchronous running time is charged. */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
   /** Charges the time of asynchronous work. */
   spend(ms: number): void;
@@ -95,17 +95,17 @@ function workFor<Result>({ guest }: RpcClient, piece: () => Result): Result | Pr
   return guest === null ? piece() : guest.work(piece);
 }
 
-/** The answer to a request that was not read, for example because it is too large. */
+/** Returns the error response to a request that was not read, for example because it is too large. */
 export function refuseRpc(code: number, message: string): string {
   return JSON.stringify(failure(null, new RpcError(code, message)));
 }
 
-/** The remaining characters for all results of one request. */
+/** The number of characters that the response to one request may still use. */
 interface Room {
   length: number;
 }
 
-/** Returns one response. A result that exceeds the remaining room becomes an error. */
+/** Returns the response to one call. A result that would exceed the size limit is replaced by an error. */
 async function answerOne(handler: RpcHandler, body: unknown, client: RpcClient, room: Room): Promise<string | null> {
   const request = requestSchema.safeParse(body);
   if (!request.success) return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.request, 'not a JSON-RPC request')));

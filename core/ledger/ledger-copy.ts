@@ -1,7 +1,7 @@
 /**
- * Builds a ledger from an untrusted snapshot without executing its blocks. Each block's certificate is verified against the members
- * that earlier blocks name. Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger
- * until `finish`.
+ * Builds a ledger from an untrusted snapshot without executing its blocks. Each certificate is verified against the validators listed
+ * in earlier blocks. Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger until
+ * `finish` has run.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { decodeAs } from '../base/binary-format.ts';
@@ -61,7 +61,7 @@ export async function statePart(store: StoreView, after: Uint8Array): Promise<St
   return entriesAfter(store, stateRanges, after);
 }
 
-/** Reads the entries after a key from the first range that has any. */
+/** Reads the entries that follow the key `after`. All returned entries come from the same range. */
 async function entriesAfter(store: StoreView, ranges: readonly KeyRange[], after: Uint8Array): Promise<StateEntry[]> {
   const next = concatBytes(after, Uint8Array.of(0));
   for (const { from, to } of ranges) {
@@ -74,7 +74,7 @@ async function entriesAfter(store: StoreView, ranges: readonly KeyRange[], after
 }
 
 export interface LedgerCopyOptions {
-  /** Must be empty. */
+  /** The store to copy into. It must be empty. */
   readonly store: LedgerStore;
   readonly genesis: GenesisDocument;
   readonly keccak256: Keccak256;
@@ -124,7 +124,7 @@ export class LedgerCopy {
     }
     const { genesisHash, height, blockHash: hash } = decodeHeadRecord(own.get(headKey) as Uint8Array);
     const header = decodeBlockHeader(own.get(blockKey(height)) as Uint8Array);
-    // A block that changes the members is the last of its epoch.
+    // The next epoch already exists if the last block changed the validators.
     const epoch = own.get(epochKey(header.epoch + 1)) ?? (own.get(epochKey(header.epoch)) as Uint8Array);
     return new LedgerCopy(options, genesisHash, { header, hash }, decodeAs(ledgerEpochFormat, epoch), gasUsed);
   }
@@ -224,7 +224,7 @@ export class LedgerCopy {
       this.#accounts.set(name, value);
       return true;
     }
-    // Code and slots are checked against the accounts, so those must be verified first.
+    // Code and slots are checked against the accounts, so the accounts must be verified first.
     if (!this.#hasAccounts) return false;
     if (kind === 'c') return equalBytes(keccak256(value), name);
     if (kind !== 's' || name.length !== 52 || value.length > 32 || value[0] === 0) return false;
@@ -247,7 +247,7 @@ export class LedgerCopy {
     return new GrowingTrie(this.#options.store, this.#options.keccak256, nodeKey);
   }
 
-  /** Whether the state is complete and matches the last block. */
+  /** Returns whether the state is complete and matches the last block. */
   async isWhole(): Promise<boolean> {
     const { store, keccak256 } = this.#options;
     if (!this.#hasAccounts) return false;
@@ -313,7 +313,7 @@ class GrowingTrie {
   }
 }
 
-/** Returns a block's verified receipts, or null if their root does not match. Errors: DecodeError. */
+/** Returns a block's verified receipts, or null if their root does not match. @throws DecodeError */
 function checkedReceipts(
   encoded: Uint8Array,
   { transactions, root, keccak256 }: { transactions: readonly SignedTransaction[]; root: Hex; keccak256: Keccak256 },

@@ -19,7 +19,7 @@ export interface ChainOptions {
   readonly genesis: GenesisDocument;
   readonly store: LedgerStore;
   readonly keccak256: Keccak256;
-  /** An EVM over the state in the store, whose root is given. */
+  /** Creates an EVM for the stored state with this root. */
   createEvm(stateRoot: Uint8Array): Promise<Evm>;
 }
 
@@ -32,7 +32,7 @@ interface OpenedChain {
   readonly evm: Evm;
 }
 
-/** Errors: LEDGER_STORE_CORRUPT, LEDGER_STORE_VERSION, LEDGER_OTHER_NETWORK. */
+/** @throws AppError `LEDGER_STORE_CORRUPT`, `LEDGER_STORE_VERSION`, `LEDGER_OTHER_NETWORK` */
 export async function openChain(options: ChainOptions): Promise<OpenedChain> {
   const { store, keccak256 } = options;
   const headBytes = store.get(headKey);
@@ -45,7 +45,7 @@ export async function openChain(options: ChainOptions): Promise<OpenedChain> {
       {
         what: 'The ledger folder belongs to another network.',
         consequence: 'The ledger was not opened and nothing in it was changed.',
-        remedy: 'Name the folder of this network, or the genesis document of that one.',
+        remedy: 'Use a ledger folder and a genesis document from the same network.',
       },
       { data: { expected: genesisHash, found: record.genesisHash } },
     );
@@ -61,7 +61,7 @@ async function beginChain({ genesis, store, keccak256, createEvm }: ChainOptions
   const genesisHash = blockHash(block.header, keccak256);
   const evm = await createEvm(emptyTrieRoot);
   const change = evm.genesis(genesisAccounts(genesis));
-  assert(change.stateRoot === block.header.stateRoot, 'the EVM and the genesis block agree on the state');
+  assert(change.stateRoot === block.header.stateRoot, 'the EVM and the genesis block must agree on the state');
   await store.write([
     ...change.writes,
     { key: blockKey(0), value: encodeBlock(block) },
@@ -74,14 +74,14 @@ async function beginChain({ genesis, store, keccak256, createEvm }: ChainOptions
   return { genesisHash, header: block.header, blockHashes: new Map([[0, genesisHash]]), evm };
 }
 
-/** Checks that the head's state is there and that its last blocks are a chain. */
+/** Checks that the latest blocks are linked by their hashes, and that the stored state root matches the head. */
 function checkChain(store: StoreView, keccak256: Keccak256, record: HeadRecord): Pick<OpenedChain, 'header' | 'blockHashes'> {
   const blockHashes = new Map<number, Hex>();
   let expected = record.blockHash;
   let head: BlockHeader | undefined;
   for (let height = record.height; height >= 0 && height > record.height - checkedBlocksMax; height--) {
     const header = readHeader(store, height);
-    if (blockHash(header, keccak256) !== expected) throw corruptStore(say`Block ${height} is not the one that its successor names.`);
+    if (blockHash(header, keccak256) !== expected) throw corruptStore(say`Block ${height} does not have the expected hash.`);
     if (store.get(receiptsKey(height)) === undefined) throw corruptStore(say`The receipts of block ${height} are missing.`);
     head ??= header;
     if (height > record.height - blockHashesMax) blockHashes.set(height, expected);
@@ -91,7 +91,7 @@ function checkChain(store: StoreView, keccak256: Keccak256, record: HeadRecord):
   if (blockHash(readHeader(store, 0), keccak256) !== record.genesisHash) throw corruptStore('The genesis block is damaged.');
   const root = store.get(nodeKey(new Uint8Array(0)));
   const stateRoot = root === undefined ? emptyTrieRoot : keccak256(root);
-  if (toHex(stateRoot) !== head.stateRoot) throw corruptStore('The state is not the one that the last final block names.');
+  if (toHex(stateRoot) !== head.stateRoot) throw corruptStore('The stored state does not match the last final block.');
   return { header: head, blockHashes };
 }
 

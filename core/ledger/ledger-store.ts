@@ -4,7 +4,7 @@
  */
 import { concatBytes, fromHex, type Hex, toBigEndian, utf8 } from '../base/bytes.ts';
 
-/** A key with its new value; null removes it. */
+/** A key with its new value. A null value deletes the key. */
 export interface StoreWrite {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
@@ -26,7 +26,7 @@ export interface StoreView {
 
 /** An ordered key-value store. */
 export interface LedgerStore extends StoreView {
-  /** Atomic and durable when it resolves. A rejection means that the disk failed: the caller must stop. */
+  /** Writes a batch atomically, and resolves once it is durable. A rejection means that the disk failed, and the caller must stop. */
   write(writes: readonly StoreWrite[]): Promise<void>;
   /** Returns a snapshot that ignores later writes. Close it before closing the store. */
   freeze(): StoreView;
@@ -59,37 +59,30 @@ function range(kind: keyof typeof prefix): KeyRange {
   return { from, to: Uint8Array.of((from[0] as number) + 1) };
 }
 
-/** The record that names the last final block. */
+/** The key of the record that points to the last final block. */
 export const headKey = key('head');
-/** A block by height. */
 export const blockKey = (height: number): Uint8Array => key('block', toBigEndian(BigInt(height), 8));
-/** The receipts of a block by height. */
 export const receiptsKey = (height: number): Uint8Array => key('receipts', toBigEndian(BigInt(height), 8));
-/** The certificate of a block by height. */
 export const certificateKey = (height: number): Uint8Array => key('certificate', toBigEndian(BigInt(height), 8));
-/** The height of a block by hash, 8 bytes. */
+/** Maps a block's hash to its height (8 bytes). */
 export const heightKey = (hash: Hex): Uint8Array => key('height', fromHex(hash));
-/** The height (8 bytes) and index (2 bytes) of a transaction by hash. */
+/** Maps a transaction's hash to its block height (8 bytes) and index (2 bytes). */
 export const transactionKey = (hash: Hex): Uint8Array => key('transaction', fromHex(hash));
 /** Marks that a contract emitted a log in a block. Keys sort by address, then height. */
 export const logKey = (address: Hex, height: number): Uint8Array => key('log', fromHex(address), toBigEndian(BigInt(height), 8));
-/** An epoch, by its number. */
 export const epochKey = (number: number): Uint8Array => key('epoch', toBigEndian(BigInt(number), 8));
-/** A transaction that was accepted and waits for a block. */
+/** Maps a pending transaction's hash to its signed encoding. */
 export const pendingKey = (hash: Hex): Uint8Array => key('pending', fromHex(hash));
-/** All keys of waiting transactions. */
 export const pendingRange = range('pending');
-/** An account of the committed state. */
 export const accountKey = (address: Uint8Array): Uint8Array => key('account', address);
-/** A storage slot of the committed state. */
+/** Maps an address and a storage slot to the slot's value. */
 export const slotKey = (address: Uint8Array, slot: Uint8Array): Uint8Array => key('slot', address, slot);
-/** A contract's code by its hash. */
+/** Maps the hash of a contract's code to the code. */
 export const codeKey = (hash: Uint8Array): Uint8Array => key('code', hash);
-/** A node of the account trie by path. */
+/** Maps a path in the account trie to its node. */
 export const nodeKey = (path: Uint8Array): Uint8Array => key('node', path);
-/** A node of an account's storage trie by path. */
+/** Maps a path in an account's storage trie to its node. */
 export const storageNodeKey = (address: Uint8Array, path: Uint8Array): Uint8Array => key('storageNode', address, path);
-/** All accounts. */
 export const accountRange = range('account');
 /** The ranges of the state, in key order. */
 export const stateRanges = [accountRange, range('code'), range('slot')];

@@ -69,8 +69,8 @@ export class Ledger implements OrderedLedger {
   }
 
   /**
-   * Opens or creates the ledger, and restores its pending transactions. Errors: LEDGER_STORE_CORRUPT, LEDGER_STORE_VERSION,
-   * LEDGER_OTHER_NETWORK.
+   * Opens or creates the ledger, and restores its pending transactions.
+   * @throws AppError `LEDGER_STORE_CORRUPT`, `LEDGER_STORE_VERSION`, `LEDGER_OTHER_NETWORK`
    */
   static async open(options: LedgerOptions): Promise<Ledger> {
     const ledger = new Ledger(options, await openChain(options));
@@ -167,7 +167,7 @@ export class Ledger implements OrderedLedger {
       const addition = await builder.add(transaction);
       if (addition.kind !== 'executed') {
         skipped.add(sender);
-        if (addition.kind === 'repeated') continue; // it is dropped once this block is final
+        if (addition.kind === 'repeated') continue; // the duplicate report is dropped once this block is final
         this.#waiting.drop(hash, addition.reason);
         dropped.push(hash);
         continue;
@@ -181,23 +181,23 @@ export class Ledger implements OrderedLedger {
 
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict> {
     return this.#work.block(async () => {
-      const fault = this.#placeFault(block.header, options.checkClock);
+      const fault = this.#headerFault(block.header, options.checkClock);
       if (fault !== null) return invalid(fault);
       if (options.known === undefined) return this.#execute(block);
-      assert(options.known.block === block, 'the cached execution belongs to the same block');
+      assert(options.known.block === block, 'the cached execution must belong to the same block');
       return { ok: true, executed: options.known };
     });
   }
 
   /** Returns why a header cannot follow the head, or null if it can. */
-  #placeFault(header: BlockHeader, checkClock: boolean): string | null {
+  #headerFault(header: BlockHeader, checkClock: boolean): string | null {
     const parent = this.#head;
     if (header.height !== parent.header.height + 1 || header.parentHash !== parent.hash) return 'block does not follow the head';
-    if (header.epoch !== this.epoch.number) return 'block is of another epoch';
+    if (header.epoch !== this.epoch.number) return 'block belongs to another epoch';
     if (header.timestampSeconds < parent.header.timestampSeconds) return 'timestamp is before that of the parent';
     const aheadSeconds = secondsAhead(header, this.#options.clock);
-    // A block may always reuse its parent's timestamp. The chain then survives clocks being set back, and no leader can push time
-    // ahead.
+    // A block may always reuse its parent's timestamp, so the chain keeps running when clocks are set back. A leader cannot use this
+    // exception to advance the time.
     return checkClock && aheadSeconds > clockDriftSecondsMax && header.timestampSeconds > parent.header.timestampSeconds
       ? `timestamp is in the future: ${aheadSeconds} seconds ahead of this validator's clock`
       : null;
@@ -219,12 +219,13 @@ export class Ledger implements OrderedLedger {
     for (const [index, transaction] of transactions.entries()) {
       if (builder.gasUsed + transaction.gasLimit > blockGasMax) return invalid('more gas than a block may use');
       const addition = await builder.add(transaction);
-      if (addition.kind === 'repeated') return invalid('the same misbehaviour twice');
+      if (addition.kind === 'repeated') return invalid('block records the same misbehaviour twice');
       if (addition.kind === 'invalid') return invalid(`transaction ${transaction.hash}: ${addition.reason}`);
-      if (endsEpoch(transaction) && index < transactions.length - 1) return invalid('transactions after a change of the members');
+      if (endsEpoch(transaction) && index < transactions.length - 1) return invalid('block has transactions after a membership change');
     }
     const executed = builder.finish(header.view);
-    if (!equalBytes(encodeHeader(executed.block.header), encodeHeader(header))) return invalid('execution leads to another header');
+    if (!equalBytes(encodeHeader(executed.block.header), encodeHeader(header)))
+      return invalid('header does not match the result of execution');
     return { ok: true, executed: { ...executed, block } };
   }
 
@@ -234,7 +235,7 @@ export class Ledger implements OrderedLedger {
     const final: FinalBlock = { hash, block, transactions, receipts };
     const isLeftOut = await this.#work.block(async () => {
       const { header } = block;
-      assert(header.parentHash === this.#head.hash, 'a committed block follows the head');
+      assert(header.parentHash === this.#head.hash, 'a committed block must follow the head');
       const next = epochAfter(block);
       const head = { genesisHash: this.genesisHash, height: header.height, blockHash: hash };
       await this.#options.store.write([
@@ -254,12 +255,12 @@ export class Ledger implements OrderedLedger {
     if (isLeftOut) for (const listener of this.#leftOutListeners) listener();
   }
 
-  /** A transaction that waits for a block. */
+  /** Returns the pending transaction with this hash. */
   waiting(hash: Hex): SignedTransaction | undefined {
     return this.#waiting.get(hash);
   }
 
-  /** The account's next nonce, counting pending transactions. */
+  /** Returns the account's next nonce, counting pending transactions. */
   nextNonce(address: Hex): number {
     return this.#waiting.nextNonce(address);
   }

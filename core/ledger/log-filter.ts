@@ -17,7 +17,7 @@ export function matchesLog(filter: LogFilter, log: Log): boolean {
 
 /** Returns a test for whether a block's Bloom filter may contain a match. It has no false negatives. The query is hashed only once. */
 export function bloomMatcher(filter: LogFilter, keccak256: Keccak256): (bloom: Uint8Array) => boolean {
-  // Topics and addresses enter a Bloom filter in the same way, by their hash.
+  // A Bloom filter hashes topics and addresses in the same way, so a topic can be passed as an address here.
   const bitsOf = (entry: Hex): number[] => {
     const bits: number[] = [];
     for (const [index, byte] of logsBloom([{ address: entry, topics: [], data: noData }], keccak256).entries())

@@ -23,13 +23,13 @@ interface Eviction {
   readonly reason: string;
 }
 
-/** The result of adding a transaction. After a `quota` refusal, it may be accepted later or once the account is funded. */
+/** The result of adding a transaction. If `quota` is true, a refused transaction may be accepted later or once its account is funded. */
 type MempoolVerdict =
   | { readonly kind: 'added'; readonly evicted: readonly Eviction[] }
   | { readonly kind: 'known' }
   | { readonly kind: 'refused'; readonly reason: string; readonly quota: boolean };
 
-/** The usage of the block being built. The proposer updates it while iterating over {@link Mempool.executable}. */
+/** Each account's usage of the block being built. The proposer updates it while iterating over {@link Mempool.executable}. */
 export interface BlockShares {
   /** Accounts to skip for the rest of the block. */
   readonly skipped: ReadonlySet<Hex>;
@@ -39,10 +39,10 @@ export interface BlockShares {
 
 export class Mempool {
   readonly #accountOf: (address: Hex) => AccountState;
-  /** In order of arrival. */
+  /** The pending transactions, in order of arrival. */
   readonly #byHash = new Map<Hex, SignedTransaction>();
   /** The block count at which each transaction arrived. */
-  readonly #cameAt = new Map<Hex, number>();
+  readonly #arrivedAt = new Map<Hex, number>();
   #blocks = 0;
   readonly #bySender = new Map<Hex, Map<number, SignedTransaction>>();
   /** Accounts with an executable transaction, in round-robin order. */
@@ -62,7 +62,7 @@ export class Mempool {
     return this.#byHash.get(hash);
   }
 
-  /** All pending transactions, in order of arrival. */
+  /** Returns all pending transactions, in order of arrival. */
   transactions(): Iterable<SignedTransaction> {
     return this.#byHash.values();
   }
@@ -71,7 +71,7 @@ export class Mempool {
     return this.#ready.size > 0;
   }
 
-  /** The nonce that the account's next transaction should have. */
+  /** Returns the nonce that the account's next transaction should have. */
   nextNonce(sender: Hex): number {
     const waiting = this.#bySender.get(sender);
     let nonce = this.#accountOf(sender).nonce;
@@ -79,7 +79,7 @@ export class Mempool {
     return nonce;
   }
 
-  /** Takes a transaction, if the rules and the quotas of its account allow. */
+  /** Adds a transaction if it is valid and within its account's quotas. */
   add(transaction: SignedTransaction): MempoolVerdict {
     return this.#add(transaction, (account) => this.#quotaRefusal(transaction, account));
   }
@@ -109,7 +109,8 @@ export class Mempool {
     for (const other of waiting?.values() ?? []) spent += other.value;
     if (spent > account.balance) return refused(`insufficient funds for transfer: balance ${account.balance}, waiting transfers ${spent}`);
 
-    const evicted: Eviction[] = sameNonce === undefined ? [] : [{ hash: sameNonce.hash, reason: 'replaced by another with its nonce' }];
+    const evicted: Eviction[] =
+      sameNonce === undefined ? [] : [{ hash: sameNonce.hash, reason: 'replaced by another transaction with the same nonce' }];
     let bytes = this.#bytes + transaction.raw.length - (sameNonce?.raw.length ?? 0);
     const lacksRoom = (): boolean => this.#byHash.size - evicted.length >= mempoolTransactionsMax || bytes > mempoolBytesMax;
     if (lacksRoom() && nonce === next) {
@@ -123,7 +124,7 @@ export class Mempool {
       return limited('transaction pool is full. The transaction was not taken. Try again later; accounts with coins are served first.');
     for (const { hash } of evicted) this.remove(hash);
     this.#byHash.set(transaction.hash, transaction);
-    this.#cameAt.set(transaction.hash, this.#blocks);
+    this.#arrivedAt.set(transaction.hash, this.#blocks);
     const slots = this.#bySender.get(sender) ?? new Map<number, SignedTransaction>();
     this.#bySender.set(sender, slots.set(nonce, transaction));
     this.#bytes += transaction.raw.length;
@@ -135,7 +136,7 @@ export class Mempool {
     const transaction = this.#byHash.get(hash);
     if (transaction === undefined) return;
     this.#byHash.delete(hash);
-    this.#cameAt.delete(hash);
+    this.#arrivedAt.delete(hash);
     this.#bytes -= transaction.raw.length;
     const waiting = this.#bySender.get(transaction.sender);
     waiting?.delete(transaction.nonce);
@@ -150,18 +151,18 @@ export class Mempool {
   passedOver(included: readonly SignedTransaction[]): Hex[] {
     this.#blocks++;
     const served = new Set(included.map(({ sender }) => sender));
-    const newest = included.reduce((latest, { hash }) => Math.max(latest, this.#cameAt.get(hash) ?? 0), 0);
+    const newest = included.reduce((latest, { hash }) => Math.max(latest, this.#arrivedAt.get(hash) ?? 0), 0);
     const passed: Hex[] = [];
     for (const sender of this.#ready) {
       if (served.has(sender)) continue;
       const account = this.#accountOf(sender);
       const first = this.#bySender.get(sender)?.get(account.nonce);
-      if (first !== undefined && isFunded(account) && (this.#cameAt.get(first.hash) as number) < newest) passed.push(first.hash);
+      if (first !== undefined && isFunded(account) && (this.#arrivedAt.get(first.hash) as number) < newest) passed.push(first.hash);
     }
     return passed;
   }
 
-  /** Updates the pool after a block from these senders. Returns the transactions that became obsolete. */
+  /** Updates the pool after a block with transactions from `senders`. Removes and returns the transactions whose nonces are now used. */
   advance(senders: ReadonlySet<Hex>): Hex[] {
     const stale: Hex[] = [];
     for (const sender of senders) {
@@ -198,7 +199,7 @@ export class Mempool {
       [funded, ({ sender, gasLimit }) => gasOf(sender) + gasLimit <= accountBlockGasMax],
       [unfunded, ({ gasLimit }) => gasOfUnfunded() + gasLimit <= unfundedBlockGasMax],
       [funded, () => true],
-      // These were sent while the account was funded, and would never fit into the unfunded share.
+      // These transactions were sent while the account was funded. They would never fit into the gas share of unfunded accounts.
       [unfunded, ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
     ];
     for (const [senders, fits] of passes) {
@@ -262,7 +263,7 @@ export class Mempool {
       if (!known.funded) unfunded.push(transaction);
       else if (nonce > known.next) fundedBehindGap.push(transaction);
     }
-    const gap = 'made room for another transaction: an earlier nonce of its account never came';
+    const gap = 'evicted from the full pool: an earlier nonce of its account is missing';
     for (const victim of unfunded) if (victim.nonce > nextOf(victim.sender)) yield { victim, reason: gap };
     if (!forFunded) return;
     const last = new Map<Hex, number>();
@@ -272,8 +273,7 @@ export class Mempool {
       const highest = last.get(sender) as number;
       last.set(sender, highest - 1);
       const victim = this.#bySender.get(sender)?.get(highest);
-      if (victim !== undefined)
-        yield { victim, reason: 'made room for a transaction of an account with coins: its own has fewer than 0.01' };
+      if (victim !== undefined) yield { victim, reason: 'evicted from the full pool: its account holds less than 0.01 coin' };
     }
     for (const victim of fundedBehindGap) yield { victim, reason: gap };
   }

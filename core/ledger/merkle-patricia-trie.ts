@@ -14,7 +14,7 @@ export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 /** Root of the empty trie. */
 export const emptyTrieRoot = fromHex('0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421');
 
-/** A parent's reference to a node: its hash, or its fields if their encoding is shorter than a hash. */
+/** A parent refers to a node by the node's hash. A node whose encoding is shorter than a hash is embedded instead. */
 type Reference = Uint8Array | Raw[];
 type Raw = Uint8Array | Raw[];
 
@@ -52,7 +52,7 @@ interface NodeWrite {
 /** Reads the stored node at a path. */
 export type NodeReader = (path: Uint8Array) => Uint8Array | undefined;
 
-/** The trie over the nodes that `read` finds, starting at `root`. */
+/** A trie that starts at `root` and loads its nodes on demand through `read`. */
 export class MerklePatriciaTrie {
   readonly #keccak256: Keccak256;
   readonly #read: NodeReader;
@@ -80,7 +80,7 @@ export class MerklePatriciaTrie {
   }
 
   set(key: Uint8Array, value: Uint8Array): void {
-    assert(value.length > 0, 'a trie value has bytes');
+    assert(value.length > 0, 'a trie value must not be empty');
     this.#root = this.#insert(this.#root, nibbles(key), 0, value);
   }
 
@@ -227,7 +227,7 @@ export class MerklePatriciaTrie {
     if (node.kind === 'extension') {
       if (commonLength(node.path, key.subarray(depth)) < node.path.length) return node;
       const child = this.#remove(node.child, key, depth + node.path.length);
-      assert(child !== null, 'an extension leads to a branch');
+      assert(child !== null, 'an extension must lead to a branch');
       if (child.reference !== null) {
         node.child = child;
         return node;
@@ -270,7 +270,7 @@ export class MerklePatriciaTrie {
   }
 }
 
-/** Root of the trie that maps the RLP of each index to the item there (transactions and receipts of a block). */
+/** Returns the root of the trie that maps each RLP-encoded index to its item. Blocks use such roots for transactions and receipts. */
 export function orderedTrieRoot(items: readonly Uint8Array[], keccak256: Keccak256): Uint8Array {
   const trie = new MerklePatriciaTrie({ keccak256, read: () => undefined, root: emptyTrieRoot });
   for (const [index, item] of items.entries()) trie.set(RLP.encode(index), item);
@@ -298,7 +298,7 @@ function commonLength(left: Uint8Array, right: Uint8Array): number {
   return length;
 }
 
-/** Hex-prefix encoding of a path (yellow paper, appendix C). */
+/** Returns the hex-prefix encoding of a path (yellow paper, appendix C). */
 function compactPath(path: Uint8Array, isLeaf: boolean): Uint8Array {
   const odd = path.length & 1;
   const compact = new Uint8Array(1 + (path.length >> 1));

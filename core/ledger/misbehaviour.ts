@@ -34,20 +34,20 @@ const wordBytes = 32;
 /** Seven ABI words precede the proof: five values, its offset and its length. */
 const proofAt = selector.length + 7 * wordBytes;
 
-/** The call data that records a proof. The proof must be valid. */
+/** Returns the call data that records a proof. The proof must be valid. */
 export function encodeRecordCall(committee: Committee, misbehaviour: Misbehaviour): Uint8Array {
   const proof = encodeAs(proofFormat, { version, ...misbehaviour });
   const padding = new Uint8Array((wordBytes - (proof.length % wordBytes)) % wordBytes);
-  const words = [...namedWords(committee, misbehaviour), word(6n * BigInt(wordBytes)), word(BigInt(proof.length))];
+  const words = [...recordFields(committee, misbehaviour), word(6n * BigInt(wordBytes)), word(BigInt(proof.length))];
   return concatBytes(selector, ...words, proof, padding);
 }
 
-/** The contract's record id. Proofs with the same key, kind, epoch, height and view share one id. */
+/** Returns the contract's record id. Proofs with the same key, kind, epoch, height and view share one id. */
 export function recordIdOf(committee: Committee, misbehaviour: Misbehaviour): Hex {
-  return toHex(keccak_256(concatBytes(...namedWords(committee, misbehaviour))));
+  return toHex(keccak_256(concatBytes(...recordFields(committee, misbehaviour))));
 }
 
-/** The storage slot that is nonzero once a proof is recorded. The contract's first variable maps ids to numbers. */
+/** Returns the storage slot that is nonzero once a proof is recorded. It belongs to the mapping at slot 0 of the contract. */
 export function recordSlotOf(id: Hex): Uint8Array {
   return keccak_256(concatBytes(fromHex(id), word(0n)));
 }
@@ -77,14 +77,14 @@ function proofIn(data: Uint8Array): Misbehaviour | null {
   }
 }
 
-/** Key, kind, epoch, height and view, as the contract takes them. */
-function namedWords(committee: Committee, { epoch, evidence }: Misbehaviour): Uint8Array[] {
-  const place = evidence.kind === 'amnesia' ? evidence.commit : evidence.first;
-  const values = [kindOf(evidence), epoch, place.height, place.view].map((value) => word(BigInt(value)));
+/** Encodes the accused validator's key, and the proof's kind, epoch, height and view, as ABI words. */
+function recordFields(committee: Committee, { epoch, evidence }: Misbehaviour): Uint8Array[] {
+  const slot = evidence.kind === 'amnesia' ? evidence.commit : evidence.first;
+  const values = [kindOf(evidence), epoch, slot.height, slot.view].map((value) => word(BigInt(value)));
   return [committee.publicKey(accusedBy(evidence)), ...values];
 }
 
-/** The contract's number of the kind. */
+/** Returns the number that the contract uses for this kind of misbehaviour. */
 function kindOf(evidence: Evidence): number {
   switch (evidence.kind) {
     case 'two-votes':

@@ -11,7 +11,7 @@ import type { Receipt } from './receipt.ts';
 import type { LedgerEpoch } from './system-transactions.ts';
 import type { SignedTransaction } from './transaction.ts';
 
-/** A block that was executed on the current head: valid, and ready to be committed. */
+/** A valid block that was executed on top of the current head and is ready to be committed. */
 export interface ExecutedBlock {
   readonly hash: Hex;
   readonly block: Block;
@@ -23,29 +23,32 @@ export interface ExecutedBlock {
 /** The result of verifying a proposal. */
 export type BlockVerdict = { readonly ok: true; readonly executed: ExecutedBlock } | { readonly ok: false; readonly reason: string };
 
-/** The result of submitting a transaction. `quota` means that it is valid, but its account or the pool has no room now. */
+/**
+ * The result of submitting a transaction. `quota` means that the transaction is valid, but exceeds its account's quota or the pool's
+ * capacity.
+ */
 export type SubmitVerdict =
   | { readonly ok: true; readonly hash: Hex }
   | { readonly ok: false; readonly reason: string; readonly quota: boolean; readonly membershipFault?: Sentence };
 
-/** The view of a proposal. The chain determines its epoch. */
+/** The view in which a block is proposed. The ledger supplies the height and the epoch. */
 export interface ProposalPlace {
   readonly view: number;
 }
 
-/** The ledger operations that the ordering uses. */
+/** The ledger operations that the consensus uses. */
 export interface OrderedLedger {
   readonly genesisHash: Hex;
   head(): { readonly header: BlockHeader; readonly hash: Hex };
   /** The epoch of the next block. */
   readonly epoch: LedgerEpoch;
-  /** An epoch that has begun. */
+  /** Returns the epoch with this number, or undefined if it has not begun. */
   epochAt(number: number): LedgerEpoch | undefined;
-  /** Whether the mempool has an executable transaction. */
+  /** Returns whether the mempool has an executable transaction. */
   hasExecutable(): boolean;
-  /** Calls back whenever {@link hasExecutable} may have changed. */
+  /** Calls `listener` whenever {@link hasExecutable} may have changed. */
   onExecutable(listener: () => void): void;
-  /** Builds and executes the next block from the mempool; it may be empty. */
+  /** Builds and executes the next block from the mempool. The block may be empty. */
   propose(place: ProposalPlace): Promise<ExecutedBlock>;
   /**
    * Executes a proposal on the head and compares the roots. `checkClock` is false for a block that is proposed again or already final.
@@ -54,25 +57,25 @@ export interface OrderedLedger {
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
   /** Commits an executed block with its certificate. Clients see it only after it is durable. */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
-  /** A final block with its certificate; the genesis block has none. */
+  /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;
-  /** Calls back with each transaction of a client, in its signed encoding, once it is durable. */
+  /** Calls `listener` with each transaction that a client submits, once the transaction is durable. */
   onSubmitted(listener: (raw: Uint8Array) => void): void;
-  /** Calls back when `blocksLeftOutMax` final blocks passed over a transaction that could have been in them. */
+  /** Calls `listener` when `blocksLeftOutMax` final blocks have skipped an executable transaction. */
   onLeftOut(listener: () => void): void;
-  /** The transactions that wait, in their signed encoding. */
+  /** Returns the pending transactions, in their signed encoding. */
   waitingTransactions(): Iterable<Uint8Array>;
-  /** The executable transactions, in block order. */
+  /** Returns the executable transactions, in block order. */
   executableTransactions(): Iterable<Uint8Array>;
   readonly chainId: number;
   account(address: Hex): AccountState;
   /** Submits this node's own transaction in the same way as a client's. */
   submit(raw: Uint8Array): Promise<SubmitVerdict>;
-  /** The call data that records a proof. Null if the proof is invalid or already recorded. */
+  /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null;
-  /** Adds a forwarded transaction, which its sender keeps durable. Returns false if it is known, final or refused. */
+  /** Adds a transaction from a peer to memory only, because the peer has stored it. Returns false if it is known, final or refused. */
   take(raw: Uint8Array): boolean;
-  /** Whether a transaction waits here. */
+  /** Returns whether the transaction is in this node's mempool. */
   isWaiting(raw: Uint8Array): boolean;
 }
 
@@ -80,7 +83,7 @@ export interface OrderedLedger {
 export interface Ordering {
   /** Whether the ledger is fetching lost blocks. It must not serve clients meanwhile. */
   readonly isRefilling?: boolean;
-  /** A JSON status for operators. */
+  /** Returns a JSON status for operators. */
   status(): unknown;
   /** Stops after the current block. */
   stop(): Promise<void>;

@@ -15,11 +15,11 @@ interface Waits {
 /** The statistics of one block. */
 export interface BlockPace {
   readonly height: number;
-  /** When it became final here, in Unix milliseconds. */
+  /** The time at which the block became final on this validator, in Unix milliseconds. */
   readonly atMs: number;
   readonly transactions: number;
   readonly gasUsed: number;
-  /** Covers only transactions submitted to this validator. Null if there were none. */
+  /** The latencies of the transactions that were submitted to this validator. Null if there were none. */
   readonly waits: Waits | null;
 }
 
@@ -42,20 +42,20 @@ export class PaceHistory {
   #sinceMs: number;
   #blocks: BlockPace[] = [];
   /** Submission times, oldest first. Transactions that never become final are eventually evicted. */
-  readonly #handedInMs = new Map<Hex, number>();
+  readonly #submittedAtMs = new Map<Hex, number>();
 
   constructor(ledger: FollowedLedger, clock: Clock, hashOf: (raw: Uint8Array) => Hex) {
     this.#clock = clock;
     this.#sinceMs = clock.nowMs();
     ledger.onSubmitted((raw) => {
-      this.#handedInMs.set(hashOf(raw), clock.nowMs());
-      if (this.#handedInMs.size > mempoolTransactionsMax)
-        for (const oldest of [...this.#handedInMs.keys()].slice(0, 1)) this.#handedInMs.delete(oldest);
+      this.#submittedAtMs.set(hashOf(raw), clock.nowMs());
+      if (this.#submittedAtMs.size > mempoolTransactionsMax)
+        for (const oldest of [...this.#submittedAtMs.keys()].slice(0, 1)) this.#submittedAtMs.delete(oldest);
     });
     ledger.onBlock((block) => this.#add(block));
   }
 
-  /** The blocks that became final at a time or later, the oldest first. */
+  /** Returns the statistics of the blocks that became final at or after `atMs`, oldest first. */
   since(atMs: number): Pace {
     return { sinceMs: this.#sinceMs, blocks: this.#blocks.filter((block) => block.atMs >= atMs) };
   }
@@ -64,11 +64,11 @@ export class PaceHistory {
     const atMs = this.#clock.nowMs();
     let waits: Waits | null = null;
     for (const { hash } of transactions) {
-      const handedInMs = this.#handedInMs.get(hash);
-      if (handedInMs === undefined) continue;
-      this.#handedInMs.delete(hash);
+      const submittedAtMs = this.#submittedAtMs.get(hash);
+      if (submittedAtMs === undefined) continue;
+      this.#submittedAtMs.delete(hash);
       // The clock may have been set back.
-      const waitMs = Math.max(0, atMs - handedInMs);
+      const waitMs = Math.max(0, atMs - submittedAtMs);
       waits = joinedWaits(waits, { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs });
     }
     this.#blocks.push({ height: header.height, atMs, transactions: transactions.length, gasUsed: Number(header.gasUsed), waits });
@@ -78,7 +78,7 @@ export class PaceHistory {
   }
 }
 
-/** Merges the histories of several validators. Each block gets its earliest finality time and the latencies from all of them. */
+/** Merges the histories of several validators. For each block, keeps the earliest time of finality and combines all latencies. */
 export function joinedPace(paces: readonly Pace[]): Pace | null {
   if (paces.length === 0) return null;
   const blocks = new Map<number, BlockPace>();

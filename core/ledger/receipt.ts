@@ -16,7 +16,7 @@ export interface Receipt {
   readonly type: 0 | 1 | 2;
   readonly succeeded: boolean;
   readonly gasUsed: bigint;
-  /** Gas of this and all earlier transactions of the block. */
+  /** The gas used by this transaction and all earlier transactions in the block. */
   readonly cumulativeGasUsed: bigint;
   readonly logs: readonly Log[];
   /** Address of the contract that the transaction created. */
@@ -25,7 +25,7 @@ export interface Receipt {
 
 const bloomBytes = 256;
 
-/** Bloom filter over the addresses and topics of logs (yellow paper, section 4.3.1). */
+/** Computes the Bloom filter over the addresses and topics of the logs (yellow paper, section 4.3.1). */
 export function logsBloom(logs: readonly Log[], keccak256: Keccak256): Uint8Array {
   const bloom = new Uint8Array(bloomBytes);
   for (const log of logs) {
@@ -41,7 +41,7 @@ export function logsBloom(logs: readonly Log[], keccak256: Keccak256): Uint8Arra
   return bloom;
 }
 
-/** The union of Bloom filters. */
+/** Returns the union of Bloom filters. */
 export function uniteBlooms(blooms: readonly Uint8Array[]): Uint8Array {
   const united = new Uint8Array(bloomBytes);
   for (const bloom of blooms)
@@ -49,7 +49,7 @@ export function uniteBlooms(blooms: readonly Uint8Array[]): Uint8Array {
   return united;
 }
 
-/** The encoding under the receipt root. */
+/** Encodes a receipt in Ethereum's format, from which the receipts root is computed. */
 export function ethereumReceipt(receipt: Receipt, bloom: Uint8Array): Uint8Array {
   const fields = RLP.encode([
     receipt.succeeded ? 1 : 0,
@@ -60,7 +60,7 @@ export function ethereumReceipt(receipt: Receipt, bloom: Uint8Array): Uint8Array
   return receipt.type === 0 ? fields : new Uint8Array([receipt.type, ...fields]);
 }
 
-/** The encoding in the store. */
+/** Encodes a block's receipts for the store. */
 export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array {
   const encoder = new Encoder().uint(receipts.length, 2);
   for (const receipt of receipts) {

@@ -28,10 +28,10 @@ export interface LedgerEpoch {
 
 export const ledgerEpochFormat = fields<LedgerEpoch>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat });
 
-/** The content of a membership change. */
+/** The operator's instruction to change the validators. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
-  /** The epoch to end. The order is invalid in any other epoch. */
+  /** The epoch that the change ends. The change is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
 }
@@ -44,12 +44,12 @@ const membershipOrderFormat = fields<MembershipOrder & { readonly version: numbe
   validators: validatorListFormat,
 });
 
-/** The data of the transaction. */
+/** Encodes a membership change as transaction data. */
 export function encodeMembershipOrder(order: MembershipOrder): Uint8Array {
   return encodeAs(membershipOrderFormat, { version, ...order });
 }
 
-/** Decodes transaction data. Returns null unless it is an order of this version. */
+/** Decodes a membership change. Returns null if the data is malformed or has another format version. */
 export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null {
   const order = decodedOrNull(membershipOrderFormat, data);
   if (order?.version !== version) return null;
@@ -57,14 +57,14 @@ export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null 
   return { genesisHash, epoch, validators };
 }
 
-/** A block's membership order, if any. Only the last transaction can be one. */
+/** Returns the membership change in a block, or null. Only the block's last transaction can contain a change. */
 export function membershipOrderIn(transactions: readonly Uint8Array[]): MembershipOrder | null {
   const last = transactions.at(-1);
   const called = last === undefined ? null : callOf(last);
   return called === null || toHex(called.to) !== membershipAddress ? null : decodeMembershipOrder(called.data);
 }
 
-/** The epoch that starts after a final block, or null if the epoch continues. */
+/** Returns the epoch that starts after a final block, or null if the epoch continues. */
 export function epochAfter({ header, transactions }: Block): LedgerEpoch | null {
   const order = membershipOrderIn(transactions);
   return order === null ? null : { number: header.epoch + 1, startHeight: header.height, validators: order.validators };
@@ -74,7 +74,7 @@ export function isSystemTransaction({ to }: SignedTransaction): boolean {
   return to === membershipAddress || to === misbehaviourAddress;
 }
 
-/** Whether a transaction must be the last in its block. */
+/** Returns whether a transaction must be the last in its block. */
 export function endsEpoch({ to }: SignedTransaction): boolean {
   return to === membershipAddress;
 }
@@ -82,12 +82,12 @@ export function endsEpoch({ to }: SignedTransaction): boolean {
 /** The ledger state that system transactions are checked against. */
 export interface SystemState {
   readonly genesisHash: Hex;
-  /** The account that may change the members; null where nobody may. */
+  /** The account that may change the validators, or null if they cannot be changed. */
   readonly operator: Hex | null;
   /** The epoch of the next block. */
   readonly epoch: LedgerEpoch;
   readonly verify: Verify;
-  /** The members of an epoch that has begun. */
+  /** Returns the validators of an epoch, or undefined if the epoch has not begun. */
   readonly committeeOf: (epoch: number) => Committee | undefined;
   /** Whether misbehaviour is recorded in the state after the last block. */
   readonly isRecorded: (id: Hex) => boolean;
@@ -103,28 +103,28 @@ export type SystemVerdict =
 export function checkSystem(transaction: SignedTransaction, state: SystemState): SystemVerdict {
   if (transaction.to === membershipAddress) {
     const fault = membershipFaultOf(transaction, state);
-    return fault === null ? meansNothing : { ok: false, reason: `it changes no members: ${english(fault)}`, membershipFault: fault };
+    return fault === null ? validWithoutRecord : { ok: false, reason: `it changes no members: ${english(fault)}`, membershipFault: fault };
   }
-  return transaction.to === misbehaviourAddress ? checkRecord(transaction, state) : meansNothing;
+  return transaction.to === misbehaviourAddress ? checkRecord(transaction, state) : validWithoutRecord;
 }
 
-const meansNothing: SystemVerdict = { ok: true, recordId: null };
+const validWithoutRecord: SystemVerdict = { ok: true, recordId: null };
 
 function checkRecord({ value, data, gasLimit }: SignedTransaction, { verify, committeeOf, isRecorded }: SystemState): SystemVerdict {
   const refused = (fault: string): SystemVerdict => ({ ok: false, reason: `it records no misbehaviour: ${fault}` });
   if (value !== 0n) return refused('it sends coins, which nobody could get back');
   if (gasLimit < recordGasMin) return refused(`it has less than ${recordGasMin} gas`);
   const decoded = decodeRecordCall(data, verify, committeeOf);
-  if (decoded === null) return refused('its data prove none');
+  if (decoded === null) return refused('its data is not a valid proof');
   const recordId = recordIdOf(decoded.committee, decoded.misbehaviour);
   return isRecorded(recordId) ? refused('it is recorded already') : { ok: true, recordId };
 }
 
 function membershipFaultOf({ sender, value, data }: SignedTransaction, { genesisHash, operator, epoch }: SystemState): Sentence | null {
-  if (sender !== operator) return say`account ${sender} is not the one that the genesis document lets change them`;
+  if (sender !== operator) return say`account ${sender} is not the operator account of the genesis document`;
   if (value !== 0n) return say`it sends coins, which nobody could get back`;
   const order = decodeMembershipOrder(data);
-  if (order === null) return say`its data are no list of members`;
+  if (order === null) return say`its data is not a list of validators`;
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
   if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, and this is epoch ${epoch.number}`;
   return validatorChangeFault(epoch.validators, order.validators);

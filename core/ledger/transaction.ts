@@ -11,11 +11,11 @@ import type { Keccak256 } from './merkle-patricia-trie.ts';
 /** The cryptographic primitives that an adapter provides. */
 export interface TransactionCrypto {
   readonly keccak256: Keccak256;
-  /** The 64 bytes of the public key that made a secp256k1 signature; throws if there is none. */
+  /** Recovers the 64-byte public key from a secp256k1 signature. Throws if the signature is invalid. */
   recoverPublicKey(messageHash: Uint8Array, signature: Uint8Array, recoveryId: number): Uint8Array;
 }
 
-/** Address and storage slots that a transaction announces (EIP-2930). */
+/** An address and the storage slots that a transaction plans to access (EIP-2930). */
 export interface AccessListEntry {
   readonly address: Hex;
   readonly storageKeys: readonly Hex[];
@@ -25,20 +25,20 @@ export interface AccessListEntry {
 export interface SignedTransaction {
   /** Keccak-256 of `raw`. */
   readonly hash: Hex;
-  /** The encoding that was signed and is stored. */
+  /** The encoded transaction, including its signature. */
   readonly raw: Uint8Array;
   readonly type: 0 | 1 | 2;
   readonly chainId: number;
   readonly sender: Hex;
   readonly nonce: number;
   readonly gasLimit: bigint;
-  /** Receiver; null creates a contract. */
+  /** The recipient, or null if the transaction creates a contract. */
   readonly to: Hex | null;
-  /** Coins, in wei. */
+  /** The amount to transfer, in wei. */
   readonly value: bigint;
   readonly data: Uint8Array;
   readonly accessList: readonly AccessListEntry[];
-  /** Offered fees in wei per gas, never charged: the price of types 0 and 1, both bounds of type 2. */
+  /** The offered fees in wei per gas. They are never charged. Types 0 and 1 have `gasPrice`, and type 2 has the two maximums. */
   readonly fees: { readonly gasPrice: bigint } | { readonly maxFeePerGas: bigint; readonly maxPriorityFeePerGas: bigint };
   readonly signature: { readonly r: bigint; readonly s: bigint; readonly v: bigint };
 }
@@ -51,8 +51,8 @@ export type TransactionVerdict =
 export type TransactionDecoder = (raw: Uint8Array) => TransactionVerdict;
 
 /**
- * The ledger's EVM rules: Cancun with the given primitives, plus Osaka's limits and prices for modular exponentiation. Without those,
- * one transaction could delay a block by 15 seconds.
+ * Returns the ledger's EVM rules: the Cancun fork, plus the Osaka fork's limits and prices for modular exponentiation. Without these
+ * limits, one transaction could delay a block by 15 seconds.
  */
 export function ledgerCommon(chainId: number, crypto: TransactionCrypto): Common {
   return createCustomCommon({ chainId, name: 'vouchsafe' }, Mainnet, {
@@ -101,7 +101,7 @@ export function fixParameters(common: Common): void {
   common.updateParams = () => undefined;
 }
 
-/** A decoder for the chain of `rules`, which come from {@link ledgerCommon}. */
+/** Creates a transaction decoder. `rules` must come from {@link ledgerCommon}. */
 export function transactionDecoder(rules: Common): TransactionDecoder {
   const common = rules.copy();
   fixParameters(common);
@@ -152,7 +152,7 @@ export function transactionDecoder(rules: Common): TransactionDecoder {
   };
 }
 
-/** Caches recently decoded transactions, because all ledgers in a process receive the same ones. */
+/** Caches recently decoded transactions, because all ledgers in a process receive the same transactions. */
 export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak256): TransactionDecoder {
   const read = new Map<Hex, Extract<TransactionVerdict, { readonly ok: true }>>();
   let bytes = 0;

@@ -14,12 +14,12 @@ const hostLengthMax = 255;
 /** A host name or IP address, without characters that could be ambiguous. */
 const hostPattern = /^[0-9A-Za-z.:_-]+$/;
 
-const publicKey = z.string().regex(/^0x[0-9a-f]{64}$/, 'Ed25519 key of 32 bytes in lower-case hexadecimal');
+const publicKey = z.string().regex(/^0x[0-9a-f]{64}$/, 'must be an Ed25519 key of 32 bytes in lower-case hexadecimal');
 
 export const listedValidatorSchema = z.strictObject({
   key: publicKey,
   transportKey: publicKey,
-  host: z.string().min(1).max(hostLengthMax).regex(hostPattern, 'a name or address'),
+  host: z.string().min(1).max(hostLengthMax).regex(hostPattern, 'must be a host name or an IP address'),
   port: z.int().min(1).max(65_535),
 });
 
@@ -33,7 +33,7 @@ const host: Format<string> = {
   write: (encoder, value) => encoder.text(value),
   read: (decoder) => {
     const value = decoder.text(hostLengthMax);
-    if (!hostPattern.test(value)) throw new DecodeError('host is no name or address');
+    if (!hostPattern.test(value)) throw new DecodeError('host must be a name or an IP address');
     return value;
   },
 };
@@ -52,7 +52,7 @@ export const validatorListFormat: Format<ValidatorList> = list(
   groupsMax,
 );
 
-/** The consensus keys, by group. */
+/** Returns the consensus keys, by group. */
 export function membersOf(validators: ValidatorList): Members {
   return validators.map((group) => group.map(({ key }) => fromHex(key)));
 }
@@ -62,12 +62,12 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
   const fault = membershipFault(membersOf(validators));
   if (fault !== null) return fault;
   const keys = validators.flat().map(({ transportKey }) => transportKey);
-  return new Set(keys).size === keys.length ? null : say`every transport key is named once`;
+  return new Set(keys).size === keys.length ? null : say`every transport key must be unique`;
 }
 
 /**
- * Returns why a change is invalid, or null if it is valid. Exactly one validator must differ. Otherwise an operator who edited a forged
- * list would confirm all of it.
+ * Returns why a change is invalid, or null if it is valid. Exactly one validator must differ. Otherwise an operator who started from a
+ * forged list could sign the forged entries without noticing.
  */
 export function validatorChangeFault(present: ValidatorList, next: ValidatorList): Sentence | null {
   const fault = validatorListFault(next) ?? transitionFault(membersOf(present), membersOf(next));
@@ -77,7 +77,7 @@ export function validatorChangeFault(present: ValidatorList, next: ValidatorList
   const isOther = kept.length < present.flat().length || kept.length < has.size;
   const moved = kept.filter((validator) => !isEqual(validator, has.get(validator.key))).length;
   if (!isOther && moved === 0) return say`it changes nothing`;
-  return moved > (isOther ? 0 : 1) ? say`one validator is changed at a time` : null;
+  return moved > (isOther ? 0 : 1) ? say`only one validator may be changed at a time` : null;
 }
 
 function isEqual(left: ListedValidator, right: ListedValidator | undefined): boolean {

@@ -29,7 +29,7 @@ export class WaitingTransactions {
   readonly #submittedListeners: ((raw: Uint8Array) => void)[] = [];
   /** Pending system transactions. Any block can invalidate them. */
   readonly #systemHashes = new Set<Hex>();
-  /** How many blocks passed over each transaction. */
+  /** The number of blocks that have skipped each transaction. */
   #passedOver = new Map<Hex, number>();
   #journal: { writes: StoreWrite[]; durable: Promise<void> } | null = null;
   #journaling: Promise<void> = Promise.resolve();
@@ -72,7 +72,7 @@ export class WaitingTransactions {
     return this.#mempool.executable(shares);
   }
 
-  /** Takes a transaction of a client. It is durable when this resolves. */
+  /** Adds a client's transaction. If it is accepted, it is durable when the promise resolves. */
   async submit(raw: Uint8Array): Promise<SubmitVerdict> {
     const hash = this.#hashOf(raw);
     if (this.#isFinal(hash)) return { ok: true, hash };
@@ -95,7 +95,7 @@ export class WaitingTransactions {
     return { ok: true, hash };
   }
 
-  /** Adds a forwarded transaction, which its sender keeps durable. Returns false if it is known, final or refused. */
+  /** Adds a transaction from a peer to memory only, because the peer has stored it. Returns false if it is known, final or refused. */
   take(raw: Uint8Array): boolean {
     const hash = this.#hashOf(raw);
     if (this.#mempool.get(hash) !== undefined || this.#isFinal(hash)) return false;
@@ -106,7 +106,7 @@ export class WaitingTransactions {
     this.#watchSystem(decoded.transaction);
     for (const evicted of verdict.evicted) this.#options.onDropped(evicted.hash, evicted.reason);
     const writes = verdict.evicted.map((evicted) => removalOf(evicted.hash));
-    if (writes.length > 0) this.#write(writes).catch(() => undefined); // the next block reports a disk failure
+    if (writes.length > 0) this.#write(writes).catch(() => undefined); // a disk failure is reported when the next block is committed
     return true;
   }
 
@@ -116,7 +116,7 @@ export class WaitingTransactions {
     this.#options.onDropped(hash, reason);
   }
 
-  /** Takes dropped transactions out of the journal. */
+  /** Removes dropped transactions from the journal. */
   async forget(dropped: readonly Hex[]): Promise<void> {
     if (dropped.length === 0) return;
     await this.#write(dropped.map(removalOf));
@@ -134,7 +134,7 @@ export class WaitingTransactions {
     for (const { hash } of included) this.#mempool.remove(hash);
     const stale = this.#mempool.advance(new Set(included.map(({ sender }) => sender)));
     for (const hash of stale) this.#options.onDropped(hash, 'another transaction with its nonce is final');
-    const gone = [...stale, ...this.#giveUpImpossible()];
+    const gone = [...stale, ...this.#dropInvalidSystemTransactions()];
     if (gone.length > 0) await this.#write(gone.map(removalOf));
     return isLeftOut;
   }
@@ -177,16 +177,16 @@ export class WaitingTransactions {
     if (isSystemTransaction(transaction)) this.#systemHashes.add(transaction.hash);
   }
 
-  /** Drops system transactions that the last block invalidated. Every validator does this, so none waits for them. */
-  #giveUpImpossible(): Hex[] {
+  /** Drops the system transactions that the last block invalidated. Every validator does this, so no validator keeps waiting for them. */
+  #dropInvalidSystemTransactions(): Hex[] {
     const gone: Hex[] = [];
     for (const hash of this.#systemHashes) {
       const transaction = this.#mempool.get(hash);
-      const meaning = transaction === undefined ? null : checkSystem(transaction, this.#system);
-      if (meaning?.ok) continue;
+      const verdict = transaction === undefined ? null : checkSystem(transaction, this.#system);
+      if (verdict?.ok) continue;
       this.#systemHashes.delete(hash);
-      if (meaning === null) continue;
-      this.drop(hash, meaning.reason);
+      if (verdict === null) continue;
+      this.drop(hash, verdict.reason);
       gone.push(hash);
     }
     return gone;
@@ -196,8 +196,8 @@ export class WaitingTransactions {
   #admissible(raw: Uint8Array): TransactionVerdict | Extract<SystemVerdict, { ok: false }> {
     const decoded = this.#options.decodeTransaction(raw);
     if (!decoded.ok) return decoded;
-    const meaning = checkSystem(decoded.transaction, this.#system);
-    return meaning.ok ? decoded : meaning;
+    const verdict = checkSystem(decoded.transaction, this.#system);
+    return verdict.ok ? decoded : verdict;
   }
 
   #isFinal(hash: Hex): boolean {
@@ -208,7 +208,7 @@ export class WaitingTransactions {
     return toHex(this.#options.keccak256(raw));
   }
 
-  /** Adds to the pending journal. Writes that arrive while one is under way share the next. */
+  /** Writes to the journal. Writes that arrive during a running write are combined into the next batch. */
   #write(writes: readonly StoreWrite[]): Promise<void> {
     if (this.#journal !== null) {
       this.#journal.writes.push(...writes);

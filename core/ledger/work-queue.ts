@@ -1,11 +1,11 @@
-/** Serializes access to the EVM and the state. Blocks have priority, so a block waits for at most one call. */
+/** Serializes access to the EVM and the state. Blocks have priority over read-only calls, so a block waits for at most one call. */
 
 export class WorkQueue {
   readonly #blocks: (() => Promise<void>)[] = [];
   readonly #calls: (() => Promise<void>)[] = [];
   #running = false;
 
-  /** Calls that have not begun. */
+  /** The number of queued calls that have not started. */
   get waitingCalls(): number {
     return this.#calls.length;
   }

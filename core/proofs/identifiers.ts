@@ -8,7 +8,7 @@ export function datasetIdOf(owner: Hex, salt: Hex): Hex {
   return toHex(toBigEndian(hashWords(word(owner), word(salt)) >> 8n, 32));
 }
 
-/** keccak256 of a circuit's name, by which the verifier lists its key. */
+/** Returns the keccak256 hash of a circuit's name. The verifier contract stores the circuit's key under this id. */
 export function circuitId(circuit: string): Hex {
   return toHex(keccak_256(utf8(circuit)));
 }
@@ -17,9 +17,9 @@ export function hashWords(...words: readonly bigint[]): bigint {
   return fromBigEndian(keccak_256(concatBytes(...words.map((value) => toBigEndian(value, 32)))));
 }
 
-/** An address or 32 bytes as a word. */
+/** Converts an address or a 32-byte value to a 256-bit ABI word. */
 export function word(hex: Hex): bigint {
   const bytes = fromHex(hex);
-  assert(bytes.length === 20 || bytes.length === 32, 'a word is an address or 32 bytes');
+  assert(bytes.length === 20 || bytes.length === 32, 'the value must be an address or 32 bytes');
   return fromBigEndian(bytes);
 }

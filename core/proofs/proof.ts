@@ -15,11 +15,11 @@ export type WitnessInput = bigint | readonly WitnessInput[];
 /** A statement ready to be proved. */
 export interface Statement {
   readonly inputs: WitnessInputs;
-  /** In the circuit's order. */
+  /** The public signals, in the order that the circuit declares them. */
   readonly publicSignals: readonly bigint[];
 }
 
-/** A proof in snarkjs' JSON; parsing checks the shape, not the curve. */
+/** A proof in the JSON format of snarkjs. The schema does not check that the points are on the curve. */
 export const proofShape = z.object({
   pi_a: pointG1Shape,
   pi_b: pointG2Shape,
@@ -28,12 +28,15 @@ export const proofShape = z.object({
   curve: z.literal('bn128'),
 });
 
-/** Which prover makes proofs: the fast one in WebAssembly, or snarkjs where that does not work. */
+/** The prover in use. The WebAssembly prover is faster, and snarkjs is the fallback. */
 export type ProofEngineName = 'webassembly' | 'snarkjs';
 
 export type Groth16Proof = z.infer<typeof proofShape>;
 
-/** The `Proof` of contracts/interfaces/IProofVerifier.sol: affine points, elements of Fp2 with the imaginary part first (EIP-197). */
+/**
+ * The `Proof` struct of contracts/interfaces/IProofVerifier.sol. Points are affine, and Fp2 elements have the imaginary part first
+ * (EIP-197).
+ */
 export interface ContractProof {
   readonly a: readonly [bigint, bigint];
   readonly b: readonly [readonly [bigint, bigint], readonly [bigint, bigint]];
@@ -42,7 +45,7 @@ export interface ContractProof {
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-/** A statement with its proof as workflows store them: integers in decimal, points in the order of EIP-197. */
+/** The stored form of a statement and its proof. Integers are decimal strings, and coordinates are in the order of EIP-197. */
 export const provedStatementSchema = z.strictObject({
   publicSignals: z.array(decimal).min(1).max(64),
   proof: z.strictObject({
@@ -62,12 +65,12 @@ export interface ContractVerifyingKey {
   readonly ic: readonly ContractProof['a'][];
 }
 
-/** A proof as a contract's argument. */
+/** Converts a proof to the form that the contracts accept. */
 export function contractProof(proof: Groth16Proof): ContractProof {
   return { a: affineG1(proof.pi_a), b: affineG2(proof.pi_b), c: affineG1(proof.pi_c) };
 }
 
-/** A verifying key as a contract's argument. */
+/** Converts a verifying key to the form that the contracts accept. */
 export function contractVerifyingKey(key: VerifyingKey): ContractVerifyingKey {
   return {
     alpha: affineG1(key.vk_alpha_1),
@@ -89,17 +92,17 @@ function affineG2([x, y]: Groth16Proof['pi_b']): ContractProof['b'] {
   ];
 }
 
-/** Makes and checks proofs; implemented by core/adapters/proving/prover.ts. */
+/** Creates and verifies proofs. core/adapters/proving/prover.ts implements this port. */
 export interface Prover {
   /**
-   * Proves a statement in the named circuit.
-   * @throws AppError `PROOF_WITNESS_REFUSED` when the statement is false, `PROOF_FILES_DAMAGED`, `PROOF_MEMORY_SHORT`, `PROOF_PROVER_CRASHED`,
-   * `PROOF_QUEUE_FULL`; the signal's reason
+   * Proves a statement with the given circuit. If cancelled, throws `signal.reason`.
+   * @throws AppError `PROOF_WITNESS_REFUSED` if the statement is false
+   * @throws AppError `PROOF_FILES_DAMAGED`, `PROOF_MEMORY_SHORT`, `PROOF_PROVER_CRASHED` or `PROOF_QUEUE_FULL`
    */
   prove(circuit: string, statement: Statement, options?: { readonly signal?: AbortSignal | undefined }): Promise<Groth16Proof>;
-  /** Whether a proof shows these public signals. A malformed proof is false. */
+  /** Returns whether a proof is valid for these public signals. Returns false for a malformed proof. */
   verify(key: VerifyingKey, publicSignals: readonly bigint[], proof: Groth16Proof): Promise<boolean>;
-  /** The prover that made the last proof, or that will make the first. */
+  /** Returns the prover that made the last proof. Before the first proof, returns the prover that will be used. */
   engine(): Promise<ProofEngineName>;
   /** Stops the prover process. The next proof starts a new one. */
   close(): Promise<void>;

@@ -8,10 +8,10 @@ import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
 
 const coordinate = z.string().regex(/^(?:0|[1-9]\d{0,77})$/, 'is not a decimal number');
-/** A point of G1: x, y, 1. */
+/** A point of G1, written as [x, y, 1]. */
 export const pointG1Shape = z.tuple([coordinate, coordinate, z.literal('1')]);
 const pairFp2 = z.tuple([coordinate, coordinate]);
-/** A point of G2: x, y, 1, each a pair. */
+/** A point of G2, written as [x, y, 1]. Each coordinate is a pair of numbers. */
 export const pointG2Shape = z.tuple([pairFp2, pairFp2, z.tuple([z.literal('1'), z.literal('0')])]);
 
 const shape = z
@@ -25,7 +25,7 @@ const shape = z
     vk_delta_2: pointG2Shape,
     IC: z.array(pointG1Shape),
   })
-  .refine((key) => key.IC.length === key.nPublic + 1, 'IC does not have one point more than there are public signals');
+  .refine((key) => key.IC.length === key.nPublic + 1, 'IC must have exactly nPublic + 1 points');
 
 /** The verifying key of one circuit. */
 export type VerifyingKey = z.infer<typeof shape>;

@@ -3,7 +3,7 @@ import type { Hex } from '../base/bytes.ts';
 
 /** Roles of an enrolled pseudonym, as bits (docs/formats.md, "Contracts"). */
 export const entityRoles = { owner: 1, consumer: 2, proxy: 4, validator: 8, arbiter: 16 } as const;
-/** Every role at once. */
+/** The bit mask of all roles. */
 export const entityRolesAll = 31;
 
 /** A pseudonym in `EntityRegistry`. */
@@ -13,9 +13,9 @@ export interface ChainEntity {
   readonly requestKey: Hex;
   /** X25519 public key, 32 bytes. */
   readonly messageKey: Hex;
-  /** Bits of {@link entityRoles}. */
+  /** A bit mask of {@link entityRoles}. */
   readonly roles: number;
-  /** Unix time in seconds after which the enrolment is not live. */
+  /** The time at which the enrolment expires, in Unix seconds. */
   readonly expiry: bigint;
   readonly revoked: boolean;
 }
@@ -46,11 +46,11 @@ export const offerStates = [
 ] as const;
 export type OfferState = (typeof offerStates)[number];
 
-/** States in which an offer is over: the contract holds no money for it. */
+/** The final states of an offer. In these states the contract holds no money for the offer. */
 export const offerOutcomes = ['paid', 'refunded', 'expired', 'revoked'] as const satisfies readonly OfferState[];
 export type OfferOutcome = (typeof offerOutcomes)[number];
 
-/** How an offer in this state has ended; undefined while it is not over. */
+/** Returns the state as an outcome if it is final, and undefined otherwise. */
 export function outcomeOf(state: OfferState): OfferOutcome | undefined {
   return offerOutcomes.find((outcome) => outcome === state);
 }
@@ -69,11 +69,11 @@ export interface ChainOffer {
 /** The grant of an offer in `SharingMarket`. */
 export interface ChainGrant {
   readonly grantHash: Hex;
-  /** t */
+  /** The number of proxies needed to re-encrypt (t). */
   readonly threshold: number;
-  /** n */
+  /** The total number of proxies (n). */
   readonly proxies: number;
-  /** Unix time in seconds. */
+  /** The time at which the grant expires, in Unix seconds. */
   readonly liveUntil: bigint;
   /** Whether the owner revoked the grant. This is permanent. */
   readonly revoked: boolean;
@@ -81,12 +81,15 @@ export interface ChainGrant {
   readonly live: boolean;
 }
 
-/** Reads of the final chain. Throws AppError `CHAIN_UNREACHABLE` when the chain does not answer; null means "not there". */
+/**
+ * Reads the final state of the chain. A method returns null if the item does not exist.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
 export interface ChainReader {
   entity(pseudonym: Hex): Promise<ChainEntity | null>;
   dataRecord(datasetId: Hex): Promise<ChainDataRecord | null>;
   offer(offerId: bigint): Promise<ChainOffer | null>;
   grant(offerId: bigint): Promise<ChainGrant | null>;
-  /** Hash of the network's public parameters as `EntityRegistry` holds it; 32 bytes. */
+  /** Returns the 32-byte hash of the network's public parameters from `EntityRegistry`. */
   parametersHash(): Promise<Hex>;
 }

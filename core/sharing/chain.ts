@@ -4,27 +4,27 @@
  */
 import type { Hex } from '../base/bytes.ts';
 
-/** The deployed contracts. `sharingMarket` is the market of version 1, `tradeMarket` that of version 2. */
+/** The deployed contracts. Version 1 trades on `sharingMarket`, and version 2 trades on `tradeMarket`. */
 export type ContractName = 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
 
 /** Networks of version 1 have no `tradeMarket`. */
 export type ContractAddresses = Readonly<Record<Exclude<ContractName, 'tradeMarket'>, Hex> & { tradeMarket?: Hex }>;
 
-/** Stands for a contract that a network does not have. */
+/** The zero address, used for a contract that the network does not have. */
 export const noContract: Hex = `0x${'00'.repeat(20)}`;
 
 export function addressOf(addresses: ContractAddresses, name: ContractName): Hex {
   return addresses[name] ?? noContract;
 }
 
-/** A call of a contract's function, by the names of its ABI. */
+/** A call to a contract. `method` is the function's name in the ABI. */
 export interface ContractCall {
   readonly contract: ContractName;
   /** Selects one of several deployments of the contract. Defaults to the newest. */
   readonly address?: Hex;
   readonly method: string;
   readonly arguments: readonly unknown[];
-  /** Coins sent along, in wei. */
+  /** The amount to send with the call, in wei. */
   readonly value?: bigint;
 }
 
@@ -46,19 +46,19 @@ export interface SignedTransaction {
 export type TransactionFate =
   | { readonly kind: 'final'; readonly transaction: FinalTransaction }
   | { readonly kind: 'reverted'; readonly reason: string; readonly hash: Hex }
-  /** Its nonce was used by another transaction: this one can never be final. */
+  /** Another transaction used the same nonce, so this transaction can never become final. */
   | { readonly kind: 'replaced' };
 
-/** The sending side of a chain. */
+/** Signs and sends transactions. */
 export interface TransactionSender {
-  /** Next nonce of the account, including pending transactions. */
+  /** Returns the account's next nonce, counting pending transactions. */
   nextNonce(account: Hex): Promise<number>;
   /**
-   * Simulates the call at the latest state and signs it. A call that would revert is an AppError
-   * `CHAIN_TRANSACTION_REJECTED` that names the contract's reason; nothing is sent.
+   * Simulates the call on the latest state and signs it. Sends nothing.
+   * @throws AppError `CHAIN_TRANSACTION_REJECTED` with the contract's reason, if the call would revert
    */
   prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;
-  /** Whether the transaction does what the call asks for. */
+  /** Returns whether the transaction encodes this call. */
   carries(transaction: SignedTransaction, call: ContractCall): boolean;
   /** Sends the transaction and waits for its final outcome. Sending it twice is harmless. */
   deliver(transaction: SignedTransaction, signal?: AbortSignal): Promise<TransactionFate>;

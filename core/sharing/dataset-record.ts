@@ -1,4 +1,4 @@
-/** The record that a home stores for each of its datasets. */
+/** The record that an owner's home directory stores for each dataset. */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
@@ -13,15 +13,15 @@ const cutText = z.string().transform((text) => text.slice(0, DATASET_NAME_LENGTH
 const facts = z.strictObject({
   /** The data format: 1 is a CSV file with integer columns, 2 is a table. */
   version: z.union([z.literal(1), z.literal(2)]),
-  /** `datasetIdOf(owner, salt)`: nobody else can record it. */
+  /** Equals `datasetIdOf(owner, salt)`, so no other account can record a dataset under this id. */
   datasetId: hexOfLength(32),
   salt: hexOfLength(32),
-  /** Chosen by the user. */
+  /** The name that the user chose. */
   name: cutText,
-  /** Which of the user's pseudonyms owns it. */
+  /** The index of the user's pseudonym that owns the dataset. */
   pseudonymIndex: z.int().min(0),
   owner: hexOfLength(20),
-  /** Known only to the owner and the buyers. The commitment's salts derive from it. */
+  /** The secret from which the commitment's salts are derived. Only the owner and the buyers know it. */
   seed: hexOfLength(32),
   keywords: z.array(cutText),
   createdAtMs: z.int(),
@@ -56,7 +56,7 @@ export type DatasetState = DatasetWork['state'];
 /** A dataset that can be offered. */
 export type ReadyDataset = Extract<DatasetWork, { state: 'ready' }>;
 
-/** Name of a dataset's document. */
+/** Returns the name under which a dataset's record is stored. */
 export function datasetDocument(datasetId: Hex): string {
   return `dataset-${datasetId.slice(2)}`;
 }

@@ -1,7 +1,8 @@
 /**
  * The workflow of an owner's dataset (paper sections 6.4 and 6.5): commit, encrypt, upload, record, fetch the identity key. The first
  * two steps work offline.
- * Invariants: the encrypted data is the committed snapshot. Each encryption attempt uses a fresh key. A recorded header never changes.
+ * Invariants: the data that is encrypted is exactly the data that was committed to. Each encryption attempt uses a fresh key. A
+ * recorded header never changes.
  */
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
@@ -31,11 +32,11 @@ import { answersOf, failureToTell, type PkgPort, type Proxies, type TransferOpti
 import { dataRecordTypes, signTypedData } from './typed-data.ts';
 import { bring, type Machine } from './workflow.ts';
 
-/** The dataset's files: its folder, its payload, its ciphertext. */
+/** The file operations that the workflow needs. */
 export interface DatasetFiles {
   /** Computes the commitment of the imported data. Returns the root and the payload length. */
   commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }>;
-  /** Encrypts the payload; a leftover of an earlier attempt is replaced. */
+  /** Encrypts the payload. Replaces any file left by an earlier attempt. */
   encrypt(work: DatasetWork, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }>;
   ciphertextPath(datasetId: Hex): string;
 }
@@ -56,10 +57,10 @@ export interface DatasetPorts {
   readonly transfer: TransferOptions;
 }
 
-/** Plaintext bytes of a chunk of every ciphertext. */
+/** The number of plaintext bytes per encrypted chunk. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** The identity under which a dataset is encrypted. */
+/** Returns the identity under which a dataset is encrypted. */
 export function datasetIdentity(network: Network, owner: Hex, datasetId: Hex): string {
   return formatIdentity({
     kind: 'dataset',
@@ -70,7 +71,7 @@ export function datasetIdentity(network: Network, owner: Hex, datasetId: Hex): s
   });
 }
 
-/** The machine that takes a dataset from its import to its record. */
+/** Creates the state machine that prepares an imported dataset for offers. */
 export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, DatasetWork> {
   const { documents, files, network, engine, parameters, chain, outbox, pkg, proxies, keysOf, clock, random, transfer } = ports;
 
@@ -136,7 +137,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
               if ('failure' in answer) throw answer.failure;
               await ports[answer.position]?.uploadCiphertext(file);
             } catch (error) {
-              // Any t proxies are enough. One failing proxy must not block all owners.
+              // The upload needs only `threshold` proxies, so one failing proxy cannot block all owners.
               if (!(error instanceof AppError)) throw error;
               failures.push(error);
             }
@@ -160,8 +161,8 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
             ciphertextSize: ciphertextBytes,
             recordedAt,
           };
-          const place = { chainId: network.chain.chainId, verifyingContract: network.contracts.dataRecords };
-          const signature = signTypedData(account, place, dataRecordTypes, { datasetId, ...signed });
+          const domain = { chainId: network.chain.chainId, verifyingContract: network.contracts.dataRecords };
+          const signature = signTypedData(account, domain, dataRecordTypes, { datasetId, ...signed });
           const isRecorded = async () => {
             const held = await chain.dataRecord(datasetId);
             return (
@@ -195,7 +196,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
   };
 }
 
-/** The decoded key of a ready dataset's identity. */
+/** Decodes the dataset's identity key. */
 export function datasetKeyOf(engine: PairingEngine, dataset: ReadyDataset) {
   return decodeIdentityKey(engine, fromHex(dataset.identityKey));
 }

@@ -1,21 +1,22 @@
 /**
- * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member. An applicant
- * requests one with a proof of possession. Both are EIP-712 messages for `EntityRegistry` (docs/formats.md).
+ * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member. To get an enrolment,
+ * an applicant sends a proof that it holds the pseudonym's key (proof of possession). Enrolment and proof are EIP-712 messages for
+ * `EntityRegistry` (docs/formats.md).
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../base/bytes.ts';
 import { entityRolesAll } from './chain-reader.ts';
 
-/** Bytes of a fixed length in canonical hexadecimal. */
+/** Returns a schema for exactly `byteLength` bytes in lower-case hexadecimal. */
 export const hexOfLength = (byteLength: number) =>
   z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
-/** Bytes of at most a given length in canonical hexadecimal. */
+/** Returns a schema for at most `byteLengthMax` bytes in lower-case hexadecimal. */
 export const hexUpTo = (byteLengthMax: number) =>
   z.custom<Hex>(
     (text) => isHex(text) && text.length <= 2 + 2 * byteLengthMax,
     `must be at most ${byteLengthMax} bytes in lower-case hexadecimal`,
   );
-/** A non-empty set of roles. */
+/** A bit mask with at least one role. */
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 
 /** Maximum number of pseudonyms in one request. */
@@ -30,7 +31,7 @@ export const pseudonymSchema = z.strictObject({
 });
 export type Pseudonym = z.infer<typeof pseudonymSchema>;
 
-/** `Enrolment` of docs/formats.md, ready for `EntityRegistry`. Integers are decimal or safe numbers. */
+/** The `Enrolment` that `EntityRegistry` accepts (docs/formats.md). Large integers are decimal strings. */
 export const enrolmentSchema = pseudonymSchema.extend({
   /** Unix time in seconds. */
   expiry: z.int().positive(),
@@ -43,7 +44,7 @@ export type Enrolment = z.infer<typeof enrolmentSchema>;
 export const signedEnrolmentSchema = z.strictObject({ enrolment: enrolmentSchema, signature: hexOfLength(65) });
 export type SignedEnrolment = z.infer<typeof signedEnrolmentSchema>;
 
-/** The EIP-712 domain of a contract of the network. The market of version 2 has version 2. */
+/** Returns the EIP-712 domain of a contract. `TradeMarket` and catalogue entries use domain version 2. */
 export function contractDomain(
   chainId: bigint,
   contract: Hex,

@@ -23,10 +23,10 @@ const hexOf = (byteLength: number) =>
   z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
 const anyHex = z.custom<Hex>(isHex, 'must be lower-case hexadecimal');
 
-/** Loopback may speak HTTP; every other address needs HTTPS. */
+/** The URL of a service. It must use HTTPS, unless it has a loopback address. */
 export const serviceUrl = z.string().max(300).refine(isAllowedUrl, 'must be https, or http on a loopback address');
 
-/** Whether clients may connect to this URL: https, or http on this machine. */
+/** Returns whether clients may connect to this URL: https, or http on this machine. */
 export function isAllowedUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const url = new URL(text);
@@ -61,7 +61,7 @@ const common = {
     /** Hash of the genesis block, or null on an external EVM chain. */
     genesisHash: hexOf(32).nullable(),
     rpcUrls: z.array(serviceUrl).min(1).max(64),
-    /** Blocks on top of a transaction's block before it counts as final: 0 where every block is final. */
+    /** The number of blocks that must follow a transaction's block before it counts as final. It is 0 on a chain with instant finality. */
     confirmations: z.int().min(0).max(1000),
   }),
   pkg: z.strictObject({
@@ -77,8 +77,11 @@ const proxiesOf = <Proxy extends { readonly index: number; readonly signingKey: 
     .array(entry)
     .min(1)
     .max(proxiesMax)
-    .refine((proxies) => proxies.every(({ index }, position) => index === position + 1), 'proxies are numbered 1..n in order')
-    .refine((proxies) => new Set(proxies.map(({ signingKey }) => signingKey)).size === proxies.length, 'proxies have keys of their own');
+    .refine((proxies) => proxies.every(({ index }, position) => index === position + 1), 'proxies must be numbered 1..n in order')
+    .refine(
+      (proxies) => new Set(proxies.map(({ signingKey }) => signingKey)).size === proxies.length,
+      'each proxy must have a different signing key',
+    );
 const threshold = z.int().min(1).max(proxiesMax);
 const circuits = z.record(z.string().max(80), circuit);
 
@@ -98,19 +101,19 @@ const firstVersion = z.strictObject({
 });
 
 const authority = z.object({
-  /** The only host for which it is trusted. */
+  /** The only host for which the certificate authority is trusted. */
   host: z.string().min(1).max(253),
   certificate: z
     .string()
     .max(4096)
     .regex(/^-----BEGIN CERTIFICATE-----\n[0-9A-Za-z+/=\n]+-----END CERTIFICATE-----\n$/),
 });
-/** The certificate authority of a network that has its own. */
+/** A network's private certificate authority. */
 export type NetworkAuthority = z.infer<typeof authority>;
 
-/** `account` signs the proxy's receipts. `authority` is trusted for this proxy in place of the network's. */
+/** `account` signs the proxy's receipts. If `authority` is set, it replaces the network's certificate authority for this proxy. */
 export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: authority.optional() });
-/** A proxy of either version. */
+/** A proxy in a network file of version 1 or 2. */
 export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
 
 /** A market of version 2, with the circuits and proxies that belong to it. */
@@ -123,11 +126,11 @@ const market = z.object({
   proxies: proxiesOf(marketProxy),
 });
 
-// Members that a later program adds are ignored.
+// Unknown fields are ignored, so later versions can add fields.
 const secondVersion = z.object({
   ...common,
   version: z.literal(2),
-  /** A file replaces one with a lower number. */
+  /** A network file replaces any file with a lower serial number. */
   serial: z.int().positive(),
   /** The height of the chain before the first contract was deployed. */
   firstBlock: z.int().min(0).optional(),
@@ -145,10 +148,10 @@ const contentSchema = z.discriminatedUnion('version', [firstVersion, secondVersi
 
 /** A market of version 2. */
 export type TradeMarket = z.infer<typeof market>;
-/** The contents of a network file, as it is written. */
+/** The contents of a network file, in their stored form. */
 export type NetworkContent = z.infer<typeof contentSchema>;
 
-/** A network from a file of either version. Proxies, threshold and circuits are those of the newest market. */
+/** A network, read from a file of version 1 or 2. `proxies`, `threshold` and `circuits` come from the newest market. */
 export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 'contracts' | 'proxies'> {
   readonly proxies: NetworkProxy[];
   readonly contracts: ContractAddresses;
@@ -156,7 +159,7 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly serial: number;
   readonly firstBlock: number;
   readonly authority?: NetworkAuthority | undefined;
-  /** Markets of version 2; the last one takes new trades. */
+  /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
 }
 
@@ -199,7 +202,7 @@ export interface SignedNetwork {
 
 function signedBytes(network: unknown): Uint8Array {
   const text = canonicalize(network);
-  assert(text !== undefined, 'a network has a canonical form');
+  assert(text !== undefined, 'a network must have a canonical form');
   return utf8(`vouchsafe:network-file:1\n${text}`);
 }
 
@@ -240,7 +243,7 @@ export function readNetworkFile(text: string): SignedNetwork {
   if (!ed25519.verify(fromHex(file.data.signature), signedBytes(file.data.network), fromHex(file.data.signer), { zip215: false }))
     refuse(
       'NETWORK_FILE_SIGNATURE_INVALID',
-      say`The signature of the network file does not fit its contents: it was changed after it was signed.`,
+      say`The signature of the network file does not match its contents. The file was changed after it was signed.`,
       say`Get the file again from the operator, through a channel that you trust.`,
     );
   const content = contentSchema.safeParse(file.data.network);
@@ -252,6 +255,10 @@ export function readNetworkFile(text: string): SignedNetwork {
     );
   const network = networkOf(content.data);
   if (network.threshold > network.proxies.length)
-    refuse('NETWORK_FILE_MALFORMED', say`The network needs more proxies than it names.`, say`Ask the operator for a correct file.`);
+    refuse(
+      'NETWORK_FILE_MALFORMED',
+      say`The network file lists fewer storage nodes than its threshold requires.`,
+      say`Ask the operator for a correct file.`,
+    );
   return { network, signer: file.data.signer };
 }

@@ -1,13 +1,13 @@
 /** Lists proxies across markets. Each market can have different proxies. */
 import type { Network, NetworkProxy } from './network-file.ts';
 
-/** Each proxy of these markets once, those of the newest market first. */
+/** Returns the proxies of these markets without duplicates, starting with the newest market. */
 export function proxiesOfAll<Proxy extends NetworkProxy>(markets: readonly { readonly proxies: readonly Proxy[] }[]): Proxy[] {
   const listed = markets.toReversed().flatMap(({ proxies }) => proxies);
   return listed.filter((proxy) => proxy === listed.find(({ signingKey }) => signingKey === proxy.signingKey));
 }
 
-/** Proxies that serve older markets only. */
+/** Returns the proxies that serve only older markets. */
 export function retiredProxies({ markets, proxies }: Network): NetworkProxy[] {
   return proxiesOfAll(markets).slice(proxies.length);
 }
@@ -16,7 +16,10 @@ export function everyProxy(network: Network): NetworkProxy[] {
   return [...network.proxies, ...retiredProxies(network)];
 }
 
-/** The proxies with which the network began. Their homes are in its folder, and trades of version 1 end with them. */
+/**
+ * Returns the network's original proxies. Their home directories are in the network's folder, and they serve the remaining trades of
+ * version 1.
+ */
 export function firstProxies(network: Network): Pick<Network, 'proxies' | 'threshold'> {
   const { proxies, threshold } = network.markets[0] ?? network;
   return { proxies, threshold };

@@ -1,7 +1,7 @@
 /**
  * The outbox stores each signed transaction under a step name before sending it. After a crash, the step resends the same bytes.
- * Invariant: a step name has at most one pending transaction. A new one is signed only after a revert, a nonce conflict, or a
- * deliberate repeat of a final step.
+ * Invariant: a step name has at most one pending transaction. A new transaction is signed only after a revert, a nonce conflict, or a
+ * deliberate repeat of a completed step.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -21,10 +21,10 @@ const entrySchema = z.strictObject({
 type Entry = z.infer<typeof entrySchema>;
 
 const documentPrefix = 'outbox-';
-/** How often to sign again when another program has used the nonce. */
+/** The maximum number of retries when another program has used the nonce. */
 const REPLACEMENTS_MAX = 3;
 
-/** One outbox serves one home. It sends one transaction at a time for each account. */
+/** Each home directory has one outbox. It sends one transaction at a time per account. */
 export class Outbox {
   readonly #documents: Documents;
   readonly #sender: TransactionSender;
@@ -49,8 +49,8 @@ export class Outbox {
   }
 
   /**
-   * Like {@link perform}, for a step that can be repeated on purpose. A pending transaction of this name is completed first. A new one
-   * is sent unless the pending one made the same call.
+   * Like {@link perform}, but for a step that can be repeated on purpose. A pending transaction with this name is completed first. If
+   * that transaction made the same call, no new transaction is sent.
    */
   performAgain(name: string, account: { address: Hex; privateKey: Uint8Array }, call: ContractCall): Promise<FinalTransaction> {
     return this.#enqueue(account.address, () => this.#perform(name, account, call, 'again'));
@@ -117,7 +117,7 @@ export class Outbox {
           {
             what: say`The contract refused ${call.method}: ${fate.reason}.`,
             consequence: 'The chain is unchanged by this step; your data and keys are as before.',
-            remedy: 'Read the reason, correct what it names, and repeat the step.',
+            remedy: 'Fix the cause, then repeat the step.',
           },
           { data: { reason: fate.reason, method: call.method } },
         );
@@ -130,7 +130,7 @@ export class Outbox {
     });
   }
 
-  /** Sends the stored transaction, waits for its outcome and saves that. */
+  /** Sends the stored transaction, waits for it, and saves the outcome. */
   async #settle(document: string, entry: Entry, signal: AbortSignal | undefined): Promise<TransactionFate> {
     const fate = await this.#sender.deliver(entry satisfies SignedTransaction, signal);
     let settled: Entry | null = null;

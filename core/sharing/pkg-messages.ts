@@ -9,7 +9,7 @@ export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
 const identityKeyBytesMax = 256;
 
-/** User input: one line without invisible characters. */
+/** Returns a schema for one line of user input without invisible characters. */
 const personText = (lengthMax: number) =>
   z
     .string()
@@ -30,9 +30,9 @@ export type PkgInfo = z.infer<typeof pkgInfoSchema>;
 /** `POST /v1/applications`, signed by the applicant's key. */
 export const applicationRequestSchema = z.strictObject({
   version,
-  /** The real name: seen by the PKG's operator only. */
+  /** The applicant's real name. Only the PKG's operator sees it. */
   name: personText(200),
-  /** How the operator reaches the person. */
+  /** The applicant's contact details, for the operator. */
   contact: personText(300),
   roles: rolesSchema,
 });
@@ -84,7 +84,7 @@ export type PseudonymList = z.infer<typeof pseudonymListSchema>;
 export const enrolmentsRequestSchema = z.strictObject({
   version,
   applicationId: hexOfLength(16),
-  /** Each with its proof of possession: 65 bytes by the pseudonym's chain key. */
+  /** Each pseudonym comes with a proof of possession, which is a 65-byte signature by its chain key. */
   pseudonyms: z
     .array(pseudonymSchema.extend({ possession: hexOfLength(65) }))
     .min(1)
@@ -101,16 +101,16 @@ export const revocationListSchema = z.strictObject({
 });
 export type RevocationList = z.infer<typeof revocationListSchema>;
 
-/** `POST /v1/identity-keys`, signed by the request key of the pseudonym that the identity names. */
+/** `POST /v1/identity-keys`, signed with the request key of the pseudonym in `identity`. */
 export const identityKeyRequestSchema = z.strictObject({ version, identity: z.string().max(identityLengthMax) });
-/** `box` is a message box of purpose `identity-key`; see {@link identityKeyLabel}. */
+/** `box` holds the encrypted identity key. See {@link identityKeyLabel}. */
 export const identityKeyAnswerSchema = z.strictObject({
   version,
   identity: z.string().max(identityLengthMax),
   box: hexUpTo(identityKeyBytesMax + boxOverheadBytes),
 });
 
-/** Label of the box in which the PKG hands out the key of `identity`. */
+/** Returns the label of the message box in which the PKG sends the key of `identity`. */
 export function identityKeyLabel(identity: string): BoxLabel {
   return { purpose: 'identity-key', context: utf8(identity) };
 }

@@ -21,16 +21,16 @@ const headerBytesMax = 1024;
 const shareBoxBytesMax = 512;
 const fragmentBytesMax = 4 * 1024;
 
-/** Largest body of a PATCH of an upload. */
+/** The maximum body size of one PATCH request during an upload. */
 export const uploadChunkBytesMax = 8 * 2 ** 20;
 
 export const proxyInfoSchema = z.strictObject({
   version,
   chainId: z.string().regex(/^[1-9][0-9]{0,19}$/),
   sharingMarket: hexOfLength(20),
-  /** Ed25519: names the proxy in grants, and signs fragments and receipts. */
+  /** The Ed25519 key that identifies the proxy in grants. It signs fragments and deletion receipts. */
   signingKey: hexOfLength(32),
-  /** X25519: shares are sealed for it. */
+  /** The X25519 key with which owners encrypt this proxy's shares. */
   messageKey: hexOfLength(32),
   ciphertextBytesMax: z.int().positive(),
   uploadChunkBytesMax: z.int().positive(),
@@ -84,28 +84,28 @@ export function uploadIdOf(owner: Hex, sha256: Hex): string {
   return `${sha256.slice(2)}-${owner.slice(2)}`;
 }
 
-/** Label of the box in which a proxy gets its share. */
+/** Returns the label of the message box in which a proxy receives its share. */
 export function proxyShareLabel(context: GrantContext): BoxLabel {
   return { purpose: 'proxy-share', context: encodeGrantContext(context) };
 }
 
-/** The bytes that a proxy signs for a fragment. */
+/** Returns the bytes that a proxy signs for a fragment. */
 export function fragmentStatement(grantHash: Hex, headerHash: Hex, fragment: Uint8Array): Uint8Array {
   return new Encoder().text('vouchsafe:fragment:1').fixed(fromHex(grantHash), 32).fixed(fromHex(headerHash), 32).bytes(fragment).finish();
 }
 
-/** The bytes that a proxy signs when it has deleted its share. */
+/** Returns the bytes that a proxy signs when it has deleted its share. */
 export function deletionStatement(grantHash: Hex, deletedAt: number): Uint8Array {
   return new Encoder().text('vouchsafe:share-deleted:1').fixed(fromHex(grantHash), 32).uint(deletedAt, 8).finish();
 }
 
-/** Whether `proxyKey` signed this fragment; the proof inside is checked by `verifyFragment`. */
+/** Returns whether `proxyKey` signed this fragment. Use `verifyFragment` to check the fragment's proof. */
 export function isFragmentSignedBy(proxyKey: Hex, fragment: SignedFragment): boolean {
   const statement = fragmentStatement(fragment.grantHash, fragment.headerHash, fromHex(fragment.fragment));
   return fragment.proxyKey === proxyKey && verifyRequestSignature(fromHex(proxyKey), statement, fromHex(fragment.signature));
 }
 
-/** Whether `proxyKey` signed this receipt. */
+/** Returns whether `proxyKey` signed this receipt. */
 export function isReceiptSignedBy(proxyKey: Hex, receipt: DeletionReceipt): boolean {
   const statement = deletionStatement(receipt.grantHash, receipt.deletedAt);
   return receipt.proxyKey === proxyKey && verifyRequestSignature(fromHex(proxyKey), statement, fromHex(receipt.signature));

@@ -6,7 +6,7 @@ import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 /** An item with the keys of the pseudonym that it belongs to. */
 export type Keyed<Item> = { readonly keys: PseudonymKeys; readonly item: Item };
 
-/** The state of a restored item, and whether the home already had it. */
+/** The state of a restored item. `known` is true if the home directory already had the item. */
 export type Restored = Promise<{ readonly state: string; readonly known: boolean }>;
 
 /** Reports an item that cannot be restored. */

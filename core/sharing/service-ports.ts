@@ -6,7 +6,7 @@ import type { IdentityKey } from '../crypto/scheme-algebra.ts';
 import type { DeletionReceipt, SignedFragment } from './proxy-messages.ts';
 
 /** Codes of temporary service errors. */
-const passingServiceErrors: readonly string[] = [
+const temporaryServiceErrors: readonly string[] = [
   'SERVICE_UNREACHABLE',
   'SERVICE_ANSWER_MALFORMED',
   'SERVICE_FAILED',
@@ -18,14 +18,14 @@ const passingServiceErrors: readonly string[] = [
 ];
 
 /** Codes of all temporary errors. A step that fails with one of them is retried automatically. */
-export const passingErrors: readonly string[] = [...passingServiceErrors, 'CHAIN_UNREACHABLE', 'CHAIN_LIMIT_REACHED'];
+export const passingErrors: readonly string[] = [...temporaryServiceErrors, 'CHAIN_UNREACHABLE', 'CHAIN_LIMIT_REACHED'];
 
 /**
  * Chooses the error to report when too few proxies succeed. It prefers a temporary error, so one proxy's permanent refusal does not
  * prevent a retry.
  */
 export function failureToTell(failures: readonly AppError[]): AppError | undefined {
-  return failures.find(({ code }) => passingServiceErrors.includes(code)) ?? failures[0];
+  return failures.find(({ code }) => temporaryServiceErrors.includes(code)) ?? failures[0];
 }
 
 /** One service's result or failure. `position` is its index in the list, from 0. */
@@ -66,15 +66,15 @@ export interface TransferOptions {
 
 /** The private key generator. */
 export interface PkgPort {
-  /** The key of `identity`, checked against the public parameters. */
+  /** Fetches the key of `identity`, and checks it against the public parameters. */
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey>;
 }
 
 /** A client of one semi-trusted proxy, acting as one pseudonym. Answers are signed, but the caller must check that they are correct. */
 export interface ProxyPort {
-  /** Resumes an interrupted upload. Harmless if the proxy already has the file. */
+  /** Uploads a file, or resumes an interrupted upload. The call is harmless if the proxy already has the file. */
   uploadCiphertext(file: TransferOptions & { readonly path: string; readonly sha256: Hex; readonly bytes: number }): Promise<void>;
-  /** The file appears at `destination` only when its SHA-256 is right. */
+  /** Downloads a file. It appears at `destination` only after its SHA-256 hash is verified. */
   downloadCiphertext(file: TransferOptions & { readonly sha256: Hex; readonly bytes: number; readonly destination: string }): Promise<void>;
   putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void>;
   getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }>;
@@ -85,5 +85,5 @@ export interface ProxyPort {
   deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt>;
 }
 
-/** Clients of the network's proxies 1..n in order, acting as the pseudonym of `keys`. */
+/** Returns a client for each of the network's proxies, in order. The clients sign their requests with `keys`. */
 export type Proxies = (keys: PseudonymKeys) => readonly ProxyPort[];

@@ -8,7 +8,7 @@ import type { Hex } from '../base/bytes.ts';
 export const monthPattern = /^\d{4}-(?:0[1-9]|1[0-2])$/;
 export const noteLengthMax = 200;
 
-/** Coins that changed hands when a trade ended: a price, or a deposit that an owner lost. */
+/** A payment at the end of a trade. It is either the price, or a deposit that the owner lost. */
 export interface TradePayment {
   readonly kind: 'price' | 'deposit';
   readonly from: Hex;
@@ -28,17 +28,17 @@ export interface SettledMember {
 export interface PaidMark {
   readonly month: string;
   readonly applicationId: Hex;
-  /** In wei. Positive if the member received it, negative if the member paid it. */
+  /** The amount in wei. It is positive if the member received money, and negative if the member paid. */
   readonly paid: string;
   readonly note: string;
   readonly atMs: number;
 }
 
-/** One member in one month. Amounts are in wei, and negative where the member has to pay. */
+/** One member's totals for one month, in wei. `owed` and `open` are negative if the member has to pay. */
 export interface SettlementLine extends Omit<SettledMember, 'addresses'> {
   readonly bought: bigint;
   readonly sold: bigint;
-  /** Deposits won, less deposits lost. */
+  /** Deposits received minus deposits lost. */
   readonly deposits: bigint;
   readonly owed: bigint;
   readonly paid: bigint;
@@ -54,7 +54,7 @@ export interface MonthlyStatement {
   readonly lines: readonly SettlementLine[];
 }
 
-/** The statements of all months with trades, the newest first. */
+/** Returns the statements of all months with trades, the newest first. */
 export function monthlyStatements(
   payments: readonly TradePayment[],
   members: readonly SettledMember[],
@@ -62,7 +62,7 @@ export function monthlyStatements(
   nowMs: number,
 ): MonthlyStatement[] {
   const holders = new Map(members.flatMap((member) => member.addresses.map((address) => [address, member] as const)));
-  // A PKG that was restored from an old backup does not know every pseudonym. Its trades still count, under its address.
+  // A PKG that was restored from an old backup may not know a pseudonym. That pseudonym's trades are listed under its address.
   for (const address of payments.flatMap(({ from, to }) => [from, to]))
     if (!holders.has(address))
       holders.set(address, { applicationId: address.slice(0, 34) as Hex, name: address, contact: '', addresses: [address] });

@@ -1,6 +1,6 @@
-/** The short form of a network's signer, for people to compare on the phone. */
+/** Formats a short fingerprint of the key that signed a network file, so people can compare it on the phone. */
 
-/** The first 80 bits of the key, in groups of four digits. A forger would have to try about 2^80 keys. */
+/** Returns the first 80 bits of the key, in groups of four digits. A forger would have to try about 2^80 keys. */
 export function signerCode(signer: string): string {
   return signer
     .slice(2, 22)

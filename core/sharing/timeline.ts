@@ -1,12 +1,12 @@
 /** Contract events in a form for display. */
 import type { Hex } from '../base/bytes.ts';
 
-/** One step on chain: an event of one of the contracts. */
+/** An event that one of the contracts emitted. */
 export interface TimelineEntry {
   readonly event: string;
   readonly contract: 'entityRegistry' | 'dataRecords' | 'sharingMarket' | 'tradeMarket';
   readonly blockNumber: number;
   readonly transactionHash: Hex;
-  /** The event's fields by name; integers in decimal. */
+  /** The event's fields by name. Integers are decimal strings. */
   readonly fields: Readonly<Record<string, string>>;
 }

@@ -31,13 +31,13 @@ export const grantTypes: Fields = {
   ],
 };
 
-/** The 65-byte signature of `account` over a message of the contract at `verifyingContract`. */
+/** Signs an EIP-712 message for the contract at `verifyingContract`. Returns the 65-byte signature. */
 export function signTypedData(
   account: ChainAccount,
-  place: { readonly chainId: number | bigint; readonly verifyingContract: Hex },
+  domain: { readonly chainId: number | bigint; readonly verifyingContract: Hex },
   types: Fields,
   value: Record<string, unknown>,
 ): Hex {
-  const digest = TypedDataEncoder.hash(contractDomain(BigInt(place.chainId), place.verifyingContract), types, value);
+  const digest = TypedDataEncoder.hash(contractDomain(BigInt(domain.chainId), domain.verifyingContract), types, value);
   return new SigningKey(toHex(account.privateKey)).sign(digest).serialized as Hex;
 }

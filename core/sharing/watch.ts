@@ -4,7 +4,7 @@ import type { TransferOptions } from './service-ports.ts';
 export interface Watch {
   readonly signal?: AbortSignal;
   readonly onState?: (state: string) => void;
-  /** Called with the number of a proxy, from 1, whose data was invalid and was skipped. */
+  /** Called when a proxy sends invalid data and is skipped. `index` is the proxy's number, starting at 1. */
   readonly onFaultyProxy?: ((index: number) => void) | undefined;
   /** Called after each proof. */
   readonly onProgress?: (progress: { readonly step: string; readonly done: number; readonly total: number }) => void;
@@ -12,12 +12,12 @@ export interface Watch {
   readonly onTransfer?: TransferOptions['onProgress'];
 }
 
-/** Converts a watch to transfer options. */
+/** Adds the signal and the progress callback of a {@link Watch} to the transfer options. */
 export function transferOf({ transfer }: { readonly transfer: TransferOptions }, { signal, onTransfer }: Watch): TransferOptions {
   return { ...transfer, ...(signal ? { signal } : {}), ...(onTransfer ? { onProgress: onTransfer } : {}) };
 }
 
-/** Converts a watch to the options of `advance`. */
+/** Converts a {@link Watch} to the options of `advance` in workflow.ts. */
 export function supervision({ signal, onState }: Watch): {
   signal?: AbortSignal;
   onState?: (work: { readonly state: string }) => void;

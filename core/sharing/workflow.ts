@@ -1,10 +1,10 @@
 /**
- * Runs workflows as state machines. Each state names the party that must act, and has a step that advances or waits.
- * Invariant: the record is saved before the next step begins. Every step is idempotent, so it can be repeated after a crash.
+ * Runs workflows as state machines. Each state has a party that must act, and a step that either advances or waits.
+ * Invariant: the workflow's record is saved before the next step begins. Every step is idempotent, so it can be repeated after a crash.
  */
 import { isAppError } from '../base/app-error.ts';
 
-/** Who must act for a machine to leave a state. */
+/** The party that must act before a workflow can leave a state. */
 export type Party = 'me' | 'owner' | 'consumer' | 'proxies' | 'pkg' | 'nobody';
 
 /** The next record, or undefined if the machine must wait. */
@@ -13,7 +13,7 @@ export type Outcome<Work> = Work | undefined;
 /** One state of a machine. */
 export interface Stage<Work> {
   readonly waitsFor: Party;
-  /** Absent in final states. */
+  /** Tries to advance to the next state. Final states have no step. */
   readonly step?: (work: Work) => Promise<Outcome<Work>>;
 }
 
@@ -42,8 +42,8 @@ export async function advance<State extends string, Work extends { readonly stat
 }
 
 /**
- * Sends a signed message that any account may submit. Returns undefined if it is already on the chain. Treating that case as a failure
- * would block the workflow and could cost the deposit.
+ * Sends a signed message that any account may submit. Returns undefined if another account has already submitted it. Treating that case
+ * as a failure would block the workflow and could cost the deposit.
  */
 export async function bring<Sent>(isDone: () => Promise<boolean>, send: () => Promise<Sent>): Promise<Sent | undefined> {
   try {

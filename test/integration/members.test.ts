@@ -157,25 +157,25 @@ describe('an invalid membership order', () => {
     const [[first, ...others], ...rest] = validators as [ListedValidator[], ...ListedValidator[][]];
     const replaced = [[comer, ...others], ...rest];
     expect(await send(order(replaced), Wallet.createRandom() as unknown as Wallet)).toContain(
-      'is not the one that the genesis document lets change them',
+      'is not the operator account of the genesis document',
     );
-    expect(await send('0x1234')).toContain('its data are no list of members');
+    expect(await send('0x1234')).toContain('its data is not a list of validators');
     expect(await send(order(replaced), treasury, 1n)).toContain('it sends coins');
     expect(await send(order(replaced, { epoch: 1 }))).toContain('it is for epoch 1, and this is epoch 0');
     expect(await send(order(replaced, { genesisHash: `0x${'03'.repeat(32)}` }))).toContain('it is for another network');
     expect(await send(order(validators))).toContain('it changes nothing');
-    expect(await send(order([others, ...rest]))).toContain('a group has 3 to 64 members');
-    expect(await send(order(rest))).toContain('a network has 4 to 64 groups');
-    expect(await send(order([[comer, comer, ...others], ...rest]))).toContain('every key is named once');
-    expect(await send(order([[...others, comer], ...rest]))).toContain('remaining members must keep their group and position');
+    expect(await send(order([others, ...rest]))).toContain('a group must have 3 to 64 validators');
+    expect(await send(order(rest))).toContain('a network must have 4 to 64 groups');
+    expect(await send(order([[comer, comer, ...others], ...rest]))).toContain('every key must be unique');
+    expect(await send(order([[...others, comer], ...rest]))).toContain('remaining validators must keep their group and position');
     expect(await send(order([[comer, { ...(others[0] as ListedValidator), port: 1 }, ...others.slice(1)], ...rest]))).toContain(
-      'one validator is changed at a time',
+      'only one validator may be changed at a time',
     );
     expect(
       await send(
         order([[first as ListedValidator, ...others, { ...comer, transportKey: (first as ListedValidator).transportKey }], ...rest]),
       ),
-    ).toContain('every transport key is named once');
+    ).toContain('every transport key must be unique');
     expect((await operator.validators()).number).toBe(0);
   });
 
@@ -184,7 +184,7 @@ describe('an invalid membership order', () => {
     const key = validators[0]?.[0]?.key as Hex;
     await expect(operator.changeValidators({ kind: 'remove', key })).rejects.toMatchObject({
       code: 'MEMBERSHIP_CHANGE_REFUSED',
-      message: expect.stringContaining('a group has 3 to 64 members'),
+      message: expect.stringContaining('a group must have 3 to 64 validators'),
     });
     await expect(operator.changeValidators({ kind: 'remove', key: `0x${'09'.repeat(32)}` })).rejects.toMatchObject({
       code: 'MEMBERSHIP_CHANGE_REFUSED',
@@ -205,7 +205,7 @@ test('the chain refuses an order from another operator, with a translatable reas
   rmSync(elsewhere, { recursive: true });
   expect(refusal).toMatchObject({
     code: 'MEMBERSHIP_CHANGE_REFUSED',
-    sentences: { what: { values: [{ template: 'account {0} is not the one that the genesis document lets change them' }] } },
+    sentences: { what: { values: [{ template: 'account {0} is not the operator account of the genesis document' }] } },
   });
 });
 
@@ -232,8 +232,8 @@ describe('a member that is replaced', () => {
     const document = await readGenesisFile(join(folder, 'genesis.json'));
     const [last, first] = [await certified(epoch.startHeight), await certified(epoch.startHeight + 1)];
     expect(verifyBlock(document, epoch.startHeight + 1, first, committeesOf(document, [last])).block.header.epoch).toBe(1);
-    expect(() => verifyBlock(document, epoch.startHeight + 1, first)).toThrow('whose members are not known');
-    expect(() => committeesOf(document, [first])).toThrow('whose members are not known');
+    expect(() => verifyBlock(document, epoch.startHeight + 1, first)).toThrow('whose validators are unknown');
+    expect(() => committeesOf(document, [first])).toThrow('whose validators are unknown');
     expect(() => committeesOf(document, [last, last])).toThrow('it is not the last block of epoch 1');
   });
 

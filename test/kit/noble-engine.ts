@@ -42,7 +42,7 @@ interface Point {
 
 /** `fromBytes` checks curve and order. Encoding the result again rejects non-canonical input. */
 function decodePoint<P extends Point>(group: string, length: number, fromBytes: (bytes: Uint8Array) => P, bytes: Uint8Array): P {
-  if (bytes.length !== length) throw new DecodeError(`an element of ${group} has ${length} bytes`);
+  if (bytes.length !== length) throw new DecodeError(`an element of ${group} must have ${length} bytes`);
   let point: P;
   try {
     point = fromBytes(bytes);

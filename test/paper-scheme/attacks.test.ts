@@ -355,7 +355,7 @@ describe('5. a grant u to d and one d to e give one u to e', () => {
   test('against ours: a receiver cannot pass on a grant, and the keys do not compose', () => {
     const received = contextOf(target, 1n);
     expect(() => encodeGrantContext({ ...contextOf(target, 2n), ownerIdentity: received.receiverIdentity })).toThrow(
-      'name its dataset and its offer',
+      'must match its dataset and its offer',
     );
     const first = reKey(target, net.keyOf(target.sourceContext.ownerIdentity), 1n);
     const second = reKey(other, net.keyOf(other.sourceContext.ownerIdentity), 2n);

@@ -106,7 +106,7 @@ describe('envelopes', () => {
       messages: [{ kind: 'poll', finalHeight: 0, view: 0, isEntered: true }],
     });
     const refused: [Uint8Array, string][] = [
-      [head(0), 'an envelope holds a message'],
+      [head(0), 'an envelope must hold at least one message'],
       [concatBytes(head(1), poll(2)), 'integer above 1'],
       [concatBytes(head(1), Uint8Array.of(0)), 'unknown kind'],
       [concatBytes(head(1), Uint8Array.of(21)), 'unknown kind'],
@@ -268,9 +268,9 @@ describe('the limits', () => {
 
   it('apply to both encoding and decoding', () => {
     const blocks = Array.from({ length: catchUpBlocksMax + 1 }, () => ({ block: { ...block, bytes: new Uint8Array(0) }, certificate }));
-    expect(() => encodeEnvelope({ epoch: 0, messages: [{ kind: 'blocks', blocks }] })).toThrow('integer is at most');
-    expect(() => encodeEnvelope({ epoch: 0, messages: [append(appendEntriesMax + 1)] })).toThrow('integer is at most');
+    expect(() => encodeEnvelope({ epoch: 0, messages: [{ kind: 'blocks', blocks }] })).toThrow('integer must be at most');
+    expect(() => encodeEnvelope({ epoch: 0, messages: [append(appendEntriesMax + 1)] })).toThrow('integer must be at most');
     const tooLong = { ...block, bytes: new Uint8Array(proposedBlockBytesMax + 1) };
-    expect(() => encodeRecord({ kind: 'body', block: tooLong })).toThrow('field has at most');
+    expect(() => encodeRecord({ kind: 'body', block: tooLong })).toThrow('field must have at most');
   });
 });

@@ -311,6 +311,6 @@ describe('the order check in GT', () => {
     expect(tries).toBeLessThanOrEqual(10);
     expect(noble.equalGt(forged.f, fragment.f)).toBe(false);
     for (const engine of [noble, mcl])
-      expect(() => decodeFragment(engine, encodeFragment(noble, forged))).toThrow('not of the order of GT');
+      expect(() => decodeFragment(engine, encodeFragment(noble, forged))).toThrow('the element is outside the subgroup GT');
   });
 });

@@ -137,7 +137,7 @@ test('KeyGen draws t again when A1 would be the identity', () => {
 
 test('elements of one engine are refused by the other', () => {
   const [plain, fast] = engines as [PairingEngine, PairingEngine];
-  expect(() => fast.encodeG1(plain.g1)).toThrow('made by the mcl engine');
+  expect(() => fast.encodeG1(plain.g1)).toThrow('must come from the mcl engine');
   expect(() => plain.encodeG1(fast.g1)).toThrow();
 });
 

@@ -267,7 +267,7 @@ describe('refusals', () => {
       fault: 'FRAGMENTS',
       faultyProxies: [],
     });
-    expect(() => combineFragments(engine, grant, [first, first])).toThrow('distinct points');
+    expect(() => combineFragments(engine, grant, [first, first])).toThrow('points must be distinct');
     expect(() => combineFragments(engine, grant, [first])).toThrow('exactly t');
   });
 

@@ -382,8 +382,8 @@ export class Replica {
   }
 
   /**
-   * Which block may get a PREPARE at the next height: any fresh block, the NEW-VIEW's locked block, this member's locked block, or
-   * none.
+   * Returns which block may get a PREPARE at the next height: any fresh block, the NEW-VIEW's locked block, this member's locked block,
+   * or none.
    */
   #permission(): Permission {
     const next = this.#final.height + 1;
@@ -392,7 +392,7 @@ export class Replica {
     if (newView !== null) {
       const finalHeight = newView.finalCertificate?.height ?? this.#epochStart.height;
       if (next > finalHeight + 1) return { kind: 'any' };
-      if (next < finalHeight + 1) return { kind: 'none' }; // blocks are missing here
+      if (next < finalHeight + 1) return { kind: 'none' }; // this member must catch up first
       return newView.lockCertificate === null ? { kind: 'any' } : { kind: 'locked', hash: newView.lockCertificate.blockHash };
     }
     // V2: without a NEW-VIEW, a PREPARE requires that the previous block became final in this view.
@@ -406,7 +406,7 @@ export class Replica {
     if (block === null || block.height !== this.#final.height + 1) return;
     const permission = this.#permission();
     if (permission.kind === 'none' || (permission.kind !== 'any' && permission.hash !== block.hash)) return;
-    // A header names the view that the block was first proposed in. Only the block that a NEW-VIEW locks may name a lower one.
+    // A header holds the view of the block's first proposal. That view may be earlier only if the NEW-VIEW locks the block.
     const isFresh = block.view === this.view;
     if (!isFresh && !(permission.kind === 'locked' && block.view < this.view)) return;
     if (this.verdict(block) !== true) return;

@@ -57,7 +57,7 @@ export class Tally {
     return remember(this.#groupVotes[vote.group], vote);
   }
 
-  /** The certificate for a ballot, once a quorum of groups has voted. */
+  /** Returns the certificate for a ballot, or null until a quorum of groups has voted. */
   certificate({ phase, height, view, blockHash }: Ballot): Certificate | null {
     const groups: { group: GroupId; signatures: readonly MemberSignature[] }[] = [];
     for (let group = 0; group < this.#committee.groups; group++) {
@@ -68,7 +68,7 @@ export class Tally {
     return null;
   }
 
-  /** The hashes that a group's members voted for in a slot, ordered by descending vote count. */
+  /** Returns the hashes that a group's members voted for in a slot, ordered by descending vote count. */
   votedIn(group: GroupId, slot: Slot): Hex[] {
     const counts = new Map<Hex, number>();
     for (const member of this.#committee.members(group))
@@ -77,7 +77,7 @@ export class Tally {
     return [...counts].sort(([, left], [, right]) => right - left).map(([hash]) => hash);
   }
 
-  /** A group's votes at a height, to be sent again. */
+  /** Returns a group's votes at a height, for resending. */
   groupVotesAt(group: GroupId, height: number): GroupVote[] {
     return [...(this.#groupVotes[group]?.values() ?? [])].flat().filter((vote) => vote.height === height);
   }
@@ -115,7 +115,7 @@ export class Tally {
   }
 }
 
-/** Adds a vote and returns whether it was added. A full map evicts its lowest slot for a higher one. */
+/** Adds a vote and returns whether it was added. If the map is full, a vote in a higher slot evicts the lowest slot. */
 function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;
   const key = slotKey(vote);

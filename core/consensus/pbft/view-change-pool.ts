@@ -10,7 +10,7 @@ export class ViewChangePool {
     this.#committee = committee;
   }
 
-  /** Adds a verified VIEW-CHANGE. Returns whether it is the member's highest so far. */
+  /** Adds a verified VIEW-CHANGE. Returns false if the member has already requested this view or a higher view. */
   add(proven: ProvenViewChange): boolean {
     const { member, newView } = proven.viewChange;
     const known = this.#highest.get(member);
@@ -35,7 +35,7 @@ export class ViewChangePool {
     return counts.filter((count, group) => count >= this.#committee.majority(group)).length;
   }
 
-  /** V3: the highest view above `view` that more than F groups have reached, or null. */
+  /** V3: returns the highest view above `view` that more than F groups have reached. Returns null if there is no such view. */
   viewToJoin(view: number): number | null {
     const views = [...new Set([...this.#highest.values()].map(({ viewChange }) => viewChange.newView))]
       .filter((newView) => newView > view)

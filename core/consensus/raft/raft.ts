@@ -22,7 +22,10 @@ import {
 } from '../limits.ts';
 import { type MemberSignature, type Sign, signedIn, type Verify } from '../signing.ts';
 
-/** Cooldowns end after this long without a leader, or with a stable leader. */
+/**
+ * During its cooldown, a recent candidate gets no votes. Cooldowns end when the group has had no leader, or a stable leader, for this
+ * long.
+ */
 const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
 
@@ -50,14 +53,14 @@ export type RaftMessage<Entry> =
       readonly votes: readonly MemberSignature[];
       /** The index of the entry before `entries`. */
       readonly previous: number;
-      /** The leader has discarded the earlier entries, so the follower restarts its log after `previous`. */
+      /** True if the leader has discarded the earlier entries. The follower then restarts its log after `previous`. */
       readonly fresh: boolean;
       readonly entries: readonly Entry[];
       readonly commitIndex: number;
     }
   | { readonly kind: 'appended'; readonly term: number; readonly matched: boolean; readonly index: number };
 
-/** The bytes that a member signs for a pre-vote or a vote. */
+/** Returns the bytes that a member signs for a pre-vote or a vote. */
 export function termVoteBytes(
   committee: Committee,
   purpose: 'pre-vote' | 'vote',
@@ -68,7 +71,7 @@ export function termVoteBytes(
   return signedIn(committee, termVoteTags[purpose]).uint(group, 2).uint(term, 8).uint(candidate, 2).finish();
 }
 
-/** Whether a majority of a member's group elected it in a term. */
+/** Returns whether a majority of a member's group elected it in a term. */
 export function isTermCertificate(
   committee: Committee,
   verify: Verify,
@@ -148,7 +151,7 @@ interface RaftOptions<Entry> {
   readonly committee: Committee;
   readonly self: MemberId;
   readonly sign: Sign;
-  /** A number from 0 to `bound` - 1. */
+  /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   readonly restored: RaftState;
   /** Whether the member stays out of elections until {@link Raft.unmute}. */
@@ -188,7 +191,7 @@ export class Raft<Entry> {
   readonly #followers = new Map<MemberId, Follower>();
   /** Recent candidates and leaders, which get no vote for now. `until` is an election count and `since` is a tick. */
   readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
-  /** The number of terms that this member has seen. Cooldowns cannot use term numbers, because candidates choose those. */
+  /** The number of terms that this member has seen. Cooldowns use this count, because a faulty candidate can skip term numbers. */
   #elections = 0;
   #now = 0;
   #leaderHeardAt = 0;
@@ -254,7 +257,7 @@ export class Raft<Entry> {
 
   /** Appends an entry and replicates it. Only the leader may call this. */
   append(entry: Entry): void {
-    assert(this.isLeader, 'only a leader appends');
+    assert(this.isLeader, 'only the leader may append entries');
     this.#keep([entry]);
     for (const peer of this.#peers) this.#sendEntries(peer);
     this.#advanceCommit();
@@ -276,7 +279,7 @@ export class Raft<Entry> {
       return;
     }
     if (this.#now >= this.#timeoutAt && !this.#isMute) this.#campaign();
-    // A competing pre-candidate may have refused the first request. It grants a later one if its own campaign stalls.
+    // Repeat the request. A competing pre-candidate may have refused it at first, but agrees once its own campaign stalls.
     else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
@@ -325,8 +328,8 @@ export class Raft<Entry> {
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
     // A member with a healthy leader grants no pre-vote.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
-    // If two members campaign at once, the one with the higher id yields, which avoids a split vote. The other one yields only after it
-    // has waited for its own replies.
+    // If two members campaign at once, the member with the higher id yields, which avoids a split vote. The member with the lower id
+    // yields only after it has waited for replies to its own campaign.
     const isCampaigning = this.#role === 'pre-candidate' && this.#now - this.#campaignedAt < ticks(2 * heartbeatMs);
     if (isCampaigning && from > this.#options.self) return;
     this.#options.send(from, { kind: 'pre-vote', term, signature: this.#signTerm('pre-vote', term, from) });
@@ -509,8 +512,8 @@ export class Raft<Entry> {
   }
 
   /**
-   * Whether the leader worked for at least `cooldownMs`. If so, any other member may succeed it. Current suspicion is ignored, because
-   * a crashed leader misses deadlines too.
+   * Returns whether the leader worked for at least `cooldownMs`. If so, any other member may succeed it. Current suspicion is ignored,
+   * because a crashed leader misses deadlines too.
    */
   #isLeaderStable(): boolean {
     return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(cooldownMs);
@@ -522,7 +525,7 @@ export class Raft<Entry> {
     if (!isLeaderStable || this.#isLeaderSuspected) this.#startCooldown(leader);
   }
 
-  /** Denies a member votes for as many elections as the group has members. */
+  /** Refuses to vote for `member` in the next m elections, where m is the size of the group. */
   #startCooldown(member: MemberId): void {
     this.#cooldowns.set(member, { until: this.#elections + this.#peers.length + 1, since: this.#now });
   }

@@ -1,6 +1,6 @@
 /**
- * Catch-up for members that lag or missed a message. They poll random peers and request block bodies by hash. Replies to polls include
- * votes, so a block can become final even if the leaders do not forward them.
+ * Lets a validator catch up after it has lagged or missed a message. It polls random peers and requests block bodies by hash. Replies
+ * to polls include votes, so a block can become final even if the leaders do not forward the votes.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberId } from '../committee.ts';
@@ -14,7 +14,7 @@ const answerTicks = pollAnswerMs / tickMs;
 
 export class CatchUp {
   readonly #parts: Parts;
-  /** Bodies that are missing. */
+  /** The hashes of the missing block bodies. */
   readonly #wanted = new Set<Hex>();
   readonly #answeredAt = new Map<MemberId, number>();
   readonly #prePrepareSentAt = new Map<MemberId, number>();
@@ -49,7 +49,8 @@ export class CatchUp {
     if (own !== finalHeight) return;
     if (lock !== null) this.#parts.out.send(to, { kind: 'certificate', certificate: lock });
     for (const vote of this.#parts.book.votesAt(own + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
-    // Blocks are large. Send only those of the higher of the two members' views, at most once per poll interval.
+    // Blocks are large, so send them at most once per poll interval. Send them only for this member's view or the peer's, whichever is
+    // higher.
     if (now - (this.#prePrepareSentAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
     for (const prePrepare of this.#parts.prePrepares.at(own + 1, Math.max(view, this.#parts.replica.view))) {
       if (prePrepare.groupVote === null) continue;
@@ -95,7 +96,7 @@ export class CatchUp {
     this.#wanted.clear();
   }
 
-  /** Picks a member of another group, or of this group if it is the only one. */
+  /** Picks a random member of another group. If there is no other group, picks a member of this group. */
   #randomPeer(): MemberId {
     const own = this.#parts.committee.members(this.#parts.group);
     const others = this.#parts.committee.size - own.length;

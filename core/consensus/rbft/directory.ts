@@ -33,13 +33,13 @@ export class Directory {
     if (hint?.member === member) hint.heardAt = now;
   }
 
-  /** The group's leader, or all its members if the leader is unknown or silent. */
+  /** Returns the group's leader. If the leader is unknown or silent, returns all members of the group. */
   contactsOf(group: GroupId, now: number): readonly MemberId[] {
     const hint = this.#hints.get(group);
     return hint !== undefined && now - hint.heardAt <= leaderHintMs / tickMs ? [hint.member] : this.#committee.members(group);
   }
 
-  /** The leader and the supervisor of a group. */
+  /** Returns the group's leader and supervisor. If the leader is unknown or silent, returns all members of the group. */
   recipientsOf(group: GroupId, now: number): ReadonlySet<MemberId> {
     const contacts = this.contactsOf(group, now);
     const hint = this.#hints.get(group);
@@ -52,6 +52,6 @@ export function supervisorOf(committee: Committee, group: GroupId, leader: { rea
   const followers = committee.members(group).filter((member) => member !== leader.member);
   if (followers.length === 0) return leader.member;
   const supervisor = followers[leader.term % followers.length];
-  assert(supervisor !== undefined, 'the supervisor is a follower');
+  assert(supervisor !== undefined, 'the supervisor must be a follower');
   return supervisor;
 }

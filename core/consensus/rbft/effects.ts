@@ -24,17 +24,17 @@ export type Input =
 
 /** Work for the runtime, to be done after the step's records are durable. */
 export type Action =
-  /** Execute a block on the last final one, and answer with `executed`. Only a fresh block's timestamp is checked. */
+  /** Execute a block on top of the last final block, and reply with `executed`. Check its timestamp only if `isFresh` is true. */
   | { readonly kind: 'execute'; readonly block: ProposedBlock; readonly isFresh: boolean }
-  /** Build a block on the last final one and execute it, and answer with `built`. */
+  /** Build and execute a block on top of the last final block, and reply with `built`. */
   | { readonly kind: 'build'; readonly height: number; readonly view: number; readonly parentHash: Hex; readonly mayBeEmpty: boolean }
-  /** A block is final: execute it if that was not done, and make it part of the chain. */
+  /** Append a final block to the chain. Execute the block first if it has not been executed yet. */
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
-  /** Send a member final blocks with their certificates, from a height on. */
+  /** Send the final blocks and their certificates to a member, starting at `fromHeight`. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** A peer holds a signature that is missing from the vote log. Stop signing for good. */
+  /** A peer holds a signature that is missing from the vote log. Stop signing permanently. */
   | { readonly kind: 'votes-lost' }
-  /** Recovery is complete: any forgotten vote is now at a final height. */
+  /** Recovery is complete. Every height at which this member may have forgotten a vote is now final. */
   | { readonly kind: 'recovered' }
   /** Send a proof of misbehaviour to the chain. */
   | { readonly kind: 'report'; readonly evidence: Evidence };
@@ -56,7 +56,7 @@ export interface MachineOptions {
   readonly self: MemberId;
   readonly epochStart: EpochStart;
   readonly sign: Sign;
-  /** A number from 0 to `bound` - 1. */
+  /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];

@@ -9,7 +9,10 @@ import type { LogEntry } from './message.ts';
 interface ExpectedEntry {
   readonly entry: LogEntry;
   since: number;
-  /** Whether the entry was sent to the rest of the group. Replacing the leader needs a majority. */
+  /**
+   * Whether the entry was sent to the rest of the group. The other followers must expect it too, because replacing the leader needs a
+   * majority.
+   */
   isBroadcast: boolean;
 }
 
@@ -34,7 +37,7 @@ export class ExpectedEntries {
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
-    // Only the oldest COMMIT certificate is tracked. Any later one from the leader satisfies it.
+    // Only the oldest COMMIT certificate is tracked. The leader also meets that deadline by replicating a later certificate.
     if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
@@ -70,7 +73,7 @@ function isFinality(entry: LogEntry): entry is CertificateEntry & { certificate:
   return entry.kind === 'certificate' && entry.certificate.phase === 'commit';
 }
 
-/** The final height that an entry implies. */
+/** Returns the final height that an entry implies. */
 function finalHeightBy(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':

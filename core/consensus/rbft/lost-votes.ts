@@ -1,7 +1,7 @@
 /**
- * Recovery for a member whose vote log was truncated or restored. Before it signs, it asks a quorum for its own signatures. It never
- * signs again in a view that it may have voted in, and it adopts the highest reported lock. The steps and the reasoning are in
- * docs/consensus.md, "Vote recovery".
+ * Recovers a validator whose vote log was truncated or restored from a backup. Before it signs again, it asks a quorum which of its
+ * signatures they hold. It never signs in a view that it may have voted in, and it adopts the highest reported lock. The steps and the
+ * reasoning are in docs/consensus.md, "Vote recovery".
  */
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
@@ -52,7 +52,10 @@ export class LostVotes {
     this.#rejoin(now - this.#begunAt >= viewTimeoutMaxMs / tickMs);
   }
 
-  /** Sends a recovering member its known signatures, and this member's view and lock. Recovering members reply too. */
+  /**
+   * Replies to a recovering peer with that peer's signatures, and with this member's view and lock. A member replies even during its
+   * own recovery.
+   */
   answer(to: MemberId, nonce: number, proposals: KnownVotes['proposals'], now: number): void {
     if (now - (this.#answeredAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollAnswerMs / tickMs) return;
     this.#answeredAt.set(to, now);
@@ -123,7 +126,10 @@ export class LostVotes {
     raft.unmute();
   }
 
-  /** The highest view that Q - F groups may have reached. With `countsSilent`, a member that has not replied may be in any view. */
+  /**
+   * Returns the highest view that Q - F groups may have reached. If `countsSilent` is true, members that have not replied count as
+   * being in any view.
+   */
   #highestView(countsSilent: boolean): number {
     const { committee } = this.#parts;
     const highest = Array.from({ length: committee.groups }, (_, group) => {
@@ -133,7 +139,7 @@ export class LostVotes {
         .sort((left, right) => right - left);
       // In a safe group, every majority has at least m - q + 1 honest members.
       const view = views[members.length - committee.majority(group)];
-      assert(view !== undefined, 'a majority is not larger than its group');
+      assert(view !== undefined, 'a majority must not be larger than its group');
       return view;
     }).sort((left, right) => right - left);
     return highest[committee.quorum - committee.unsafeGroupsMax - 1] ?? 0;

@@ -40,7 +40,7 @@ export class RbftMachine {
   readonly #out: StepOutput;
   #hasReady = false;
   #now = 0;
-  /** The last term whose leader was sent this member's state. */
+  /** The last term in which this member sent its entries and votes to the leader. */
   #syncedTerm = 0;
   readonly #catchUp: CatchUp;
   readonly #lostVotes: LostVotes;
@@ -314,14 +314,14 @@ export class RbftMachine {
   /** A leader replicates the entry. A follower tracks whether its leader does so. */
   #share(entry: LogEntry, byLeader: boolean): void {
     if (this.#raft.isLeader) {
-      // The leader also relays views that it cannot vote in, because its followers may still vote there.
+      // The leader also relays entries of views that it has left, because its followers may still vote in those views.
       if (this.#isRelayed(entry) && this.#expected.markReplicated(entry)) this.#raft.append(entry);
     } else if (byLeader) this.#expected.markReplicated(entry);
     else if (this.#isRelevant(entry) || (entry.kind === 'certificate' && entry.certificate === this.#replica.final.certificate))
       this.#expected.expect(entry, this.#now);
   }
 
-  /** Whether an entry can advance this member from its current height and view. */
+  /** Returns whether an entry can advance this member from its current height and view. */
   #isRelevant(entry: LogEntry): boolean {
     const { final, view, lock, newView } = this.#replica;
     switch (entry.kind) {
@@ -337,7 +337,7 @@ export class RbftMachine {
     }
   }
 
-  /** Whether an entry may still be useful to a follower. */
+  /** Returns whether an entry may still be useful to a follower. */
   #isRelayed(entry: LogEntry): boolean {
     const { final } = this.#replica;
     switch (entry.kind) {
@@ -353,7 +353,7 @@ export class RbftMachine {
     }
   }
 
-  /** Whether a height is within the voting window. */
+  /** Returns whether a height is within the voting window. */
   #isNear(height: number): boolean {
     return height > this.#replica.final.height && height <= this.#replica.final.height + heightsAheadMax;
   }
@@ -507,7 +507,7 @@ export class RbftMachine {
     for (const vote of this.#book.votesAt(this.#replica.final.height + 1)) this.#out.send(leader, { kind: 'vote', vote });
   }
 
-  /** The entries that a new leader needs to continue the current height. */
+  /** Returns the entries that a new leader needs to continue the current height. */
   #heldEntries(): LogEntry[] {
     const { newView, lock, final } = this.#replica;
     return [

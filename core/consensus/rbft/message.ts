@@ -50,7 +50,7 @@ export interface StateEntry {
 
 /** Messages that copy a ledger to a node that is far behind. They play no part in voting. */
 export type SnapshotMessage =
-  /** The sender can serve the blocks up to `height`, and the state at that height or a later one. */
+  /** The sender can serve the blocks up to `height`, and the state at that height or above. */
   | { readonly kind: 'snapshot-offer'; readonly height: number }
   | { readonly kind: 'past-wanted'; readonly fromHeight: number }
   | { readonly kind: 'past'; readonly fromHeight: number; readonly blocks: readonly PastBlock[] }
@@ -69,13 +69,13 @@ export type Message =
   | { readonly kind: 'group-vote'; readonly vote: GroupVote }
   | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | LogEntry
-  /** A leader shows the votes that elected it. */
+  /** A leader announces itself, with the votes that elected it as proof. */
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
-  /** Reports the sender's position and requests anything newer. */
+  /** Reports the sender's height and view, and requests any newer data. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
   /** A recovering member requests its own signatures. The nonce matches replies to this request. */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
-  /** The reply: the receiver's known signatures, and the sender's view and certificates. */
+  /** The reply to `votes-wanted`. It holds the signatures that the recovering member made, and the sender's view and certificates. */
   | {
       readonly kind: 'votes-known';
       readonly nonce: number;
@@ -89,7 +89,7 @@ export type Message =
   | { readonly kind: 'body-wanted'; readonly height: number; readonly blockHash: Hex }
   | { readonly kind: 'body'; readonly block: ProposedBlock }
   | { readonly kind: 'blocks'; readonly blocks: readonly CertifiedBlock[] }
-  /** In the ledger's encoding. */
+  /** Forwards pending transactions, in the ledger's encoding. */
   | { readonly kind: 'transactions'; readonly transactions: readonly Uint8Array[] };
 
 /** The context for verifying messages. */
@@ -115,7 +115,7 @@ export function entryBytes(entry: LogEntry): number {
   }
 }
 
-/** An upper bound for one signature and its signed fields. */
+/** An upper bound for the size of one signature and its signed fields. */
 const partBytes = 256;
 
 function certificateBytes(certificate: Certificate | null): number {
@@ -180,7 +180,7 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
   }
 }
 
-/** Checks that the signatures are really the receiver's. Otherwise a forged reply could make it stop signing. */
+/** Checks that the receiver really made the reported signatures. Otherwise a forged reply could stop the receiver from signing. */
 function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
   const { view, finalCertificate, lockCertificate, votes, viewChange, proposals } = known;
   return (

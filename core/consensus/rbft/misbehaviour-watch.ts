@@ -1,6 +1,6 @@
 /**
- * Looks for proofs of misbehaviour in the messages that a member receives, and reports one per signer and kind. Every member does this.
- * Supervisors see more than other followers, because they receive the other groups' votes.
+ * Looks for misbehaviour in the messages that a validator receives, and reports one proof per signer and kind. Every validator does
+ * this. A group's supervisor sees more than the other followers, because it receives the other groups' votes.
  */
 import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';
@@ -45,7 +45,7 @@ export class MisbehaviourWatch {
     if (first !== undefined && first.blockHash !== proposal.blockHash) this.#report({ kind: 'two-proposals', first, second: proposal });
   }
 
-  /** A member's latest known proposals. */
+  /** Returns a member's latest known proposals. */
   proposalsOf(member: MemberId): Proposal[] {
     return [...this.#proposals.values()].filter((proposal) => proposal.member === member).slice(-knownVotesMax);
   }

@@ -12,7 +12,7 @@ export interface Parts {
   readonly committee: Committee;
   readonly self: MemberId;
   readonly group: GroupId;
-  /** A number from 0 to `bound` - 1. */
+  /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   readonly book: VoteBook;
   readonly replica: Replica;

@@ -1,11 +1,11 @@
-/** Keeps PRE-PREPAREs for the current and upcoming heights and views, and for a new leader. */
+/** Stores the PRE-PREPAREs of the current and upcoming heights and views. They are retried later, and sent to a new leader. */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';
 import type { PrePrepare } from './message.ts';
 
 export class PrePrepareStore {
   readonly #committee: Committee;
-  /** Bounded per proposer, so a flooding proposer evicts only its own entries. */
+  /** Each proposer's list is bounded, so a flooding proposer evicts only its own entries. */
   readonly #prePrepares = new Map<MemberId, PrePrepare[]>();
 
   constructor(committee: Committee) {

@@ -1,7 +1,8 @@
 /**
- * The duties of the primary group's leader: it builds the NEW-VIEW and proposes blocks. A block locked by the NEW-VIEW comes first,
- * then the leader's own proposal from before a restart. Next comes a valid block from an earlier leader. Only then does it build a new
- * block.
+ * The primary group's leader builds the NEW-VIEW and proposes blocks. It chooses a block in this order:
+ * 1. The block that the NEW-VIEW locks, or the leader's own proposal from before a restart.
+ * 2. A valid block from an earlier leader.
+ * 3. A newly built block.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { pollMs, tickMs } from '../limits.ts';
@@ -36,7 +37,10 @@ export class Proposer {
     this.#options = options;
   }
 
-  /** Handles a new height, view or leader. Only a new leader waits for unknown blocks, or a false vote could delay every proposal. */
+  /**
+   * Handles a new height, view or leader. Only a new leader waits for unknown blocks. Otherwise a false vote could delay every
+   * proposal.
+   */
   onSlot(now: number, isNewLeader: boolean): void {
     this.#building = null;
     this.#waitsUntil = isNewLeader ? now + pollMs / tickMs : now;

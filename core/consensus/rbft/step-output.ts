@@ -26,7 +26,7 @@ export class StepOutput {
     this.#apply = [];
   }
 
-  /** Whether a message is queued for the member. */
+  /** Returns whether a message is queued for the member. */
   hasFor(member: MemberId): boolean {
     return this.#send.has(member);
   }

@@ -1,4 +1,7 @@
-/** An answer lists the columns that meet a requirement. The buyer reads it as JSON, and the proof contains its hash. */
+/**
+ * An answer lists the columns that an owner offers for a requirement. The buyer reads the answer as JSON, and the proof contains its
+ * hash.
+ */
 import { z } from 'zod';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type Description, describe, descriptionHash } from '../../dataset/table/commitment.ts';
@@ -25,13 +28,13 @@ const shape = z.object({
     .max(SLOTS_MAX),
 });
 
-/** One column for each used slot, in order. */
+/** Lists one offered column for each requested column (slot), in the requirement's order. */
 export type Answer = z.infer<typeof shape>;
 
 /** The description that fills unused slots. */
 export const unusedDescription: Description = { kind: 0n, quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n, heading: 0n };
 
-/** The answer that names these columns of a table. */
+/** Builds the answer that lists the columns at `positions`. */
 export function answerOf(columns: readonly Column[], positions: readonly number[]): Answer {
   return {
     version: 2,
@@ -42,7 +45,7 @@ export function answerOf(columns: readonly Column[], positions: readonly number[
   };
 }
 
-/** The hash of an answer to a requirement. Errors: MalformedTable. */
+/** Returns the hash of an answer to a requirement. @throws MalformedTable */
 export function answerHash({ slots }: Requirement, { columns }: Answer, hash: FieldHash): bigint {
   const described = columns.map((column, index): Column => ({ ...column, kind: slots[index]?.kind ?? 'text' }));
   checkColumns(described);
@@ -55,9 +58,9 @@ export function answerHash({ slots }: Requirement, { columns }: Answer, hash: Fi
 }
 
 /** Parses a published answer. Returns null if it is malformed or does not match the proved hash. */
-export function readPublishedAnswer(words: string, requirement: Requirement, proved: bigint, hash: FieldHash): Answer | null {
+export function readPublishedAnswer(json: string, requirement: Requirement, proved: bigint, hash: FieldHash): Answer | null {
   try {
-    const read = shape.safeParse(JSON.parse(words));
+    const read = shape.safeParse(JSON.parse(json));
     if (!read.success || read.data.columns.length !== requirement.slots.length) return null;
     return answerHash(requirement, read.data, hash) === proved ? read.data : null;
   } catch (error) {

@@ -3,7 +3,7 @@ import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
 const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
-/** The two parts of a request that demands proofs of every reading. A part without conditions is null. */
+/** Splits a requirement, for a request that demands proofs of every reading. A part is null if it has no conditions. */
 export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
   const part = (proved: boolean): Requirement | null => {
     const slots = requirement.slots.flatMap((slot) => {

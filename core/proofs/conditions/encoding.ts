@@ -1,4 +1,7 @@
-/** Encodes a requirement for contracts and circuits: slots of integers, and their hash h (docs/data-and-proofs.md, "The requirement"). */
+/**
+ * Encodes a requirement as integers for contracts and circuits, and computes its hash (docs/data-and-proofs.md, "The requirement"). A
+ * slot holds the conditions for one column. A claim is one bound on a fact, which is a statistic such as the mean.
+ */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
 import { KINDS, TAG_REQUIREMENT } from '../../dataset/table/constants.ts';
@@ -8,11 +11,11 @@ import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integer
 import { unitInSi } from '../../dataset/table/units.ts';
 import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX } from './words.ts';
 
-/** One claim about a fact. All 0 where it is unused. */
+/** One claim. `most` is true for an upper bound. All fields of an unused claim are zero. */
 export interface EncodedClaim {
   readonly fact: number;
   readonly most: boolean;
-  /** A count, a text's number, or steps of 10^-18 SI units. */
+  /** Depending on the fact, this is a count, the hash of a text, or a measurement in steps of 10^-18 SI units. */
   readonly bound: bigint;
 }
 
@@ -42,7 +45,7 @@ export class UnusableClaim extends Error {
   }
 }
 
-/** The slots of a requirement, always SLOTS_MAX. Errors: {@link UnusableClaim}. */
+/** Encodes the slots of a requirement, padded to SLOTS_MAX. @throws UnusableClaim */
 export function encodeSlots({ slots }: Requirement): readonly EncodedSlot[] {
   return Array.from({ length: SLOTS_MAX }, (_, index) => {
     const slot = slots[index];
@@ -56,7 +59,7 @@ function filled(claims: readonly EncodedClaim[]): readonly EncodedClaim[] {
   return Array.from({ length: CLAIMS_MAX }, (_, index) => claims[index] ?? unusedClaim);
 }
 
-/** The unit of a slot's bounds. */
+/** Returns the unit of a slot's bounds. */
 export function unitAsked(slot: RequirementSlot): string {
   return slot.kind === 'number' ? slot.unit : 's';
 }
@@ -85,13 +88,13 @@ function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, tex
   const { factor, offset } = unitInSi(unitAsked(slot));
   const numerator = (value * factor[0] * offset[1] + offset[0] * scale * factor[1]) * powerOfTen(SI_DECIMALS);
   const denominator = scale * factor[1] * offset[1];
-  // Rounded outwards, so that a reading that equals the bound meets it.
+  // Round upper bounds up and lower bounds down, so a reading that equals the bound still meets it.
   const bound = (most ? ceilDivide : floorDivide)(numerator, denominator);
   const moved = (bound * denominator - numerator) * PARTS;
   return moved * moved > numerator * numerator ? null : bound;
 }
 
-/** h: identifies a requirement in contracts and proofs. */
+/** Computes the hash h, which identifies a requirement in contracts and proofs. */
 export function requirementHash(slots: readonly EncodedSlot[], hash: FieldHash): bigint {
   return hash.hash([TAG_REQUIREMENT, ...slots.map((slot) => slotHash(slot, hash))]);
 }
@@ -102,9 +105,9 @@ function slotHash({ kind, quantity, claims }: EncodedSlot, hash: FieldHash): big
 }
 
 /** Parses a published requirement. Returns null if it is malformed or does not match the contract's hash. */
-export function readPublishedRequirement(words: string, stored: bigint, hash: FieldHash): Requirement | null {
+export function readPublishedRequirement(json: string, stored: bigint, hash: FieldHash): Requirement | null {
   try {
-    const read = parseRequirement(JSON.parse(words));
+    const read = parseRequirement(JSON.parse(json));
     return 'requirement' in read && requirementHash(encodeSlots(read.requirement), hash) === stored ? read.requirement : null;
   } catch (error) {
     if (error instanceof SyntaxError || error instanceof UnusableClaim) return null;

@@ -1,6 +1,7 @@
 /**
- * Invents columns that meet a requirement, so a buyer can prove that it is satisfiable. They need no cells, because the circuit sees
- * only facts, summary and description. They use the requested units, with enough decimals for the bounds.
+ * Invents example columns that meet a requirement, so a buyer can prove that the requirement is satisfiable. The columns need no cells,
+ * because the circuit sees only their statistics (facts), summary and description. They use the requested units, with enough decimals
+ * for the bounds.
  */
 import type { Random } from '../../base/ports.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
@@ -24,17 +25,17 @@ import { type EncodedSlot, encodeSlots, unitAsked } from './encoding.ts';
 import type { Requirement, RequirementSlot } from './words.ts';
 
 const MILLION = 1_000_000n;
-/** Row counts to try in addition to those in the bounds. Percentages and long spans need many rows. */
+/** Row counts to try, in addition to the counts that the conditions mention. Percentages and long time spans need many rows. */
 const rowsTried = [1n, 2n, 3n, 10n, 100n, 1000n, MILLION, BigInt(ROWS_MAX)];
 /** Indices of a number column's facts, ordered from the smallest value to the largest. */
 const ascending = [6, 8, 9, 10, 11, 12, 13, 7];
 
-/** Bounds of one fact; null where there is none. */
+/** The lower and upper bound of one fact. Null means unbounded. */
 interface Range {
   readonly least: bigint | null;
   readonly most: bigint | null;
 }
-type Ranges = (place: number) => Range;
+type Ranges = (factIndex: number) => Range;
 /** The facts, and the additional fields of the summary. */
 type Invented = Pick<ColumnCommitment, 'facts'> & Pick<Summary, 'sum' | 'spread'>;
 interface Asked {
@@ -43,7 +44,11 @@ interface Asked {
   readonly ranges: Ranges;
 }
 
-/** A table that meets a requirement, or null if none was found: then the conditions contradict each other. Errors: UnusableClaim. */
+/**
+ * Returns the commitment of an invented table that meets the requirement. Returns null if none is found, which callers treat as
+ * contradictory conditions.
+ * @throws UnusableClaim
+ */
 export function exampleFor(requirement: Requirement, random: Random, hash: FieldHash): Commitment | null {
   const encoded = encodeSlots(requirement);
   const asked = requirement.slots.map((slot, index): Asked => {
@@ -58,7 +63,7 @@ export function exampleFor(requirement: Requirement, random: Random, hash: Field
   return null;
 }
 
-/** Row counts to try, in ascending order. */
+/** Returns the row counts to try, in ascending order. */
 function rowsOf(asked: readonly Asked[]): readonly bigint[] {
   const named = asked.flatMap(({ ranges }) => {
     const [values, empty] = [ranges(0), ranges(1)];
@@ -79,7 +84,7 @@ function inventColumn({ slot, encoded, ranges }: Asked, rows: bigint, random: Ra
   return null;
 }
 
-/** Candidate units and decimals for a column, the requested ones first. */
+/** Returns the units and decimals to try for a column, starting with the requested unit. */
 function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
   const { kind } = slot;
   const [least, greatest] = decimalsOf[kind];
@@ -92,9 +97,9 @@ function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
 
 /** Converts bounds to the column's integer steps. Bounds on counts and texts are unchanged. */
 function inSteps(ranges: Ranges, { numerator, denominator, shift }: Conversion): Ranges {
-  return (place) => {
-    const { least, most } = ranges(place);
-    if (place < FIRST_MEASURE) return { least, most };
+  return (factIndex) => {
+    const { least, most } = ranges(factIndex);
+    if (factIndex < FIRST_MEASURE) return { least, most };
     return {
       least: least === null ? null : ceilDivide(least * denominator - shift, numerator),
       most: most === null ? null : floorDivide(most * denominator - shift, numerator),
@@ -118,8 +123,8 @@ function committed(
 }
 
 function rangesOf({ claims }: EncodedSlot): Ranges {
-  return (place) => {
-    const of = (most: boolean) => claims.filter((claim) => claim.fact === place && claim.most === most).map(({ bound }) => bound);
+  return (factIndex) => {
+    const of = (most: boolean) => claims.filter((claim) => claim.fact === factIndex && claim.most === most).map(({ bound }) => bound);
     const [least, most] = [of(false), of(true)];
     return {
       least: least.length === 0 ? null : least.reduce(greater),
@@ -150,14 +155,14 @@ function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   facts[0] = rows - empty;
   facts[1] = empty;
   facts[2] = ceilDivide(MILLION * empty, rows);
-  return facts[0] > 0n && [0, 1, 2].every((place) => fits(facts[place] as bigint, ranges(place))) ? facts : null;
+  return facts[0] > 0n && [0, 1, 2].every((factIndex) => fits(facts[factIndex] as bigint, ranges(factIndex))) ? facts : null;
 }
 
-/** Numbers as close to their mean as the bounds allow. */
+/** Chooses the facts of a number column, as close to their mean as the bounds allow. */
 function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const count = facts[0] as bigint;
   const ends = ascending.map(ranges);
-  // The facts ascend, so each inherits the lower bounds of earlier ones and the upper bounds of later ones.
+  // The facts are in ascending order. Each fact inherits the lower bounds of earlier facts and the upper bounds of later facts.
   const low = ends.map((_, index) => greatest(1n - INTEGER_END, ...ends.slice(0, index + 1).map(({ least }) => least)));
   const high = ends.map((_, index) => lowest(INTEGER_END - 1n, ...ends.slice(index).map(({ most }) => most)));
   if (low.some((least, index) => least > (high[index] as bigint))) return null;
@@ -165,7 +170,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
     [bigint, bigint],
     [bigint, bigint],
   ];
-  // One reading is the minimum and one the maximum. The mean is extreme when all others equal one of these.
+  // The mean is lowest if all readings but one equal the minimum. It is highest if all readings but one equal the maximum.
   const meanLeast = greatest(ceilDivide(lowLast + (count - 1n) * lowFirst, count), ranges(14).least, ranges(15).least);
   const meanMost = lowest(floorDivide(highFirst + (count - 1n) * highLast, count), ranges(14).most, ranges(15).most);
   if (meanLeast > meanMost) return null;
@@ -177,7 +182,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
     last = greater(last, mean + ceilDivide(mean - first, count - 1n));
   }
   if (last - first > SPREAD_MAX) return null;
-  for (const [index, place] of ascending.entries()) facts[place] = values[index] as bigint;
+  for (const [index, factIndex] of ascending.entries()) facts[factIndex] = values[index] as bigint;
   [facts[6], facts[7], facts[14], facts[15]] = [first, last, mean, mean];
   return { facts, sum: count * (mean - first), spread: last - first };
 }
@@ -198,7 +203,7 @@ function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   facts[3] = greatest(1n, ranges(3).least, ranges(4).least);
   facts[4] = greatest(1n, ranges(4).least);
   [facts[6], facts[7], facts[8], facts[9]] = [first, first + span, longest, span];
-  const fitting = [3, 4, 6, 7, 8, 9].every((place) => fits(facts[place] as bigint, ranges(place)));
+  const fitting = [3, 4, 6, 7, 8, 9].every((factIndex) => fits(facts[factIndex] as bigint, ranges(factIndex)));
   return fitting && facts[3] <= (facts[0] as bigint) ? { facts, sum: span, spread: longest } : null;
 }
 
@@ -206,6 +211,6 @@ function inventTexts(ranges: Ranges, facts: bigint[]): Invented | null {
   facts[3] = greatest(1n, ranges(3).least);
   facts[4] = ranges(4).least ?? 0n;
   facts[5] = lowest(MILLION - (facts[2] as bigint), ranges(5).most);
-  const fitting = [3, 4, 5].every((place) => fits(facts[place] as bigint, ranges(place)));
+  const fitting = [3, 4, 5].every((factIndex) => fits(facts[factIndex] as bigint, ranges(factIndex)));
   return fitting && facts[3] <= (facts[0] as bigint) ? { facts, sum: 0n, spread: 0n } : null;
 }

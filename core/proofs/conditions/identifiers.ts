@@ -3,17 +3,17 @@ import { type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
 import { hashWords, word } from '../identifiers.ts';
 
-/** The id of the request that a buyer publishes with this salt. */
+/** Returns the id of the request that a buyer publishes with this salt. */
 export function tradeRequestId(chainId: bigint, market: Hex, buyer: Hex, salt: Hex): Hex {
   return toHex(toBigEndian(hashWords(chainId, word(market), word(buyer), word(salt)), 32));
 }
 
-/** The id of the one offer of a dataset for a request. */
+/** Returns the id of a dataset's offer for a request. Offering the dataset again gives the same id. */
 export function tradeOfferId(requestId: Hex, datasetId: Hex): bigint {
   return hashWords(word(requestId), word(datasetId));
 }
 
-/** The public signal `binding` of a proof. */
+/** Converts a request or offer id to the public signal `binding`, which ties a proof to that id. */
 export function tradeBinding(id: Hex | bigint): bigint {
   return BigInt(id) % FIELD_ORDER;
 }

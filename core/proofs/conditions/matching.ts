@@ -1,22 +1,25 @@
-/** Finds the columns of a table that answer a requirement, and says what is missing if there are none. */
+/** Assigns a table's columns to the requested columns (slots) of a requirement, and reports how well they match. */
 import { describe } from '../../dataset/table/commitment.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { columnsAsked, type TriedSlot, tryRequirement } from './trial.ts';
 import type { Requirement } from './words.ts';
 
-/** A column with its facts. */
+/** A column with its statistics (facts). */
 export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 
-/** Ordered from best to worst. `other-names` and `no-unit` meet every condition if the owner confirms what the columns measure. */
+/**
+ * The results of matching, from best to worst. With `other-names` and `no-unit`, all conditions hold, but the owner must confirm what
+ * the columns measure.
+ */
 const verdicts = ['meets', 'other-names', 'no-unit', 'fails', 'no-column'] as const;
 
 export interface Match {
   readonly verdict: (typeof verdicts)[number];
-  /** The column that comes closest for each slot. */
+  /** The position of the best matching column for each slot, or null if there is none. */
   readonly columns: (number | null)[];
 }
 
-/** Tries a requirement with these columns for its slots. */
+/** Checks a requirement, using the column at `positions[i]` for slot i. */
 export function tryColumns(
   requirement: Requirement,
   columns: readonly KnownColumn[],
@@ -29,7 +32,7 @@ export function tryColumns(
   );
 }
 
-/** A column with the requested title always fills its slot. The other slots share the remaining columns. */
+/** Finds the best match. A column with the requested title always fills its slot. The remaining columns are assigned to the other slots. */
 export function matchOf(requirement: Requirement, columns: readonly KnownColumn[]): Match {
   const named = columnsAsked(requirement, columns);
   const table = requirement.slots.map((slot, index) =>
@@ -53,7 +56,7 @@ export function matchOf(requirement: Requirement, columns: readonly KnownColumn[
   return { verdict: 'no-column', columns: chosen.map((position, slot) => position ?? named[slot] ?? null) };
 }
 
-/** Gives a slot a free column, or one whose slot can move to another (an augmenting path). */
+/** Assigns a column to a slot. If no column is free, tries to move another slot to a different column (an augmenting path). */
 function assign(slot: number, options: readonly (readonly number[])[], chosen: (number | null)[], visited: Set<number>): boolean {
   if (visited.has(slot)) return false;
   visited.add(slot);

@@ -1,11 +1,16 @@
-/** Gives columns without a unit the unit that a requirement asks for. */
+/** Fills in the missing units of columns, using the units that a requirement asks for. */
 import { recordedUnit } from '../../dataset/table/conversion.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
 import { type KnownColumn, matchOf } from './matching.ts';
 import type { Requirement } from './words.ts';
 
-/** Returns all columns. Returns null if no unit is missing, if a condition fails anyway, or if a table cannot store the unit. */
+/**
+ * Returns all columns, with the missing units filled in. Returns null in these cases:
+ * - No unit is missing.
+ * - The columns would still not meet the requirement.
+ * - A table cannot store the unit.
+ */
 export function withAskedUnits(requirement: Requirement, known: readonly KnownColumn[]): Column[] | null {
   const match = matchOf(requirement, known);
   if (match.verdict !== 'no-unit') return null;

@@ -1,4 +1,4 @@
-/** Tries a requirement on a buyer's own sample, by the rules that an owner's data has to meet. */
+/** Checks a buyer's own sample against a requirement, with the same rules that apply to an owner's data. */
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { describe } from '../../dataset/table/commitment.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
@@ -8,7 +8,7 @@ import type { Requirement } from './words.ts';
 
 export type SampleColumn = Column & TriedColumn;
 
-/** The facts of each column, without a commitment. */
+/** Computes the statistics (facts) of each column. Does not compute a commitment. */
 export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
   const { rows } = table;
   const factsOf = async ({ kind, decimals }: Column, position: number) => {
@@ -22,7 +22,10 @@ export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
   return columns;
 }
 
-/** Matches columns by title. The title is ignored if requirement and sample each have only one column of that kind. */
+/**
+ * Checks the sample, matching columns by title. The title is ignored if the requirement and the sample each have only one column of
+ * that kind.
+ */
 export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
   const named = columnsAsked(requirement, columns);
   const positions = requirement.slots.map((slot, index) => {

@@ -31,9 +31,9 @@ const unusedColumn: ColumnCommitment = {
 };
 
 /**
- * The statement `requirement`: these columns of a dataset meet a requirement.
- * @param positions the column for each used slot
- * @param binding the request's or the offer's id
+ * Builds the statement for the `requirement` circuit, which proves that the chosen columns meet a requirement.
+ * @param positions the position of the column for each used slot
+ * @param binding the id of the request or offer
  */
 export function requirementStatement(
   dataset: Commitment,
@@ -87,15 +87,15 @@ export function requirementStatement(
   return { publicSignals: [1n, h, dataset.root, dataset.datasetId, binding, answer, ...summaries], inputs };
 }
 
-/** The readings proofs of one column, in the order in which they are sent. */
+/** The statements that prove every reading of one column. There is one per segment, and they must be sent in order. */
 export interface ReadingsProofs {
   readonly summary: bigint;
-  /** The state before each proof, and after the last; both ends are 0. */
+  /** The state hash before each proof, followed by the hash after the last proof. The first and last values are 0. */
   readonly states: readonly bigint[];
   statement(segment: number): Statement;
 }
 
-/** The statements `readings` for a number or time column. */
+/** Builds the statements for the `readings` circuit, for a number or time column. */
 export function readingsProofs(column: ColumnCommitment, cells: Uint32Array, hash: FieldHash): ReadingsProofs {
   const { summary, segments } = column;
   if (summary === null) throw new TypeError('a text column has no readings to prove');

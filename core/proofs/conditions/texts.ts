@@ -1,9 +1,9 @@
-/** Detects hash collisions with a requested text. Proofs identify a text by a 63-bit hash, called its number. */
+/** Detects hash collisions with a requested text. Proofs identify a text only by a 63-bit hash (`textNumber`). */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { Requirement } from './words.ts';
 
-/** Normalizes a text in the same way as its hash does. UTF-8 encodes a lone surrogate as U+FFFD, so the two are equal. */
+/** Normalizes a text in the same way as `textNumber`. A lone surrogate becomes U+FFFD, as it does in UTF-8. */
 const folded = (text: string): string =>
   text
     .toWellFormed()
@@ -22,7 +22,7 @@ export function textsAsked({ slots }: Requirement, positions: readonly number[])
   });
 }
 
-/** Whether a column contains a text that differs from the requested one but has the same number. */
+/** Returns whether a column contains a text that differs from the requested text but has the same hash. */
 export async function hasTextOfSameNumber(table: Table, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
   for (const { asked, position } of textsAsked(requirement, positions)) {
     const number = textNumber(asked);

@@ -12,16 +12,16 @@ import type { Claim, Requirement, RequirementSlot } from './words.ts';
 export interface TriedClaim {
   readonly claim: Claim;
   readonly holds: boolean;
-  /** In the unit of the claim. Null for a text, because only its hash is known. */
+  /** The actual value, in the unit of the claim. Null for a text, because only its hash is known. */
   readonly found: string | null;
 }
 
-/** The result of checking one column against its slot. */
+/** The result of checking one column against the conditions for a requested column (slot). */
 export interface TriedSlot {
   readonly slot: RequirementSlot;
-  /** Null if no column answers it. */
+  /** The position of the column, or null if no column matches the slot. */
   readonly position: number | null;
-  /** Whether the column measures what the slot asks for. */
+  /** Whether the column has the requested kind and physical quantity. */
   readonly fits: boolean;
   readonly claims: readonly TriedClaim[];
 }
@@ -60,8 +60,8 @@ export function tryRequirement(
     if (column === undefined || asked === undefined) return { slot, position: null, fits: false, claims: [] };
     const { kind, quantity, numerator, denominator, shift } = column.description;
     const fits = BigInt(asked.kind) === kind && asked.quantity === quantity;
-    const claims = slot.claims.map((claim, place): TriedClaim => {
-      const { fact, most, bound } = asked.claims[place] as (typeof asked.claims)[number];
+    const claims = slot.claims.map((claim, claimIndex): TriedClaim => {
+      const { fact, most, bound } = asked.claims[claimIndex] as (typeof asked.claims)[number];
       const held = column.facts[fact] as bigint;
       const scaled = fact < FIRST_MEASURE ? held * denominator : held * numerator + shift;
       const limit = bound * denominator;
@@ -75,7 +75,7 @@ export function tryRequirement(
   });
 }
 
-/** Whether all claims hold. */
+/** Returns whether all claims hold. */
 export function isMet(tried: readonly TriedSlot[]): boolean {
   return tried.every(({ fits, claims }) => fits && claims.every(({ holds }) => holds));
 }

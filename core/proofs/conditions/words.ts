@@ -1,6 +1,6 @@
 /**
- * The readable JSON form of a requirement, called its words (docs/data-and-proofs.md, "The requirement"). The words are published with
- * the requirement's hash. Every reader must recompute that hash.
+ * Defines the readable JSON form of a requirement (docs/data-and-proofs.md, "The requirement"). The contract calls this JSON `words`.
+ * It is published together with the requirement's hash, and every reader must check it against that hash.
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
@@ -14,32 +14,32 @@ export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
 
-/** The schema of a requirement. `text` creates the schema of a string with a maximum length. */
+/** Returns the schema of a requirement. `text` creates the schema of a string with a maximum length. */
 export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   /** A number, a time or a text, depending on the fact. */
   const bound = text(1024).min(1);
   const claimOf = (kind: ColumnKind) => {
     const fact = z.literal(factNames(kind) as [string, ...string[]]);
-    // Strict: a claim with both bounds would lose one of them.
+    // The objects are strict. Otherwise parsing would silently drop one bound of a claim that has both.
     return z.union([z.strictObject({ fact, atLeast: bound }), z.strictObject({ fact, atMost: bound })]);
   };
   const slotOf = <Kind extends ColumnKind>(kind: Kind) => ({
-    /** For people: the column that the buyer has in mind. */
+    /** The title of the column that the buyer wants. It is not part of the hash. */
     asks: text(300),
     kind: z.literal(kind),
     claims: z.array(claimOf(kind)).max(CLAIMS_MAX),
   });
-  // Members that a later version adds are ignored.
+  // Unknown fields are ignored, so later versions can add fields.
   return z.object({
     version: z.literal(2),
-    /** For people. Like the keywords, it is not part of the hash. */
+    /** The title for display. Like the keywords, it is not part of the hash. */
     title: text(TITLE_LENGTH_MAX).exactOptional(),
     slots: z
       .array(
         z.discriminatedUnion('kind', [
           z.object({ ...slotOf('number'), unit: text(100) }),
           z.object(slotOf('time')),
-          z.object(slotOf('text')).refine(asksForOneText, 'mostFrequent takes the same text as atLeast and as atMost'),
+          z.object(slotOf('text')).refine(asksForOneText, 'mostFrequent must have the same text in atLeast and atMost'),
         ]),
       )
       .min(1)
@@ -48,7 +48,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   });
 }
 
-/** The circuit compares hashes of texts, so only both claims together ask for a text. */
+/** The circuit can only compare a text's hash with a bound. To require one text, `atLeast` and `atMost` must both give that text. */
 function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): boolean {
   const asked = claims.filter(({ fact }) => fact === 'mostFrequent');
   const texts = new Set(asked.map((claim) => ('atMost' in claim ? claim.atMost : claim.atLeast)));
@@ -58,14 +58,13 @@ function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): bool
 
 const shape = requirementWords((lengthMax) => z.string().max(lengthMax));
 
-/** A requirement in words. */
 export type Requirement = z.infer<typeof shape>;
 /** The conditions for one column. */
 export type RequirementSlot = Requirement['slots'][number];
-/** "Fact f is at least b", or "at most b". */
+/** One condition: a lower or upper bound on a statistic (fact) of the column. */
 export type Claim = RequirementSlot['claims'][number];
 
-/** Validates a requirement. Returns it, or its first problem. */
+/** Validates a requirement. Returns the requirement, or a description of the first problem. */
 export function parseRequirement(value: unknown): { readonly requirement: Requirement } | { readonly problem: string } {
   const read = shape.safeParse(value);
   if (read.success) return { requirement: read.data };
@@ -73,7 +72,7 @@ export function parseRequirement(value: unknown): { readonly requirement: Requir
   return { problem: `${issue?.path.join('.') || 'it'}: ${issue?.message ?? 'is malformed'}` };
 }
 
-/** The words as they are published, or null if they are too long for the contract. */
+/** Serializes a value as JSON for publishing. Returns null if the JSON is too long for the contract. */
 export function publishedWords(value: object): string | null {
   const words = JSON.stringify(value);
   return utf8(words).length <= WORDS_BYTES_MAX ? words : null;

@@ -12,14 +12,14 @@ import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
-/** Maximum number of entries that a proxy stores or a reader accepts from it, including removals. */
+/** The maximum number of entries, including removals, that a proxy stores. A reader accepts no more than this from one proxy. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 
 export const listingSchema = listingWords((lengthMax) => z.string().max(lengthMax)).extend({ terms: hexOfLength(32).nullable() });
 export type Listing = z.infer<typeof listingSchema>;
 
-/** Proxy `PUT /v2/catalogue`. */
+/** The body of `PUT /v2/catalogue` on a proxy. */
 export const entrySchema = z.strictObject({
   version: z.literal(2),
   datasetId: hexOfLength(32),
@@ -31,7 +31,7 @@ export const entrySchema = z.strictObject({
 });
 export type Entry = z.infer<typeof entrySchema>;
 
-/** Proxy `GET /v2/catalogue/:from`. `next` is the dataset with which the next page begins. */
+/** A proxy's response to `GET /v2/catalogue/:from`. `next` is the id of the first dataset on the next page. */
 export const pageSchema = z.object({
   version: z.literal(2),
   entries: z.array(entrySchema).max(PAGE_ENTRIES),
@@ -45,7 +45,7 @@ export interface CataloguePlace {
   readonly dataRecords: Hex;
 }
 
-/** Returns null if `words` is not a valid listing. */
+/** Parses a listing from JSON. Returns null if it is invalid. */
 export function listingIn(words: string): Listing | null {
   if (!words.isWellFormed() || utf8(words).length > LISTING_BYTES_MAX) return null;
   try {
@@ -56,7 +56,7 @@ export function listingIn(words: string): Listing | null {
   }
 }
 
-/** A listing as JSON, with as many of its columns as fit. */
+/** Serializes a listing as JSON. Omits columns from the end until the JSON fits into `LISTING_BYTES_MAX`. */
 export function wordsOfListing(listing: Listing): string {
   for (let count = listing.columns.length; ; count--) {
     const words = JSON.stringify({ ...listing, columns: listing.columns.slice(0, count), moreColumns: listing.columns.length - count });
@@ -87,12 +87,12 @@ function digestOf({ chainId, dataRecords }: CataloguePlace, { datasetId, serial,
   return TypedDataEncoder.hash(contractDomain(chainId, dataRecords, '2'), entryTypes, { datasetId, serial, words });
 }
 
-/** The signer is part of the name, so nobody can replace an entry of somebody else. */
+/** Returns the name that identifies an entry. It includes the signer, so nobody can replace another owner's entry. */
 export function entryName({ owner, datasetId }: Pick<Entry, 'owner' | 'datasetId'>): string {
   return `${owner} ${datasetId}`;
 }
 
-/** The newest entry for each name. */
+/** Returns the newest entry for each name. */
 export function newestEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
   const oldestFirst = entries.toSorted((left, right) => left.serial - right.serial || right.words.length - left.words.length);
   return new Map(oldestFirst.map((entry) => [entryName(entry), entry]));

@@ -1,11 +1,14 @@
-/** The market's rule for a dataset: many buyers or one exclusive buyer, never both. */
+/** Implements the market's rule for exclusive sales: a dataset has either many buyers or one exclusive buyer. */
 import { isPast } from '../terms.ts';
 import type { DatasetUse, RequestTerms } from './market.ts';
 
-/** `reserved`: an exclusive offer or sale holds the dataset. `sold` and `offered` only block an exclusive request. */
+/**
+ * `reserved` means that an exclusive offer or sale blocks all new offers. `sold` and `offered` block only offers for exclusive
+ * requests.
+ */
 export type ExclusiveConflict = 'reserved' | 'sold' | 'offered';
 
-/** Why the market would refuse a new offer of the dataset, or null. */
+/** Returns why the market would refuse a new offer of the dataset, or null if there is no conflict. */
 export function exclusiveConflict(use: DatasetUse, request: Pick<RequestTerms, 'exclusiveUntil'>, now: bigint): ExclusiveConflict | null {
   if (!isPast(use.exclusiveUntil, now)) return 'reserved';
   if (request.exclusiveUntil === 0n) return null;

@@ -11,21 +11,21 @@ import { decodeHeader } from '../../crypto/scheme-encodings.ts';
 import { headerHash } from '../../crypto/scheme-hashes.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
 
-/** Where datasets are recorded. */
+/** The chain and contract that record datasets. */
 export interface RecordPlace {
   readonly chainId: bigint;
   readonly dataRecords: Hex;
 }
 
 /**
- * A decoded header, or a fault. `other` means that the sender supplied a wrong header. `misleading` means that the owner recorded a
- * wrong one.
+ * The result of checking a header. `other` means that the sender did not supply the recorded header. `misleading` means that the owner
+ * recorded a header that does not match the dataset.
  */
 export type HeaderReading =
   | { readonly kind: 'recorded'; readonly header: Header; readonly context: SourceContext }
   | { readonly kind: 'other' | 'misleading'; readonly reason: Sentence };
 
-/** The identity under which a dataset is encrypted. */
+/** Returns the identity under which a dataset is encrypted. */
 export function identityOfDataset(
   { chainId, dataRecords }: RecordPlace,
   { owner, datasetId }: Pick<ChainDataRecord, 'owner' | 'datasetId'>,

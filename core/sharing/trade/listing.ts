@@ -4,7 +4,7 @@ import { COLUMNS_MAX, KINDS } from '../../dataset/table/constants.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../proofs/conditions/words.ts';
 
-/** `text` creates the schema of a string with a maximum length. */
+/** Returns the schema of a listing. `text` creates the schema of a string with a maximum length. */
 export function listingWords(text: (lengthMax: number) => z.ZodString) {
   return z.strictObject({
     title: text(TITLE_LENGTH_MAX).trim().min(1),

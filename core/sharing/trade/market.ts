@@ -1,4 +1,7 @@
-/** The market of version 2 as workflows and services see it (contracts/interfaces/ITradeMarket.sol). Amounts in wei, times in Unix seconds. */
+/**
+ * The types and the read port of the version 2 market (contracts/interfaces/ITradeMarket.sol). Amounts are in wei, and times are in
+ * Unix seconds.
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import type { TimelineEntry } from '../timeline.ts';
@@ -7,26 +10,26 @@ import type { TimelineEntry } from '../timeline.ts';
 export const saleStates = ['none', 'open', 'sold', 'paid', 'at-fault', 'no-verdict', 'unsold'] as const;
 export type SaleState = (typeof saleStates)[number];
 
-/** How an offer can end. */
+/** The final states of an offer. */
 export const marketOutcomes = ['paid', 'at-fault', 'no-verdict', 'unsold'] as const satisfies readonly SaleState[];
 export type MarketOutcome = (typeof marketOutcomes)[number];
 
 export interface RequestTerms {
   readonly price: bigint;
-  /** The last second for offers, and for buying one. */
+  /** The last second in which an offer can be made or bought. */
   readonly deadline: bigint;
-  /** 0: not exclusive. */
+  /** The time until which the buyer has the data exclusively, or 0 if the request is not exclusive. */
   readonly exclusiveUntil: bigint;
-  /** Whether offers need every reading of their columns proved. */
+  /** Whether the owner must prove every reading in the offered columns. */
   readonly everyReading: boolean;
 }
 
 export interface TradeRequest extends RequestTerms {
-  /** Address of the market where it was published. */
+  /** The address of the market on which the request was published. */
   readonly market: Hex;
   readonly requestId: Hex;
   readonly buyer: Hex;
-  /** h' */
+  /** The hash of the request's conditions (h' in the paper). */
   readonly requirementHash: bigint;
 }
 
@@ -36,7 +39,7 @@ export interface TradeOffer {
   readonly state: SaleState;
   readonly owner: Hex;
   readonly buyer: Hex;
-  /** The last second of the current state. For an ended offer, the time when it ended. */
+  /** The deadline of the current state. If the offer has ended, this is the time at which it ended. */
   readonly dueAt: bigint;
   readonly requestId: Hex;
   readonly datasetId: Hex;
@@ -45,7 +48,7 @@ export interface TradeOffer {
 /** The data that an owner published with an offer. */
 export interface OfferWords {
   readonly grantHash: Hex;
-  /** The proved hash of the offered columns. */
+  /** The hash of the offered columns' positions and descriptions. The offer's proof covers this hash. */
   readonly answer: bigint;
   /** The columns, terms of use and extent as JSON. The reader must check the columns against `answer`. */
   readonly words: string;
@@ -58,35 +61,35 @@ export interface DatasetUse {
   readonly exclusiveUntil: bigint;
 }
 
-/** Reads of the final chain. Null means "not there". @throws AppError `CHAIN_UNREACHABLE` */
+/** Reads the final state of a market. A method returns null if the item does not exist. @throws AppError `CHAIN_UNREACHABLE` */
 export interface TradeReader {
   request(requestId: Hex): Promise<TradeRequest | null>;
-  /** The requirement as the buyer published it. It may be invalid, so the caller must check it against the hash. */
+  /** Returns the requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
   requestWords(requestId: Hex): Promise<string>;
-  /** Oldest first. */
+  /** Returns the ids of the matching requests, oldest first. */
   requestIds(filter?: { readonly buyer?: Hex }): Promise<Hex[]>;
   offer(offerId: bigint): Promise<TradeOffer | null>;
-  /** Returns the latest version if the offer was made more than once. */
+  /** Returns the data published with an offer. If the offer was made more than once, returns the latest version. */
   offerWords(offerId: bigint): Promise<OfferWords>;
-  /** Oldest first. */
+  /** Returns the ids of the matching offers, oldest first. */
   offerIds(filter: { readonly requestId?: Hex; readonly owner?: Hex }): Promise<bigint[]>;
-  /** Offers that were bought and have not ended, oldest first. */
+  /** Returns the offers that were bought and have not ended, oldest first. */
   soldOffers(): Promise<TradeOffer[]>;
   usageOf(datasetId: Hex): Promise<DatasetUse>;
-  /** Whether every reading of the column with this summary is proved. */
+  /** Returns whether every reading of the column with this summary is proved. */
   isProved(summary: bigint): Promise<boolean>;
-  /** The running state of this prover's readings proofs. */
+  /** Returns the state hash that this prover's proofs of a column's readings have reached. The next proof must start from this state. */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
   balanceOf(account: Hex): Promise<bigint>;
-  /** The time of the newest final block. It does not advance while the chain is idle. */
+  /** Returns the time of the newest final block. It does not advance while the chain is idle. */
   blockSeconds(): Promise<bigint>;
   /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
   timeSeconds(): Promise<bigint>;
-  /** Every event that concerns the offer, its request or its dataset, in order. */
+  /** Returns every event that concerns the offer, its request or its dataset, in order. */
   timeline(offer: Pick<TradeOffer, 'offerId' | 'requestId' | 'datasetId'>): Promise<TimelineEntry[]>;
 }
 
-/** The amount that the owner locks until the offer ends. */
+/** Returns the amount that the owner locks until the offer ends. */
 export function depositOf({ price }: Pick<RequestTerms, 'price'>): bigint {
   return price / 10n;
 }
@@ -94,7 +97,7 @@ export function depositOf({ price }: Pick<RequestTerms, 'price'>): bigint {
 /** How long proxies keep the buyer's data after the owner was paid. */
 export const KEPT_SECONDS = 30n * 24n * 3600n;
 
-/** Whether the buyer of an offer gets key, fragments and openings. */
+/** Returns whether the PKG and the proxies may currently help the buyer to decrypt the offer's data. */
 export function isServed({ state, dueAt }: Pick<TradeOffer, 'state' | 'dueAt'>, now: bigint): boolean {
   return state === 'sold' || (state === 'paid' && now <= dueAt + KEPT_SECONDS);
 }

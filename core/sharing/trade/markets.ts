@@ -1,6 +1,6 @@
 /**
- * Reads all markets of a network as one (docs/storage-nodes.md). A change of proxies creates a new market, and existing requests stay
- * on theirs.
+ * Combines all markets of a network into one reader (docs/storage-nodes.md). Changing the proxies creates a new market, and each
+ * existing request stays on its original market.
  * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */
 import { AppError } from '../../base/app-error.ts';
@@ -11,13 +11,13 @@ import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 
 /** Lists, balances and dataset usage cover all markets. Proofs of readings come from the newest market only. */
 export interface Markets extends TradeReader {
-  /** Oldest first. */
+  /** Returns the markets, oldest first. */
   markets(): readonly TradeMarket[];
   /** Returns a reader of a single market. */
   at(address: Hex): TradeReader;
 }
 
-/** `markets` is called for every read, because a running service learns of new ones. */
+/** Creates the combined reader. It calls `markets` for every read, because markets can be added while a service runs. */
 export function acrossMarkets(markets: () => readonly TradeMarket[], open: (address: Hex) => TradeReader): Markets {
   const readers = new Map<Hex, TradeReader>();
   const at = (address: Hex): TradeReader => {
@@ -62,7 +62,8 @@ export function jointUse(uses: readonly DatasetUse[]): DatasetUse {
 }
 
 /**
- * A contract knows only its own exclusive sales. Proxies check the other markets before they sign, and buyers before they pay.
+ * Checks the other markets for a conflict with an exclusive sale, because each contract knows only its own sales. Proxies call this
+ * before they sign, and buyers call it before they pay.
  * @throws AppError `OFFER_EXCLUSIVE`
  */
 export async function requireFreeElsewhere(trade: Markets, request: TradeRequest, datasetId: Hex): Promise<void> {
@@ -74,7 +75,7 @@ export async function requireFreeElsewhere(trade: Markets, request: TradeRequest
   throw new AppError(
     'OFFER_EXCLUSIVE',
     {
-      what: 'This dataset was offered or sold on another market of the network, and one of its buyers must be the only one.',
+      what: 'This dataset was offered or sold on another market of the network, and one of the requests is exclusive.',
       consequence: 'No money was locked by this step.',
       remedy: 'Use another dataset, or try again when the owner has taken the other offer back.',
     },

@@ -18,17 +18,17 @@ const offerId = z
 const headerBytesMax = 1024;
 const contextBytesMax = 2 * 1024;
 
-/** Proxy `GET /v2/info`. */
+/** A proxy's response to `GET /v2/info`. */
 export const tradeProxyInfoSchema = z.object({
   version,
   chainId: z.string().regex(/^[1-9][0-9]{0,19}$/),
-  /** Signs receipts. */
+  /** The chain account that signs the proxy's receipts. */
   account: hexOfLength(20),
   signingKey: hexOfLength(32),
   messageKey: hexOfLength(32),
 });
 
-/** PKG and proxy `GET /v2/network`: the text of the signed network file. */
+/** The response of the PKG or a proxy to `GET /v2/network`. `file` is the text of the signed network file. */
 export const networkAnswerSchema = z.object({
   version,
   file: z
@@ -37,7 +37,7 @@ export const networkAnswerSchema = z.object({
     .nullable(),
 });
 
-/** Proxy `PUT /v2/grants/:offerId`: encoded grant and grant context, and this proxy's share in a message box. */
+/** The body of `PUT /v2/grants/:offerId` on a proxy. It holds the encoded grant, its context, and this proxy's encrypted share. */
 export const saleGrantSchema = z.strictObject({
   version,
   requestId: hexOfLength(32),
@@ -46,23 +46,23 @@ export const saleGrantSchema = z.strictObject({
   shareBox: hexUpTo(512),
 });
 
-/** The proxy's signed promise to store header, file and share. The contract verifies it. */
+/** The proxy's signed confirmation that it stores the header, the file and its share. The contract verifies the signature. */
 export const receiptSchema = z.object({ version, receipt: hexOfLength(65) });
 
-/** Proxy `POST /v2/fragments`, signed by the buyer. */
+/** The body of `POST /v2/fragments` on a proxy, signed by the buyer. */
 export const saleFragmentSchema = z.strictObject({ version, offerId });
 
-/** PKG `POST /v2/openings`, signed by the buyer. */
+/** The body of `POST /v2/openings`, signed by the buyer. It asks the PKG to decrypt a header. */
 export const openingRequestSchema = z.strictObject({
   version,
   offerId,
   header: hexUpTo(headerBytesMax),
   context: hexUpTo(contextBytesMax),
 });
-/** The element in the header, in a message box; see {@link openingLabel}. */
+/** `box` holds the secret element from the header, encrypted for the buyer. See {@link openingLabel}. */
 export const openingAnswerSchema = z.object({ version, box: hexUpTo(1024) });
 
-/** PKG `POST /v2/judgements`, signed by the operator. */
+/** The body of `POST /v2/judgements` on the PKG, signed by the operator. */
 export const judgementRequestSchema = z.strictObject({
   version,
   offerId,
@@ -81,7 +81,7 @@ export const judgementAnswerSchema = z.object({
 });
 export type JudgementAnswer = z.infer<typeof judgementAnswerSchema>;
 
-/** PKG `POST /v2/comparisons`, signed by the operator. */
+/** The body of `POST /v2/comparisons` on the PKG, signed by the operator. */
 export const comparisonRequestSchema = z.strictObject({ version, datasets: z.tuple([hexOfLength(32), hexOfLength(32)]) });
 export const comparisonAnswerSchema = z.object({
   version,
@@ -97,7 +97,7 @@ export const comparisonAnswerSchema = z.object({
 });
 export type ComparisonAnswer = z.infer<typeof comparisonAnswerSchema>;
 
-/** Label of the box in which the PKG sends the decrypted element of a header. */
+/** Returns the label of the message box in which the PKG sends the decrypted element of a header. */
 export function openingLabel(offer: bigint): BoxLabel {
   return { purpose: 'opening', context: toBigEndian(offer, 32) };
 }
@@ -115,12 +115,12 @@ export interface MarketPlace {
   readonly market: Hex;
 }
 
-/** A proxy's receipt for the grant of an offer. */
+/** Signs a proxy's receipt for the grant of an offer. */
 export function signReceipt({ privateKey }: ChainAccount, place: MarketPlace, offer: bigint, grantHash: Hex): Hex {
   return new SigningKey(toHex(privateKey)).sign(receiptDigest(place, offer, grantHash)).serialized as Hex;
 }
 
-/** Whether `account` signed this receipt, in the canonical encoding that the market requires. */
+/** Returns whether `account` signed this receipt, in the canonical encoding that the market requires. */
 export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
   return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
 }
@@ -138,7 +138,7 @@ function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHas
   return TypedDataEncoder.hash(contractDomain(chainId, market, '2'), receiptTypes, { offerId: offer, grantHash });
 }
 
-/** The hash passed to `buy`. The market refuses the payment if the offer no longer matches it. */
+/** Hashes an offer's description for the contract's `buy`. The market refuses the payment if the offer has changed since. */
 export function describedHash(answer: bigint, words: string): Hex {
   return toHex(keccak_256(concatBytes(toBigEndian(answer, 32), utf8(words))));
 }

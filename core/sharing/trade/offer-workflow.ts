@@ -34,7 +34,7 @@ const facts = z.strictObject({
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
-  /** The column that answers each slot. */
+  /** The position of the offered column for each requested column. */
   positions: z.array(z.int().min(0)).min(1).max(8),
 });
 const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
@@ -42,7 +42,7 @@ const granted = proved.extend({
   context: hexUpTo(2048),
   grant: hexUpTo(64 * 1024),
   grantHash: hexOfLength(32),
-  /** Sealed for proxy 1..n in order. */
+  /** The encrypted key share of each proxy, in the order of the proxies. */
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
 });
 
@@ -57,7 +57,7 @@ export const saleWorkSchema = z.discriminatedUnion('state', [
 export type SaleWork = z.infer<typeof saleWorkSchema>;
 type GrantedWork = Extract<SaleWork, { state: 'granted' }>;
 
-/** Name of an offer's document. */
+/** Returns the name under which an offer's record is stored. */
 export function saleDocument(offerId: string): string {
   return `sale-${offerId}`;
 }
@@ -69,11 +69,11 @@ export interface SalePorts {
   prove(work: SaleWork): Promise<{ readonly statement: ProvedStatement; readonly words: string }>;
   /** Proves every reading of the offered columns on the chain, if the request requires it. */
   proveReadings(work: SaleWork): Promise<void>;
-  /** Uploads the terms of use named in `words` to the proxies. */
+  /** Uploads the offer's terms of use to the proxies. `words` is the offer's JSON description, which contains the hash of the terms. */
   leaveTerms(words: string): Promise<void>;
 }
 
-/** The machine that takes an offer from its draft to its end. */
+/** Creates the state machine of an offer. */
 export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork['state'], SaleWork> {
   const { documents, keysOf, trade } = tools;
   const factsOf = ({ version, offerId, requestId, datasetId, pseudonymIndex, positions }: SaleWork) => ({
@@ -102,7 +102,7 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
           if (work.state !== 'granted') return undefined;
           // The offer may already exist, if the program crashed right after the transaction.
           const running = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
-            // Proofs can be computed offline.
+            // If the chain is unreachable, compute the proofs now, because that works offline.
             if (isAppError(error, 'CHAIN_UNREACHABLE')) await ports.proveReadings(work);
             throw error;
           });
@@ -147,7 +147,7 @@ async function makeGrant(
   const shareBoxes: Hex[] = [];
   for (const [position, { messageKey }] of market.proxies.entries()) {
     const share = shares[position];
-    assert(share !== undefined, 'every proxy has a share');
+    assert(share !== undefined, 'every proxy must have a share');
     shareBoxes.push(toHex(await sealBox(random, fromHex(messageKey), proxyShareLabel(context), encodeProxyShare(engine, share))));
   }
   return {
@@ -158,7 +158,10 @@ async function makeGrant(
   };
 }
 
-/** Receipts of all proxies that sign, in the order that the contract wants. @throws AppError `OFFER_RECEIPTS_MISSING`, and those of the proxies */
+/**
+ * Collects the proxies' receipts, sorted by account as the contract requires.
+ * @throws AppError `OFFER_RECEIPTS_MISSING` or a proxy's error, if too few proxies sign
+ */
 async function collectReceipts(tools: TradeTools, ports: SalePorts, work: GrantedWork): Promise<readonly Hex[]> {
   const { place, proxies, keysOf } = tools;
   const { market, chainId } = place;
@@ -169,7 +172,7 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
     return keep().catch(async (error: unknown) => {
       // The proxy may have missed the upload or lost its disk.
       if (!isAppError(error) || (error.code !== 'PROXY_HEADER_UNKNOWN' && error.code !== 'PROXY_FILE_MISSING')) throw error;
-      await leaveFiles(tools, ports, proxy, signal);
+      await uploadFiles(tools, ports, proxy, signal);
       return keep();
     });
   };
@@ -191,13 +194,13 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
     failureToTell(failures) ??
     new AppError('OFFER_RECEIPTS_MISSING', {
       what: say`Only ${receipts.length} storage nodes promised to deliver the data; an offer needs ${needed}.`,
-      consequence: 'Nothing was offered and no deposit was put in.',
-      remedy: 'Try again later. If this stays, tell the operator of the network.',
+      consequence: 'Nothing was offered and no deposit was locked.',
+      remedy: 'Try again later. If the problem continues, tell the operator of the network.',
     })
   );
 }
 
-async function leaveFiles(
+async function uploadFiles(
   { transfer }: TradeTools,
   { dataset, ciphertextPath }: SalePorts,
   proxy: SaleProxy,

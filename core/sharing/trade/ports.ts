@@ -19,7 +19,7 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
   saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment>;
 }
 
-/** Clients of the market's proxies 1..n in order, acting as the pseudonym of `keys`. */
+/** Returns a client for each of the market's proxies, in order. The clients sign their requests with `keys`. */
 export type SaleProxies = (keys: PseudonymKeys) => readonly SaleProxy[];
 
 export interface TradePkg extends PkgPort {

@@ -50,24 +50,24 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
 
-/** Name of a purchase's document. */
+/** Returns the name under which a purchase's record is stored. */
 export function boughtDocument(offerId: string): string {
   return `bought-${offerId}`;
 }
 
 export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;
-  /** Can become false again, because a damaged file is deleted. */
+  /** Returns whether the encrypted file is on disk. The result can become false again, because a damaged file is deleted. */
   hasCiphertext(): boolean;
-  /** Decrypts the data and compares it with the chain. Returns the problem, or null if it matches. */
+  /** Decrypts the data and compares it with the record on the chain. Returns null if the data matches, and the problem otherwise. */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
   /** Returns the offer's `describedHash`. Throws if the offer has changed or the buyer has not agreed to its terms of use. */
   requireAgreed(): Promise<Hex>;
-  /** Whether the user has chosen to buy, and to confirm once the data is checked. */
+  /** The user's choices: whether to buy, and whether to confirm the purchase once the data is checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
 }
 
-/** The machine that takes an offer to received and paid data. */
+/** Creates the state machine of a purchase. */
 export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<BoughtWork['state'], BoughtWork> {
   const { documents, chain, trade, outbox, keysOf, transfer } = tools;
   const { decided } = ports;
@@ -75,9 +75,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
 
   async function onChain(work: BoughtWork): Promise<{ offer: TradeOffer; record: ChainDataRecord }> {
     const offer = await trade.offer(BigInt(work.offerId));
-    assert(offer !== null, 'a purchase begins with an offer on chain');
+    assert(offer !== null, 'a purchase must begin with an offer on chain');
     const record = await chain.dataRecord(offer.datasetId);
-    assert(record !== null, 'an offered dataset is recorded');
+    assert(record !== null, 'an offered dataset must be recorded');
     return { offer, record };
   }
   function factsOf({ version, offerId, requestId, datasetId, pseudonymIndex }: BoughtWork) {
@@ -165,7 +165,10 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
   };
 }
 
-/** The ciphertext and its header from the first proxy that has them. @throws AppError `HEADER_MISLEADING`, and those of the proxies */
+/**
+ * Downloads the ciphertext from the first proxy that has it, and returns its header.
+ * @throws AppError `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
+ */
 async function fetchFile(
   { engine, place, proxies, keysOf, transfer }: TradeTools,
   { ciphertextPath: destination, onFaultyProxy }: BoughtPorts,
@@ -198,7 +201,7 @@ async function fetchFile(
     new AppError('HEADER_NOT_RECORDED', {
       what: 'No storage node has the recorded header of this dataset.',
       consequence: 'Nothing was paid.',
-      remedy: "Leave this offer alone, and tell the network's operator.",
+      remedy: "Do not buy this offer, and tell the network's operator.",
     })
   );
 }
@@ -207,13 +210,13 @@ function misleading(reason: ReturnType<typeof say>): AppError {
   return new AppError('HEADER_MISLEADING', {
     what: say`The header that the owner recorded cannot be right: ${reason}.`,
     consequence: 'It was not used; no money is at risk.',
-    remedy: 'The owner is at fault: leave this offer alone.',
+    remedy: 'The owner is at fault. Do not buy this offer.',
   });
 }
 
 async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: BoughtWork, offer: TradeOffer, described: Hex): Promise<void> {
   const request = await trade.request(offer.requestId);
-  assert(request !== null, 'an offer answers a request');
+  assert(request !== null, 'an offer must answer a request');
   const { account } = keysOf(work.pseudonymIndex);
   const held = await trade.balanceOf(account.address);
   const value = held < request.price ? request.price - held : 0n;

@@ -1,4 +1,7 @@
-/** The workflow of a buyer's request: draft it, prove with invented columns that data can meet it, publish it. No money is locked. */
+/**
+ * The workflow of a buyer's request: draft, prove, publish. The proof uses example columns to establish that the conditions can be met.
+ * No money is locked.
+ */
 
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -33,7 +36,7 @@ export const requestWorkSchema = z.discriminatedUnion('state', [
 export type RequestWork = z.infer<typeof requestWorkSchema>;
 export type StoredTerms = RequestWork['terms'];
 
-/** Name of a request's document. */
+/** Returns the name under which a request's record is stored. */
 export function requestDocument(requestId: string): string {
   return `request-${requestId.slice(2)}`;
 }
@@ -44,7 +47,7 @@ export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requiremen
   return read.requirement;
 }
 
-/** A new request. Nothing is stored or sent yet. @throws AppError `REQUIREMENT_INVALID`, `TERMS_INVALID` */
+/** Creates the draft of a request. Nothing is stored or sent yet. @throws AppError `REQUIREMENT_INVALID`, `TERMS_INVALID` */
 export function draftRequest(
   { place, random }: Pick<TradeTools, 'place' | 'random'>,
   { account, index }: PseudonymKeys,
@@ -62,14 +65,14 @@ export function draftRequest(
     throw new AppError('TERMS_INVALID', {
       what: 'The price is too low for a deposit, which is a tenth of the price.',
       consequence: 'Nothing was proved and nothing was published.',
-      remedy: 'Offer more.',
+      remedy: 'Set a higher price.',
     });
   const salt = toHex(random.bytes(32));
   const requestId = tradeRequestId(place.chainId, place.market.address, account.address, salt);
   return { version: 2, state: 'drafted', requestId, salt, pseudonymIndex: index, buyer: account.address, words, terms };
 }
 
-/** The machine that takes a request to its publication. `prove` shows that data can meet it. */
+/** Creates the state machine of a request. `prove` must prove that the request's conditions can be met. */
 export function requestMachine(
   { documents, outbox, keysOf, transfer }: TradeTools,
   prove: (work: RequestWork) => Promise<ProvedStatement>,
@@ -107,12 +110,12 @@ export function requestMachine(
   };
 }
 
-/** The `Statement` of contracts/interfaces/ITradeMarket.sol. */
+/** Converts a proved statement to the `Statement` struct of contracts/interfaces/ITradeMarket.sol. */
 export function contractStatement({ publicSignals, proof }: ProvedStatement) {
   return { answer: publicSignals[5], summaries: publicSignals.slice(6, 14), proof };
 }
 
-/** The error for a requirement that no data can meet. */
+/** Returns the error for a requirement that no data can meet. */
 export function impossibleRequirement(): AppError {
   return new AppError('REQUIREMENT_IMPOSSIBLE', {
     what: 'No data can meet this request: its conditions contradict each other.',

@@ -9,7 +9,10 @@ export interface PastRequest {
   readonly paid: number;
 }
 
-/** The price of each paid sale, the lowest first. Requests are similar if they share a keyword, a column's name, or a physical quantity. */
+/**
+ * Returns the price of each paid sale for a similar request, lowest first. Requests are similar if they share a keyword, a column name
+ * or a physical quantity.
+ */
 export function similarPrices(words: Requirement, past: readonly PastRequest[]): bigint[] {
   const own = new Set(subjectsOf(words));
   return past

@@ -7,7 +7,10 @@ import { visibleText } from '../../base/visible-text.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import { hexOfLength } from '../enrolment.ts';
 
-/** Proxy `PUT /v2/terms` and `GET /v2/terms/:hash`. A buyer sees every character that it agrees to. */
+/**
+ * The body of `PUT /v2/terms` and `GET /v2/terms/:hash` on a proxy. Invisible characters are refused, so buyers see all the text that
+ * they agree to.
+ */
 export const termsSchema = z.object({
   version: z.literal(2),
   text: z
@@ -21,7 +24,7 @@ export function termsHash(text: string): Hex {
   return toHex(sha256(utf8(text)));
 }
 
-/** Null for the hash of an owner's own text. */
+/** Returns the standard licence with this hash, or null if the terms are the owner's own text. */
 export function licenceOf(hash: Hex): Licence | null {
   return licenceNames.find((name) => termsHash(licences[name]) === hash) ?? null;
 }
@@ -30,7 +33,7 @@ export const statedShape = z.object({ terms: hexOfLength(32).nullable().catch(nu
 /** The fields of an offer that the owner states without proof. */
 export type Stated = z.infer<typeof statedShape>;
 
-/** A missing or malformed field becomes null. */
+/** Parses the unproved fields from an offer's JSON description. A missing or malformed field becomes null. */
 export function statedIn(words: string): Stated {
   const nothing = { terms: null, extent: null };
   try {

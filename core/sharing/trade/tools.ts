@@ -37,7 +37,7 @@ export interface TradeTools {
   readonly transfer: TransferOptions;
 }
 
-/** The identity with which a buyer receives one offer. */
+/** Returns the identity with which a buyer receives one offer. */
 export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId: bigint): string {
   return formatIdentity({ kind: 'receive', chainId, contract: market.address, pseudonym: buyer, offerId });
 }
@@ -54,9 +54,9 @@ export async function endOf(
   const offer = await trade.offer(offerId);
   if (offer === null) return undefined;
   if (offer.state !== 'open' && offer.state !== 'sold') return marketOutcomes.find((outcome) => outcome === offer.state);
-  // Both sides can settle from the same second on.
+  // Passing 'owner' is also correct for a buyer, because both sides may settle from the same moment.
   if (!turnOf('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
-  // The name includes `dueAt`, because the same offer can be made and expire again.
+  // The name includes `dueAt`, because an offer can be made again under the same id and expire a second time.
   const name = `end-${offerId}-${offer.dueAt}`;
   try {
     await outbox.perform(name, account, { contract: 'tradeMarket', method: 'settle', arguments: [offerId] }, transfer.signal);

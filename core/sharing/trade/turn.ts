@@ -9,7 +9,7 @@ export type TradeAction = 'buy' | 'take-back' | 'receive' | 'settle';
 export interface Turn {
   readonly waitsFor: TradeSide | 'judge' | 'nobody';
   readonly actions: readonly TradeAction[];
-  /** The last second to act. Null once the offer has ended. */
+  /** The last second to act. Null once the deadline has passed or the offer has ended. */
   readonly until: bigint | null;
   /** The outcome if nobody acts. Null once the offer has ended. */
   readonly silence: MarketOutcome | null;
@@ -17,7 +17,7 @@ export interface Turn {
 
 const over: Turn = { waitsFor: 'nobody', actions: [], until: null, silence: null };
 
-/** The turn at `now`, in Unix seconds. */
+/** Returns the next step of an offer. `now` is in Unix seconds. */
 export function turnOf(side: TradeSide, { state, dueAt }: { readonly state: SaleState; readonly dueAt: bigint }, now: bigint): Turn {
   if (state !== 'open' && state !== 'sold') return over;
   const silence = state === 'open' ? 'unsold' : 'no-verdict';

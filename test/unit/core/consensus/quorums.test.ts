@@ -69,13 +69,13 @@ describe('membership', () => {
   test('the smallest network is four groups of three', () => {
     expect(membershipFault(smallest)).toBeNull();
     expect(messageOf(membershipFault(membersOf(3, 3, 3)))).toMatch(/4 to 64 groups/);
-    expect(messageOf(membershipFault(membersOf(3, 3, 3, 2)))).toMatch(/3 to 64 members/);
-    expect(messageOf(membershipFault([...smallest.slice(0, 3), smallest[0] ?? []]))).toMatch(/named once/);
+    expect(messageOf(membershipFault(membersOf(3, 3, 3, 2)))).toMatch(/3 to 64 validators/);
+    expect(messageOf(membershipFault([...smallest.slice(0, 3), smallest[0] ?? []]))).toMatch(/must be unique/);
     expect(messageOf(membershipFault([...smallest.slice(0, 3), [key(90), key(91), new Uint8Array(31)]]))).toMatch(/32 bytes/);
   });
 
   test('the smallest network can replace a member but not remove one', () => {
-    expect(refusalOf(changeMembers(smallest, { kind: 'remove', key: key(1) }))).toMatch(/3 to 64 members/);
+    expect(refusalOf(changeMembers(smallest, { kind: 'remove', key: key(1) }))).toMatch(/3 to 64 validators/);
     const outcome = changeMembers(smallest, { kind: 'replace', key: key(5), by: key(99) });
     expect(outcome).toEqual({ members: [smallest[0], [key(4), key(99), key(6)], smallest[2], smallest[3]] });
   });
@@ -88,8 +88,8 @@ describe('membership', () => {
 
   test('refuses an unknown member, a duplicate key and an unknown group', () => {
     expect(changeMembers(smallest, { kind: 'replace', key: key(77), by: key(99) })).toHaveProperty('fault');
-    expect(refusalOf(changeMembers(smallest, { kind: 'replace', key: key(1), by: key(2) }))).toMatch(/named once/);
+    expect(refusalOf(changeMembers(smallest, { kind: 'replace', key: key(1), by: key(2) }))).toMatch(/must be unique/);
     expect(changeMembers(smallest, { kind: 'add', group: 4, key: key(99) })).toHaveProperty('fault');
-    expect(refusalOf(changeMembers(smallest, { kind: 'add', group: 0, key: key(12) }))).toMatch(/named once/);
+    expect(refusalOf(changeMembers(smallest, { kind: 'add', group: 0, key: key(12) }))).toMatch(/must be unique/);
   });
 });

@@ -54,8 +54,8 @@ describe('identities', () => {
   });
 
   test('invalid fields are a programming error', () => {
-    expect(() => formatIdentity({ ...dataset, contract: '0x12' })).toThrow('widths of its grammar');
-    expect(() => formatIdentity({ ...reception, offerId: -1n })).toThrow('widths of its grammar');
+    expect(() => formatIdentity({ ...dataset, contract: '0x12' })).toThrow('must have valid lengths');
+    expect(() => formatIdentity({ ...reception, offerId: -1n })).toThrow('must have valid lengths');
   });
 });
 
@@ -76,7 +76,7 @@ describe('contexts', () => {
     ['identity', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
   test.each(otherSources)('a source context whose %s differs from its identity cannot be encoded', (_, change) => {
-    expect(() => encodeSourceContext({ ...source, ...change })).toThrow('names its dataset');
+    expect(() => encodeSourceContext({ ...source, ...change })).toThrow('must match its dataset');
   });
 
   const otherGrants: [string, Partial<GrantContext>][] = [
@@ -87,7 +87,7 @@ describe('contexts', () => {
     ['source', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
   test.each(otherGrants)('a grant context whose %s differs from its identities cannot be encoded', (_, change) => {
-    expect(() => encodeGrantContext({ ...grant, ...change })).toThrow('name its dataset and its offer');
+    expect(() => encodeGrantContext({ ...grant, ...change })).toThrow('must match its dataset and its offer');
   });
 
   test.each([

@@ -174,37 +174,37 @@ describe('a transaction that changes the validators', () => {
   test('with any invalid part is refused at submission and in a block', async () => {
     const ledger = await openLedger();
     const cases: [string, Uint8Array][] = [
-      ['is not the one that the genesis document lets change them', await send(ledger, {}, {}, 1)],
-      ['its data are no list of members', await send(ledger, {}, { data: Uint8Array.of(1, 2) })],
-      ['its data are no list of members', await send(ledger, {}, { data: Uint8Array.from([...orderOf(ledger), 0]) })],
-      ['its data are no list of members', await send(ledger, {}, { data: orderOf(ledger).fill(2, 1, 2) })],
+      ['is not the operator account of the genesis document', await send(ledger, {}, {}, 1)],
+      ['its data is not a list of validators', await send(ledger, {}, { data: Uint8Array.of(1, 2) })],
+      ['its data is not a list of validators', await send(ledger, {}, { data: Uint8Array.from([...orderOf(ledger), 0]) })],
+      ['its data is not a list of validators', await send(ledger, {}, { data: orderOf(ledger).fill(2, 1, 2) })],
       ['it sends coins', await send(ledger, {}, { value: 1n })],
       ['it is for another network', await send(ledger, { genesisHash: hashOf(5) })],
       ['it is for epoch 3', await send(ledger, { epoch: 3 })],
       ['it changes nothing', await send(ledger, { validators })],
       [
-        'one member is changed at a time',
+        'only one validator may be changed at a time',
         await send(ledger, {
           validators: replaced(4, listed(20)).map((group, index) => (index === 3 ? [listed(21), ...group.slice(1)] : group)),
         }),
       ],
       [
-        'one validator is changed at a time',
+        'only one validator may be changed at a time',
         await send(ledger, {
           validators: replaced(4, { ...listed(20) }).map((group) => group.map((one) => (one.port === 1 ? { ...one, port: 99 } : one))),
         }),
       ],
       [
-        'a group has 3 to 64 members',
+        'a group must have 3 to 64 validators',
         await send(ledger, { validators: validators.map((group, index) => (index === 0 ? group.slice(1) : group)) }),
       ],
-      ['a network has 4 to 64 groups', await send(ledger, { validators: validators.slice(1) })],
-      ['every key is named once', await send(ledger, { validators: replaced(4, listed(0)) })],
+      ['a network must have 4 to 64 groups', await send(ledger, { validators: validators.slice(1) })],
+      ['every key must be unique', await send(ledger, { validators: replaced(4, listed(0)) })],
       [
-        'every transport key is named once',
+        'every transport key must be unique',
         await send(ledger, { validators: replaced(4, { ...listed(20), transportKey: listed(0).transportKey }) }),
       ],
-      ['remaining members must keep their group and position', await send(ledger, { validators: [...validators].reverse() })],
+      ['remaining validators must keep their group and position', await send(ledger, { validators: [...validators].reverse() })],
     ];
     for (const [why, raw] of cases) {
       expect(await ledger.submit(raw)).toMatchObject({ ok: false, quota: false, reason: expect.stringContaining(why) });
@@ -213,7 +213,7 @@ describe('a transaction that changes the validators', () => {
     }
     const order = await send(ledger);
     expect(await refusal(ledger, order, await signed(1, { to: `0x${'77'.repeat(20)}`, gasLimit: 21_000n }))).toBe(
-      'transactions after a change of the members',
+      'block has transactions after a membership change',
     );
   });
 
@@ -249,7 +249,10 @@ describe('a transaction that changes the validators', () => {
     const ledger = await openLedger();
     const { block } = await ledger.propose(place);
     const header = { ...block.header, epoch: 1 };
-    expect(await ledger.verify({ ...block, header }, { checkClock: true })).toEqual({ ok: false, reason: 'block is of another epoch' });
+    expect(await ledger.verify({ ...block, header }, { checkClock: true })).toEqual({
+      ok: false,
+      reason: 'block belongs to another epoch',
+    });
   });
 
   test('has the documented encoding', () => {
@@ -328,7 +331,7 @@ describe('misbehaviour', () => {
     expect(await other.verify(block, { checkClock: true })).toMatchObject({ ok: true });
     expect(
       await refusal(other, await record(committee, amnesia(committee), {}, 40), await record(committee, amnesia(committee), {}, 41)),
-    ).toBe('the same misbehaviour twice');
+    ).toBe('block records the same misbehaviour twice');
   });
 
   test('is checked against the validators of its epoch, even after that epoch ends', async () => {
@@ -342,7 +345,7 @@ describe('misbehaviour', () => {
     const later: Evidence = twoVotes(now, 'commit', 3);
     expect(await ledger.submit(await record(now, later, {}, 20, 1))).toMatchObject({
       ok: false,
-      reason: expect.stringContaining('prove none'),
+      reason: expect.stringContaining('not a valid proof'),
     });
     await next(ledger);
     expect(await ledger.submit(await record(now, twoVotes(now), {}, 20, 1))).toMatchObject({ ok: false });
@@ -377,8 +380,8 @@ describe('misbehaviour', () => {
     ];
     for (const evidence of forged) {
       const raw = await record(committee, evidence);
-      expect(await ledger.submit(raw)).toMatchObject({ ok: false, reason: 'it records no misbehaviour: its data prove none' });
-      expect(await refusal(ledger, raw)).toContain('its data prove none');
+      expect(await ledger.submit(raw)).toMatchObject({ ok: false, reason: 'it records no misbehaviour: its data is not a valid proof' });
+      expect(await refusal(ledger, raw)).toContain('its data is not a valid proof');
     }
     // A valid proof is refused if the call has the wrong validator, kind, epoch, height or view, or the wrong length.
     const call = encodeRecordCall(committee, { epoch: 0, evidence: twoVotes(committee) });
@@ -393,7 +396,7 @@ describe('misbehaviour', () => {
     for (const data of [...encoded, Uint8Array.from([...call, 0]), call.slice(0, -1), call.slice(0, 4), new Uint8Array(0)])
       expect(await ledger.submit(await signed(11, { to: misbehaviourAddress, data }))).toMatchObject({ ok: false });
     const withView = fromHex(iface.encodeFunctionData('count', []) as Hex);
-    expect(await refusal(ledger, await signed(11, { to: misbehaviourAddress, data: withView }))).toContain('its data prove none');
+    expect(await refusal(ledger, await signed(11, { to: misbehaviourAddress, data: withView }))).toContain('its data is not a valid proof');
     expect(await ledger.submit(await record(committee, twoVotes(committee), { gasLimit: recordGasMin - 1n }))).toMatchObject({ ok: false });
     expect(await ledger.submit(await record(committee, twoVotes(committee), { value: 1n }, 1))).toMatchObject({ ok: false });
     expect(await recordsOf(ledger)).toEqual([]);
