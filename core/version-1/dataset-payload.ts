@@ -1,5 +1,5 @@
 /**
- * Converts between payloads and dataset folders. A received payload is accepted only if:
+ * Unpacks payloads into dataset folders. A received payload is accepted only if:
  * - its cells are canonical and give the root recorded on the chain,
  * - its original file has the hash in the manifest, and
  * - importing that file gives the same cells.
@@ -13,7 +13,7 @@ import { type ColumnReader, columnLength } from './canonical-column.ts';
 import { type CommitProgress, commitDataset } from './commitment.ts';
 import { importCsv } from './csv-import.ts';
 import { type DatasetDocument, DatasetFolder, DatasetFolderWriter } from './dataset-folder.ts';
-import { type PayloadManifest, type PayloadRefusal, payloadBytes, payloadLength, payloadManifest, readPayload } from './payload.ts';
+import { type PayloadManifest, type PayloadRefusal, readPayload } from './payload.ts';
 import { promisedColumns } from './schema.ts';
 
 /** Rows of a column that are compared at once. */
@@ -27,20 +27,6 @@ const fileRefusals = [
   'DATASET_SCHEMA_INVALID',
   'DATASET_CELL_REFUSED',
 ];
-
-/** A payload that yields the same bytes on every read. */
-interface FolderPayload {
-  readonly manifest: PayloadManifest;
-  readonly length: number;
-  /** @throws AppError `DATASET_FOLDER_DAMAGED` if the folder was changed since it was written */
-  bytes(): AsyncIterable<Uint8Array>;
-}
-
-/** Returns the payload of an imported dataset. */
-export function folderPayload(folder: DatasetFolder, seed: Hex, keywords: readonly string[]): FolderPayload {
-  const manifest = payloadManifest(folder.document, seed, keywords);
-  return { manifest, length: payloadLength(manifest), bytes: () => payloadBytes(manifest, folder) };
-}
 
 /** The values from the chain that a payload must match. */
 export interface ExpectedDataset {

@@ -1,4 +1,3 @@
-/** Tests payloads. They survive a round trip for any chunk size, and hostile ones are refused without leaving files. */
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,7 +10,7 @@ import type { ColumnReader } from '../../../../core/version-1/canonical-column.t
 import { commitDataset } from '../../../../core/version-1/commitment.ts';
 import { importCsv } from '../../../../core/version-1/csv-import.ts';
 import { DatasetFolder } from '../../../../core/version-1/dataset-folder.ts';
-import { type ExpectedDataset, folderPayload, type ReceivedPayload, receivePayload } from '../../../../core/version-1/dataset-payload.ts';
+import { type ExpectedDataset, type ReceivedPayload, receivePayload } from '../../../../core/version-1/dataset-payload.ts';
 import {
   MANIFEST_BYTES_MAX,
   type PayloadManifest,
@@ -46,11 +45,11 @@ beforeAll(async () => {
   const keywords = ['Machine', 'level'];
   const facts = { schema: document.schema, totalRows: document.rows, keywords, fileHash: document.file.sha256, owner, datasetId };
   const { datasetRoot } = await commitDataset(facts, fromHex(seed), folder, await loadPoseidon());
-  const { length, bytes } = folderPayload(folder, seed, keywords);
+  const manifest = payloadManifest(folder.document, seed, keywords);
   const chunks: Uint8Array[] = [];
-  for await (const chunk of bytes()) chunks.push(chunk);
+  for await (const chunk of payloadBytes(manifest, folder)) chunks.push(chunk);
   payload = Buffer.concat(chunks);
-  expected = { length, owner, datasetId, datasetRoot };
+  expected = { length: payloadLength(manifest), owner, datasetId, datasetRoot };
   await folder.close();
 });
 afterAll(async () => {
