@@ -88,11 +88,18 @@ describe('the JSON description of a requirement', () => {
     expect(slot).toMatchObject({ lo: 2n, hi: (1n << 32n) - 1n });
   });
 
+  it('refuses a lower bound above the largest value of the bit width', () => {
+    const from = (low: string) => ({ columns: [{ ...document.columns[0], between: [low, '30000000'] }] });
+    // With two decimals, the largest 32-bit value is (2^31 - 1) / 100.
+    const [slot] = requirementFields(parseRequirementDocument({ ...document, ...from('21474836.47') })).slots;
+    expect(slot?.lo).toBe((1n << 32n) - 1n);
+    refusesDocument(from('21474836.48'));
+  });
+
   it.each([
     ['a non-numeric bound', { columns: [{ ...document.columns[0], between: ['low', '3'] }] }],
     ['reversed bounds', { columns: [{ ...document.columns[0], between: ['3', '2'] }] }],
     ['no storable value between the bounds', { columns: [{ ...document.columns[0], between: ['1.001', '1.009'] }] }],
-    ['bounds too large for the bit width', { columns: [{ ...document.columns[0], between: ['1e20', '2e20'] }] }],
     ['a mean finer than the scale', { columns: [{ ...document.columns[0], mean: ['0', '1.005'] }] }],
     ['a mean outside the range', { columns: [{ ...document.columns[0], mean: ['5', '6'] }] }],
     ['one column twice', { columns: [document.columns[0], document.columns[0]] }],
