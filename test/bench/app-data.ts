@@ -16,7 +16,7 @@ import { trySample } from '../e2e/sample-trade.ts';
 const rows = Number(process.argv[2] ?? 1_000_000);
 const rowBytes = 1000;
 const longMs = 100;
-const patienceMs = 1_800_000;
+const timeoutMs = 1_800_000;
 const passphrase = 'a passphrase for the benchmark alone';
 
 /** Each row has a time, twenty numbers and a remark that pads it to 1,000 bytes. */
@@ -96,8 +96,8 @@ const running = await launch({ userData: join(folder, 'user-data'), keyring: 'no
 try {
   await writeRows(file);
   const { app, window } = running;
-  app.context().setDefaultTimeout(patienceMs);
-  const opened = app.waitForEvent('window', { timeout: patienceMs });
+  app.context().setDefaultTimeout(timeoutMs);
+  const opened = app.waitForEvent('window', { timeout: timeoutMs });
   const answered = opened.then(async (secretWindow) => {
     for (const place of [0, 1]) await secretWindow.locator('input').nth(place).fill(passphrase);
     await secretWindow.locator('button[type=submit]').click();
@@ -105,24 +105,24 @@ try {
   await Promise.all([trySample(window), answered]);
 
   // The baseline is an idle page with the same process model.
-  const twinOpened = app.waitForEvent('window');
+  const idleWindowOpened = app.waitForEvent('window');
   await app.evaluate(({ BrowserWindow }) => void new BrowserWindow({ width: 300, height: 200 }).loadURL('about:blank'));
-  const twin = await twinOpened;
+  const idleWindow = await idleWindowOpened;
   await app.evaluate(({ dialog }, path) => {
     dialog.showOpenDialog = async () => ({ canceled: false, filePaths: [path] });
   }, file);
   await window.evaluate(() => Reflect.set(Reflect.get(globalThis, 'location'), 'hash', '/datasets/import'));
-  await Promise.all([watchStalls(window), watchStalls(twin)]);
+  await Promise.all([watchStalls(window), watchStalls(idleWindow)]);
   const begun = performance.now();
   await window.getByRole('button', { name: /^Choose/ }).click();
   await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).click();
   await window.getByRole('tab', { name: 'Rows' }).waitFor();
   const seconds = (performance.now() - begun) / 1000;
-  row('event loop, time away', 'median', '99 of 100', 'longest', `over ${longMs} ms`);
+  row('event loop stalls', 'median', 'p99', 'longest', `over ${longMs} ms`);
   report(`importing ${(statSync(file).size / 1e9).toFixed(2)} GB`, await stallsOf(window));
-  report('  an idle window meanwhile', await stallsOf(twin));
-  process.stdout.write(`  the import took ${seconds.toFixed(0)} s, with a look at the whole file before it\n\n`);
-  await twin.close();
+  report('  an idle window meanwhile', await stallsOf(idleWindow));
+  process.stdout.write(`  the import took ${seconds.toFixed(0)} s, including the inspection of the file\n\n`);
+  await idleWindow.close();
 
   await window.getByRole('tab', { name: 'Rows' }).click();
   const table = window.getByRole('grid', { name: 'Rows of the dataset' });
@@ -142,9 +142,9 @@ try {
         await new Promise<void>((resolve) => nextFrame(resolve));
       }
     });
-  row(`frames, ${rows} rows`, 'median', '99 of 100', 'longest', `over ${longMs} ms`);
+  row(`frames, ${rows} rows`, 'median', 'p99', 'longest', `over ${longMs} ms`);
   report('scrolling by the wheel', await framesDuring(window, wheel));
-  report('dragging through all of them', await framesDuring(window, drag));
+  report('dragging through all rows', await framesDuring(window, drag));
   report('  the table at rest, after that', await framesDuring(window, () => window.waitForTimeout(6000)));
 } finally {
   await running.close();

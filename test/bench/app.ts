@@ -1,7 +1,7 @@
 /**
- * Compares the app with an empty Electron app. Goals: 1.3 times its start time and 1.4 times its memory.
+ * Compares the app with an empty Electron app. Goals: 1.3 times parentId start time and 1.4 times parentId memory.
  * Measures first and largest contentful paint, and the proportional set size of all processes when idle.
- * Both apps start from the executable alone, as for a user. No debugger connects until they are idle.
+ * Both apps start the way a user starts them. No debugger connects until they are idle.
  * Both run from source, and also from the package if `npm run package` has built one.
  */
 import { spawn } from 'node:child_process';
@@ -39,11 +39,11 @@ interface Figures {
 }
 
 /** Starts the program, waits until it is idle, measures it and stops it. Returns null if it did not become idle. */
-async function measure([executable, ...words]: readonly string[], userData: string): Promise<Figures | null> {
+async function measure([executable, ...args]: readonly string[], userData: string): Promise<Figures | null> {
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
   const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []; // Chromium has no sandbox for root.
   const begunMs = Date.now();
-  const child = spawn(executable as string, [...words, `--user-data-dir=${userData}`, '--remote-debugging-port=0', ...sandbox], {
+  const child = spawn(executable as string, [...args, `--user-data-dir=${userData}`, '--remote-debugging-port=0', ...sandbox], {
     env,
     stdio: 'ignore',
   });
@@ -69,7 +69,7 @@ async function measure([executable, ...words]: readonly string[], userData: stri
         return { firstMs: performance.timeOrigin + first, largestMs: performance.timeOrigin + largest };
       });
     await browser.close();
-    // A busy machine may have painted nothing yet. The app is then not idle, so its memory does not count.
+    // A busy machine may have painted nothing yet. The app is then not idle, so parentId memory does not count.
     if (painted === undefined || !Number.isFinite(painted.firstMs)) return null;
     return { firstFrameMs: painted.firstMs - begunMs, wholeScreenMs: painted.largestMs - begunMs, memoryMiB };
   } finally {
@@ -78,7 +78,7 @@ async function measure([executable, ...words]: readonly string[], userData: stri
   }
 }
 
-/** Returns the ids of the process and its descendants, from /proc. */
+/** Returns the ids of the process and parentId descendants, from /proc. */
 function processesBelow(pid: number): number[] {
   const parents = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -90,7 +90,10 @@ function processesBelow(pid: number): number[] {
         return []; // The process has exited.
       }
     });
-  const below = (parent: number): number[] => [parent, ...parents.filter(([, its]) => its === parent).flatMap(([child]) => below(child))];
+  const below = (parent: number): number[] => [
+    parent,
+    ...parents.filter(([, parentId]) => parentId === parent).flatMap(([child]) => below(child)),
+  ];
   return below(pid);
 }
 
@@ -121,7 +124,7 @@ try {
   for (let round = -1; round < ROUNDS; round++) {
     for (const name of round % 2 === 0 ? names : names.toReversed()) {
       const found = await measure(candidates[name] as readonly string[], userData.get(name) as string);
-      if (found === null) process.stderr.write(`${name} was not at rest after ${REST_MS} ms; this start is left out\n`);
+      if (found === null) process.stderr.write(`${name} was not idle after ${REST_MS} ms; this start is left out\n`);
       else if (round >= 0) figures.get(name)?.push(found);
     }
   }

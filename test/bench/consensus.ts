@@ -54,10 +54,8 @@ else throw new Error('usage: consensus.ts protocols|transfers|recovery');
 process.exit(0);
 
 async function protocols(): Promise<void> {
-  print(
-    'consensus alone, 200 transactions of 110 bytes a block, executed by nobody; what a block costs all nodes together, counted where every',
-  );
-  print('message takes equally long and nothing else takes time: the same on every machine');
+  print('Consensus without execution, 200 transactions of 110 bytes per block. Cost per block, summed over all nodes.');
+  print('Time is simulated, so the counts are the same on every machine.');
   for (const [nodes, kinds] of Object.entries(clusters)) {
     print(`${nodes.padStart(2)} nodes        messages  (others)      kB  signed  checked  hops`);
     const costs = new Map<string, CountedFigures>();
@@ -84,9 +82,9 @@ async function protocols(): Promise<void> {
         );
   }
   print(
-    `the same over TLS on loopback, all nodes in one process, so one core for all: medians of ${rounds} rounds of ${measureMs / 1_000} s (least to most);`,
+    `the same over TLS on loopback, all nodes in one process, so one core for all: medians of ${rounds} rounds of ${measureMs / 1_000} s (min to max);`,
   );
-  print('with a star, the members of a group check each signature once together, as validators of one process do');
+  print('* the validators of a group share signature checks, as they do in one process');
   for (const [nodes, kinds] of Object.entries(clusters)) {
     const figures = new Map<string, MeasuredFigures[]>();
     for (let round = 0; round < rounds; round++)
@@ -103,9 +101,9 @@ async function protocols(): Promise<void> {
       const [p50, p99] = [0, 1].map((at) => medianOf(found.map(({ latencyMs }) => latencyMs[at] as number))) as [number, number];
       plotted.push({ name, rate: medianOf(rates), p50, p99 });
       print(
-        `${nodes.padStart(2)} nodes, ${name.padEnd(13)} ${medianOf(rates).toFixed(1)} blocks a second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
-          `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; a block final after ${p50.toFixed(0)} ms (half), ${p99.toFixed(0)} ms (99 of 100)` +
-          `; ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} views left`,
+        `${nodes.padStart(2)} nodes, ${name.padEnd(13)} ${medianOf(rates).toFixed(1)} blocks per second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
+          `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; a block final after ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)` +
+          `; ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} view changes`,
       );
     }
     plot(plotted);
@@ -116,7 +114,7 @@ async function protocols(): Promise<void> {
 /** Compares one group of three (Raft plus two rounds of signed votes) with etcd's plain Raft. */
 async function besideEtcd(): Promise<void> {
   const valueBytes = transactionsPerBlock * transactionBytes;
-  print(`one group of three, ${valueBytes} bytes at a time, one after another, on the disk of a majority before they count`);
+  print(`one group of three, ${valueBytes} bytes per write, in sequence; a write counts once a majority has it on disk`);
   const version = etcdVersion();
   const [own, etcd]: [Plotted[], Plotted[]] = [[], []];
   for (let round = 0; round < rounds; round++) {
@@ -153,7 +151,7 @@ function plot(rows: readonly Plotted[]): void {
   const width = 32;
   const rateMax = Math.max(...rows.map(({ rate }) => rate));
   const latencyMax = Math.max(...rows.map(({ p99 }) => p99));
-  print(`  ${''.padEnd(13)} ${'blocks a second'.padEnd(width + 8)}milliseconds to finality, half to 99 of 100`);
+  print(`  ${''.padEnd(13)} ${'blocks per second'.padEnd(width + 8)}milliseconds to finality, median to p99`);
   for (const { name, rate, p50, p99 } of rows) {
     const bar = '#'.repeat(Math.max(1, Math.round((width * rate) / rateMax)));
     const [from, to] = [p50, p99].map((latency) => Math.round((width * latency) / latencyMax)) as [number, number];
@@ -178,7 +176,7 @@ async function transfers(): Promise<void> {
       await network.throughput(200);
       for (let round = 0; round < rounds; round++) {
         rates.push(await network.throughput(goal * 6));
-        const rate = await ofAnvil();
+        const rate = await measureAnvil();
         if (rate === null) silentRounds++;
         else anvil.push(rate);
       }
@@ -187,12 +185,12 @@ async function transfers(): Promise<void> {
       await network.stop();
     }
     print(
-      `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers a second (goal ${goal}); at ${goal / 2} a second final after ` +
-        `${(half.p50 / 1_000).toFixed(2)} s (half), ${(half.p99 / 1_000).toFixed(2)} s (99 of 100; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (all)`,
+      `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second final after ` +
+        `${(half.p50 / 1_000).toFixed(2)} s (median), ${(half.p99 / 1_000).toFixed(2)} s (p99; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (max)`,
     );
   }
   const silent = silentRounds === 0 ? '' : `; in ${silentRounds} more rounds it stopped answering`;
-  print(`anvil, between the rounds      ${spread(anvil)} transfers a second${silent}`);
+  print(`anvil, between the rounds      ${spread(anvil)} transfers per second${silent}`);
 }
 
 async function recovery(): Promise<void> {
@@ -206,7 +204,7 @@ async function recovery(): Promise<void> {
       const { p50, p99, max, count } = await network.recovery(who, times);
       print(
         `the ${who === 'leader' ? 'leader that proposes' : 'group that proposes'} killed ${count} times: next final block after ` +
-          `${(p50 / 1_000).toFixed(2)} s (half), ${(p99 / 1_000).toFixed(2)} s (99 of 100; goal ${goal}), ${(max / 1_000).toFixed(2)} s (all)`,
+          `${(p50 / 1_000).toFixed(2)} s (median), ${(p99 / 1_000).toFixed(2)} s (p99; goal ${goal}), ${(max / 1_000).toFixed(2)} s (max)`,
       );
     }
   } finally {
@@ -215,7 +213,7 @@ async function recovery(): Promise<void> {
 }
 
 /** Returns anvil's transfers per second, or null if anvil hangs. The other measurements continue in that case. */
-async function ofAnvil(): Promise<number | null> {
+async function measureAnvil(): Promise<number | null> {
   const transfers = await new SignedTransfers().sign(2_000);
   const { child, url } = await launchAnvil(chainId, accounts);
   try {

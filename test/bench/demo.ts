@@ -10,7 +10,7 @@ const rows = 100;
 const program = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
 /** Runs the demo and returns the seconds of each stage, keyed by its headline. */
-async function tell(...options: readonly string[]): Promise<Map<string, number>> {
+async function runDemo(...options: readonly string[]): Promise<Map<string, number>> {
   const child = spawn(process.execPath, [program, 'demo', '--rows', String(rows), ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   if (code !== 0) throw new Error(`the demo ended with ${code}:\n${output}`);
@@ -18,10 +18,10 @@ async function tell(...options: readonly string[]): Promise<Map<string, number>>
   return new Map(stages.map(([, name, seconds]) => [name as string, Number(seconds)]));
 }
 
-async function tellOnAnvil(): Promise<Map<string, number>> {
+async function runDemoOnAnvil(): Promise<Map<string, number>> {
   const { child, url } = await launchAnvil(31_337, 10);
   try {
-    return await tell('--chain', url);
+    return await runDemo('--chain', url);
   } finally {
     child.kill('SIGTERM');
     await once(child, 'exit');
@@ -30,8 +30,8 @@ async function tellOnAnvil(): Promise<Map<string, number>> {
 
 const found = { validators: [] as Map<string, number>[], anvil: [] as Map<string, number>[] };
 for (let round = 0; round < ROUNDS; round++) {
-  found.validators.push(await tell());
-  found.anvil.push(await tellOnAnvil());
+  found.validators.push(await runDemo());
+  found.anvil.push(await runDemoOnAnvil());
 }
 const median = (runs: readonly Map<string, number>[], stage: string) =>
   runs.map((run) => run.get(stage) ?? Number.NaN).sort((left, right) => left - right)[Math.floor(runs.length / 2)] ?? Number.NaN;

@@ -1,5 +1,5 @@
 /**
- * Runs Debian's etcd for comparison with one group: three local nodes, connected over TLS. As by default, etcd syncs each entry to disk
+ * Runs Debian's etcd for comparison with one group: three local nodes, connected over TLS. By default, etcd syncs each entry to disk
  * before it commits. The client sends one value at a time to the leader over gRPC.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -90,10 +90,10 @@ interface EndpointStatus {
 }
 
 async function leaderOf(urls: readonly string[]): Promise<string> {
-  const words = ['--endpoints', urls.join(), 'endpoint', 'status', '-w', 'json'];
+  const args = ['--endpoints', urls.join(), 'endpoint', 'status', '-w', 'json'];
   for (const begunMs = performance.now(); performance.now() - begunMs < startMsMax; await delay(100)) {
     try {
-      const text = execFileSync('etcdctl', words, {
+      const text = execFileSync('etcdctl', args, {
         encoding: 'utf8',
         stdio: ['ignore', 'pipe', 'ignore'],
         env: { ETCDCTL_API: '3', ...process.env },

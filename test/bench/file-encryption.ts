@@ -155,7 +155,7 @@ function prepareAge(folder: string): string | null {
   const made = spawnSync('age-keygen', ['-o', join(folder, 'age-key')], { encoding: 'utf8' });
   if (made.error !== undefined) return null;
   const recipient = /age1\S+/.exec(made.stderr)?.[0];
-  assert(recipient !== undefined, 'age-keygen names the public key');
+  assert(recipient !== undefined, 'age-keygen must print the public key');
   return recipient;
 }
 
@@ -182,5 +182,5 @@ async function timed(command: string, values: readonly string[]): Promise<number
 
 async function succeeded(child: ChildProcess, what: string): Promise<void> {
   const [code] = (await once(child, 'close')) as [number | null];
-  assert(code === 0, `${what} succeeds`);
+  assert(code === 0, `${what} must succeed`);
 }

@@ -1,6 +1,6 @@
 /**
  * Compares `dataset inspect` and `dataset import` with DuckDB on a five-column CSV file. Each is timed as a whole process.
- * VOUCHSAFE_BENCH_DUCKDB names a folder in which `@duckdb/node-api` is installed.
+ * VOUCHSAFE_BENCH_DUCKDB is a folder in which `@duckdb/node-api` is installed.
  * VOUCHSAFE_BENCH_ROWS is a comma-separated list of row counts.
  */
 import { spawnSync } from 'node:child_process';
@@ -38,9 +38,9 @@ function writeRows(rows: number): void {
   }
 }
 
-function measure(name: string, rows: number, words: readonly string[], cwd = folder) {
+function measure(name: string, rows: number, args: readonly string[], cwd = folder) {
   const begin = performance.now();
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', reportUsage, ...words], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', reportUsage, ...args], {
     cwd,
     input: `${passphrase}\n`,
     encoding: 'utf8',

@@ -78,7 +78,7 @@ async function sign(count: number, firstNonce: number, fields: () => Promise<obj
   return raws;
 }
 
-/** Four pairs whose product is one, as in a Groth16 check. */
+/** Encodes four pairs of points whose pairings multiply to 1, as in a Groth16 check. */
 function fourPairs(): string {
   const g1 = bn254.G1.Point.BASE;
   const g2 = bn254.G2.Point.BASE.toAffine();

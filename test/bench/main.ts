@@ -52,10 +52,10 @@ for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(bench
 /** Runs a benchmark, shows its output live, and returns that output. */
 function run(name: string): Promise<string> {
   const file = fileURLToPath(new URL(`./${benches[name]?.file ?? name}.ts`, import.meta.url));
-  const words = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
+  const command = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
   // A window needs a display. Use a virtual display if there is none.
-  if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) words.unshift('xvfb-run', '-a');
-  const child = spawn(words[0] as string, words.slice(1), {
+  if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) command.unshift('xvfb-run', '-a');
+  const child = spawn(command[0] as string, command.slice(1), {
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

@@ -29,7 +29,7 @@ const startMsMax = 120_000;
 /** At least this many blocks are measured, even if that exceeds the requested duration. */
 const measuredBlocksMin = 10;
 const silenceMsMax = 120_000;
-/** In a counted run, one hop takes one simulated millisecond. */
+/** In `countCluster`, one network hop takes one simulated millisecond. */
 const hopsPerTick = tickMs;
 const hopsMax = 100_000;
 const warmBlocks = 5;
@@ -147,7 +147,7 @@ class Cluster {
         throw new Error(`a message of the kind ${kind} was refused`);
       },
       onEvidence: () => {
-        throw new Error('a node is accused');
+        throw new Error('an honest node was accused of misbehaviour');
       },
     });
   }
@@ -179,7 +179,7 @@ export function countCluster(groups: readonly number[], blocks: number): Counted
   };
   const height = () => Math.min(...all.map(({ final }) => final.height));
   const until = (isReached: () => boolean): void => {
-    for (const limit = hops + hopsMax; !isReached(); hop()) if (hops > limit) throw new Error('the cluster does not get on');
+    for (const limit = hops + hopsMax; !isReached(); hop()) if (hops > limit) throw new Error('the cluster makes no progress');
   };
   until(() => all.every(({ machine }) => machine?.status.leader !== null));
   cluster.isOn = true;
@@ -300,9 +300,9 @@ function countingVerifier(counts: Counts): Verify {
   const verify = rememberingVerifier();
   const met = new Set<string>();
   return (publicKey, message, signature) => {
-    const place = Buffer.from(signature).toString('latin1');
-    if (!met.has(place)) {
-      met.add(place);
+    const cacheKey = Buffer.from(signature).toString('latin1');
+    if (!met.has(cacheKey)) {
+      met.add(cacheKey);
       counts.verifications++;
     }
     return verify(publicKey, message, signature);
@@ -329,7 +329,7 @@ function hashOf(bytes: Uint8Array): Hex {
   return toHex(createHash('sha256').update(bytes).digest());
 }
 
-/** A ledger that proposes full blocks while the cluster is on, and executes nothing. */
+/** A ledger that proposes full blocks while `isOn` returns true, and executes nothing. */
 class NoOpLedger implements ConsensusLedger {
   height = 0;
   #headHash: Hex;

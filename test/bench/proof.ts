@@ -56,7 +56,7 @@ const candidates: Readonly<Record<string, () => Promise<Figures>>> = {
       measure(async () => execFileSync(rapidsnark, [files.provingKey.path, witnessFile, join(folder, 'proof'), join(folder, 'signals')])),
   }),
   snarkjs: () => measure(() => groth16.prove({ type: 'mem', data: key }, { type: 'mem', data: witness })),
-  // Two at a time, as for an offer.
+  // Make two proofs at a time, as the product does for an offer.
   'the product, inputs to verified proof': async () => {
     const prove = () => product.prove(CIRCUIT, statement);
     const { wall, processor } = await measure(() => Promise.all([prove(), prove()]), productProcess);

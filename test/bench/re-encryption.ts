@@ -44,14 +44,14 @@ function ours(engine: PairingEngine): Candidate {
   );
   const receiverKey = net.keyOf(grantContext.receiverIdentity);
   const [share] = shares;
-  assert(share !== undefined, 'there is a share');
+  assert(share !== undefined, 'the grant must have a share');
   return {
     name: `vouchsafe on ${engine.name}`,
     steps: {
       encapsulate: () => void encapsulate(engine, net.publicParameters, dataset.sourceContext, net.random),
       'one fragment with its proof': () =>
         void createFragment(engine, net.publicParameters, grantContext, grant, share, dataset.header, net.random),
-      'open 2 of 3, every check': () => assert(open(engine, net.publicParameters, receiverKey, delivery).opened, 'the delivery opens'),
+      'open 2 of 3, every check': () => assert(open(engine, net.publicParameters, receiverKey, delivery).opened, 'the delivery must open'),
     },
   };
 }
@@ -63,7 +63,7 @@ function umbral(): Candidate {
   const keys = generateKFrags(owner, receiver.publicKey(), signer, threshold, proxies, true, true) as VerifiedKeyFrag[];
   const fragments = () => keys.slice(0, threshold).map((key) => reencrypt(capsule, key).unverify());
   const [key] = keys;
-  assert(key !== undefined, 'there is a key fragment');
+  assert(key !== undefined, 'Umbral must return a key fragment');
   let ready = fragments();
   return {
     name: 'umbral-pre',
@@ -72,7 +72,7 @@ function umbral(): Candidate {
       'one fragment with its proof': () => void reencrypt(capsule, key),
       'open 2 of 3, every check': () => {
         const verified = ready.map((fragment) => fragment.verify(capsule, signer.verifyingKey(), owner.publicKey(), receiver.publicKey()));
-        assert(decryptReencrypted(receiver, owner.publicKey(), capsule, verified, ciphertext).length === 32, 'the capsule opens');
+        assert(decryptReencrypted(receiver, owner.publicKey(), capsule, verified, ciphertext).length === 32, 'the capsule must open');
         ready = fragments();
       },
     },

@@ -87,7 +87,7 @@ async function measureLargeFile(owner: Participant): Promise<void> {
   row(`${rows} rows of one column with time: recorded`, seconds(recording));
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
   const [prover, ...others] = children.filter((child) => services.every(({ pid }) => String(pid) !== child));
-  assert(prover !== undefined && others.length === 0, "only the owner's prover runs beside the services");
+  assert(prover !== undefined && others.length === 0, "only the owner's prover may run beside the services");
   // Resets Linux's peak memory counter.
   for (const id of ['self', prover]) writeFileSync(`/proc/${id}/clear_refs`, '5');
   const peaks = { program: 0, prover: 0 };
@@ -143,7 +143,7 @@ async function sell(owner: Participant, datasetId: Hex, name: string) {
   await advanceSale(owner, offerId, { onState });
   const offering = since(begun);
   const [bought, buying] = await timed(() => advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true }));
-  assert(bought.state === 'ended' && bought.outcome === 'paid' && bought.received, 'the data is received and paid');
+  assert(bought.state === 'ended' && bought.outcome === 'paid' && bought.received, 'the data must be received and paid for');
   people.delete(buyer);
   await buyer.close();
   return { asking, proving, offering, buying };
@@ -174,7 +174,7 @@ async function member(name: string, roles: number): Promise<Participant> {
   return participant;
 }
 
-/** One reading a minute, with three decimals. */
+/** Writes a CSV file with one reading per minute, and returns its path. */
 function writeLargeFile(): string {
   const file = join(folder, 'large.csv');
   const lineOf = (at: number) => `${new Date(Date.UTC(2020, 0, 1, 0, at)).toISOString()},${(60 + 40 * Math.sin(at * at)).toFixed(3)}\n`;

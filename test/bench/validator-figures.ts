@@ -38,7 +38,7 @@ interface SignedTransfer {
   readonly hash: Hex;
 }
 
-/** Transfers of the test accounts, signed one account after another. */
+/** Signs transfers from each test account in turn. */
 export class SignedTransfers {
   readonly #nonces = Array.from({ length: accounts }, () => 0);
   #next = 0;
@@ -183,8 +183,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Reports the transactions of each new final block until the caller has enough. Returns the time of the last report. By default it
-   * watches the last validator, whose group proposes only after a view change.
+   * Passes the transactions of each new final block to `onBlock` until it returns false. `over` resolves to the time of that last call.
+   * By default, watches the last validator, whose group proposes only after a view change.
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,
@@ -197,7 +197,7 @@ export class MeasuredNetwork {
         const at = `0x${height.toString(16)}`;
         const block = await ask<{ transactions: Hex[] } | null>(rpcUrl, 'eth_getBlockByNumber', [at, false], patienceMs);
         if (block === null) {
-          if (performance.now() - newsMs > silenceMsMax) throw new Error(`nothing is final for ${silenceMsMax / 1_000} s`);
+          if (performance.now() - newsMs > silenceMsMax) throw new Error(`no block became final for ${silenceMsMax / 1_000} s`);
           await delay(pollMs);
           continue;
         }

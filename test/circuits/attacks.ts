@@ -5,10 +5,10 @@
 import { inverse, modulo } from './constraint-values.ts';
 import type { Attack, AttackedCircuit } from './false-witness.ts';
 
-/** Any number that no honest witness holds. */
+/** An arbitrary number that occurs in no honest witness. */
 const STRANGE = 123456789012345678901234567890n;
 
-/** Attacks on one constraint of the source, the likeliest first. */
+/** Yields attacks on one constraint of the unsimplified circuit, the most promising first. */
 export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<Attack> {
   const signals = circuit.signalsOf(target);
   const result = circuit.resultOf(target);
@@ -44,7 +44,7 @@ function* miscountedCell(circuit: AttackedCircuit, index: number, signals: reado
   yield { [`${cell}.row`]: u, [`${cell}.value`]: 0n };
   const half = modulo(u * inverse(2n));
   yield { ...nothing, [`${cell}.row`]: half, [`${cell}.value`]: half };
-  // Values without a row.
+  // Count the cell as u values, but not as a row.
   yield { ...nothing, [`${cell}.row`]: 0n, [`${cell}.value`]: u };
   yield { [`u[${index}]`]: STRANGE };
 }

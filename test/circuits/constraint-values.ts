@@ -10,13 +10,13 @@ interface Combination {
   readonly coefficients: readonly bigint[];
 }
 
-/** value mod r, never negative. */
+/** Returns `value` modulo the field order. The result is never negative. */
 export function modulo(value: bigint): bigint {
   const rest = value % FIELD_ORDER;
   return rest < 0n ? rest + FIELD_ORDER : rest;
 }
 
-/** 1 / value mod r by the extended Euclidean algorithm; value is not 0. */
+/** Returns the inverse in the field, using the extended Euclidean algorithm. `value` must not be 0. */
 export function inverse(value: bigint): bigint {
   let [a, b, x, y] = [modulo(value), FIELD_ORDER, 1n, 0n];
   while (b !== 0n) [a, b, x, y] = [b, a % b, y, x - (a / b) * y];
@@ -26,7 +26,7 @@ export function inverse(value: bigint): bigint {
 /** A constraint system with an honest witness and a changed one. */
 export class ConstraintValues {
   readonly count: number;
-  /** Constraints in which a wire occurs. */
+  /** For each wire, the constraints that use it. */
   readonly users: readonly (readonly number[])[];
   readonly #honest: readonly bigint[];
   readonly #values: bigint[];
@@ -49,7 +49,7 @@ export class ConstraintValues {
       const key = `${side.wires.join()}|${side.coefficients.join()}`;
       const known = ids.get(key);
       if (known !== undefined) return known;
-      // Coefficients near the order stand for small negative numbers, and multiply faster as such.
+      // Coefficients near the field order are stored as small negative numbers, which multiply faster.
       const coefficients = side.coefficients.map((coefficient) =>
         coefficient > FIELD_ORDER / 2n ? coefficient - FIELD_ORDER : coefficient,
       );
@@ -68,12 +68,12 @@ export class ConstraintValues {
     return this.#values[wire] as bigint;
   }
 
-  /** The value of a wire in the honest witness. */
+  /** Returns the value of a wire in the honest witness. */
   honest(wire: number): bigint {
     return this.#honest[wire] as bigint;
   }
 
-  /** Changes a wire; true if that made a difference. */
+  /** Sets a wire, and returns whether its value changed. */
   set(wire: number, value: bigint): boolean {
     if (this.#values[wire] === value) return false;
     this.#values[wire] = value;
@@ -82,7 +82,7 @@ export class ConstraintValues {
     return true;
   }
 
-  /** The wires that differ from the honest witness. */
+  /** Returns the wires that differ from the honest witness. */
   changed(): readonly number[] {
     return [...new Set(this.#changed)].filter((wire) => this.#values[wire] !== this.#honest[wire]);
   }
@@ -104,7 +104,7 @@ export class ConstraintValues {
     return this.#side(constraint, 2).wires.includes(wire);
   }
 
-  /** The wires of a constraint, without the constant. */
+  /** Returns the wires of a constraint, without the constant. */
   wiresOf(constraint: number): number[] {
     const wires = new Set([0, 1, 2].flatMap((side) => this.#side(constraint, side).wires));
     wires.delete(0);
@@ -131,7 +131,7 @@ export class ConstraintValues {
     return slope === FIELD_ORDER - 1n ? modulo(-rest) : modulo(rest * inverse(slope));
   }
 
-  /** Constraints that the changed wires break. */
+  /** Returns the constraints that the changed wires break. */
   broken(): number[] {
     const touched = new Set<number>();
     for (const wire of this.changed()) for (const user of this.users[wire] as readonly number[]) touched.add(user);

@@ -21,13 +21,13 @@ const possible: Readonly<Record<string, readonly object[]>> = {
   'a range and a mean': [
     number('bar', atLeast('least', '0.5'), atMost('greatest', '3.25'), atLeast('meanDown', '1'), atMost('meanUp', '2')),
   ],
-  'a range that must be filled': [
+  'a range that the data must span': [
     number('kPa', atMost('least', '5'), atLeast('greatest', '7.5'), atLeast('meanDown', '6'), atMost('meanUp', '7')),
   ],
   percentiles: [number('', atLeast('low5', '3'), atMost('high1', '9'), atMost('least', '1'), atLeast('greatest', '12'))],
   medians: [number('m/s', atLeast('lowerMedian', '3'), atMost('upperMedian', '3.5'), atMost('least', '-20'))],
   'a peak far above the mean': [number('/min', atLeast('greatest', '72.5'), atMost('meanDown', '51.2'), atMost('low1', '39.7'))],
-  'figures that are no decimals in SI': [
+  'bounds without a finite decimal form in SI units': [
     number(
       '[degF]',
       ...['least', 'lowerMedian', 'greatest'].flatMap((fact, index) => [
@@ -51,7 +51,7 @@ const impossible: Readonly<Record<string, readonly object[]>> = {
   'a mean outside of the range': [number('', atMost('greatest', '3'), atLeast('meanDown', '4'))],
   'percentiles that descend': [number('', atLeast('low1', '5'), atMost('high1', '4'))],
   'a latest time before the earliest': [time(atLeast('earliest', '2026-01-01T00:00:00Z'), atMost('latest', '2025-01-01T00:00:00Z'))],
-  'a span longer than from first to last': [
+  'a span longer than the allowed period': [
     time(atLeast('earliest', '2026-01-01T00:00:00Z'), atMost('latest', '2026-01-02T00:00:00Z'), atLeast('span', '172800')),
   ],
 };

@@ -15,7 +15,7 @@ import { calculateWitness, witnessValues } from './witness.ts';
 /** New values for signals, by name without the leading `main.`. */
 export type Attack = Readonly<Record<string, bigint>>;
 
-/** Gives signals their values, in order. */
+/** One step in recomputing a witness. It assigns one signal, or all bits of a number. */
 type Step =
   | { readonly kind: 'constraint'; readonly constraint: number; readonly wire: number }
   | { readonly kind: 'bits'; readonly input: number; readonly wires: readonly number[] }
@@ -23,7 +23,7 @@ type Step =
 
 /** Signals computed by hints, other than bits and parts. They keep their values unless the attack sets them. */
 const hinted = /(?:^|\.)(?:first|last|unit|inverse|row|value)$/;
-/** The names of a range check of circomlib: `Num2Bits`. */
+/** Matches the output bits of `Num2Bits`, circomlib's range check. */
 const bitName = /^(.*)\.out\[(\d+)\]$/;
 
 /** An honest witness for both the simplified and the unsimplified (plain) circuit. */
@@ -85,35 +85,34 @@ export class AttackedCircuit {
     );
   }
 
-  /** Constraints of the simplified circuit. */
+  /** The number of constraints in the simplified circuit. */
   get constraintCount(): number {
     return this.#simplified.count;
   }
 
-  /** The products of the source, and the one linear check on public signals alone. */
+  /** Returns the constraints to attack: all products of the unsimplified circuit, and the linear check of the public signal R. */
   targets(): number[] {
     return Array.from({ length: this.#plain.count }, (_, constraint) => constraint).filter(
       (constraint) => this.#plain.isProduct(constraint) || this.signalsOf(constraint).join() === 'R',
     );
   }
 
-  /** Names of the signals in a constraint of the source. */
+  /** Returns the signal names in a constraint of the unsimplified circuit. */
   signalsOf(target: number): string[] {
     return this.#plain.wiresOf(target).map((wire) => this.#names[wire] as string);
   }
 
-  /** The signal to which a constraint of the source gives its value; undefined for a check. */
+  /** Returns the signal that a constraint assigns, or undefined if the constraint only checks values. */
   resultOf(target: number): string | undefined {
     const step = this.#steps[this.#stepOfConstraint[target] as number];
     return step?.kind === 'constraint' ? this.#names[step.wire] : undefined;
   }
 
-  /** The honest value of a signal. */
+  /** Returns the value of a signal in the honest witness. */
   honest(name: string): bigint {
     return this.#plain.honest(this.#wire(name));
   }
 
-  /** Whether there is a signal of this name. */
   has(name: string): boolean {
     return this.#wires.has(name);
   }
@@ -261,7 +260,7 @@ export class AttackedCircuit {
     }
   }
 
-  /** Finds the part of a reading that equals either 0 or this step. It keeps that choice when the step changes. */
+  /** Returns the wire `parts[i]` for a wire `steps[i]`. A part equals either 0 or its step, and keeps that choice when the step changes. */
   #partOf(step: number): number | undefined {
     const cell = /^(.*)\.steps\[(\d+)\]$/.exec(this.#names[step] as string);
     return cell === null ? undefined : this.#wires.get(`${cell[1]}.parts[${cell[2]}]`);
@@ -279,7 +278,7 @@ function isInput(name: string): boolean {
   return /^(?:summary|before|after|cells|values|empty|least|spread|sum|salt|(?:hash|values|empty|sum)Before|u\[\d+\])$/.test(name);
 }
 
-/** The kept signals of a compiled circuit by wire, without `main.`; wire 0 is the constant. */
+/** Returns the signal name of each wire, without the `main.` prefix. Wire 0 is the constant 1. */
 function signalNames(circuit: string): string[] {
   const names: string[] = [''];
   for (const line of readFileSync(path.join(circuitFolder(circuit), 'circuit.sym'), 'utf8').split('\n')) {

@@ -14,7 +14,7 @@ import { type ConstraintSystem, type LinearCombination, parseR1cs } from './r1cs
 import { commit, eightSlots, exampleColumns, slotFor } from './table-cases.ts';
 import { calculateWitness, witnessValues } from './witness.ts';
 
-/** Factors by wire. */
+/** A linear equation, as a map from wire to coefficient. */
 type Equation = Map<number, bigint>;
 
 const hash = await loadPoseidon();
@@ -44,7 +44,7 @@ test('a claim selects exactly the requested fact', async () => {
   }
 });
 
-/** Names the signals that can change while the inputs are fixed, one per degree of freedom. */
+/** Returns the signals that can change while the inputs are fixed, one per degree of freedom. */
 async function freeSignals(circuit: string, { inputs }: Statement): Promise<readonly string[]> {
   await buildCircuits([circuit]);
   const values = witnessValues(await calculateWitness(circuit, inputs));
@@ -72,7 +72,7 @@ function firstOf(equation: Equation, solved: ReadonlyMap<number, Equation>): num
   return undefined;
 }
 
-/** The derivative of each constraint a * b = c. */
+/** Returns the derivative of each constraint a * b = c. */
 function equationsAt({ constraints }: ConstraintSystem, values: readonly bigint[]): readonly Equation[] {
   const sumOf = ({ wires, coefficients }: LinearCombination): bigint =>
     modulo(coefficients.reduce((sum, coefficient, index) => sum + coefficient * (values[wires[index] as number] as bigint), 0n));
@@ -116,7 +116,7 @@ function systemOf(circuit: string): ConstraintSystem {
   return parseR1cs(readFileSync(path.join(circuitFolder(circuit), 'circuit.r1cs')));
 }
 
-/** The signals of a compiled circuit by wire, without `main.`; wire 0 is the constant. */
+/** Returns the signal name of each wire, without the `main.` prefix. Wire 0 is the constant 1. */
 function signalNames(circuit: string): string[] {
   const names = [''];
   for (const line of readFileSync(path.join(circuitFolder(circuit), 'circuit.sym'), 'utf8').split('\n')) {

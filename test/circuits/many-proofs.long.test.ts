@@ -1,4 +1,4 @@
-/** Rare faults of threads, such as a lost wake-up, show only in many proofs. */
+/** Makes many proofs to expose rare threading bugs, such as a lost wake-up. */
 import { expect, test } from 'vitest';
 import { makeManyProofs } from './many-proofs.ts';
 

@@ -43,7 +43,7 @@ export async function makeManyProofs({ proofs, circuit, seed, onNote }: ManyProo
   async function prove(index: number): Promise<void> {
     const [chance, moment] = [...seededRandom(`${seed}/${index}`).bytes(2)].map((byte) => byte / 256) as [number, number];
     const statement = statements[index % statements.length];
-    assert(statement !== undefined, 'there are statements');
+    assert(statement !== undefined, 'the statement must exist');
     const signal = chance < CANCELLED_SHARE ? AbortSignal.timeout(Math.floor(moment * usualMs)) : undefined;
     const begin = performance.now();
     try {
@@ -82,7 +82,7 @@ export async function makeManyProofs({ proofs, circuit, seed, onNote }: ManyProo
 async function inTime<Result>(work: Promise<Result>): Promise<Result> {
   const done = new AbortController();
   const late = wait(PATIENCE_MS, undefined, { signal: done.signal }).then(() => {
-    throw new Error(`nothing came within ${PATIENCE_MS / 1000} seconds`);
+    throw new Error(`the prover did not answer within ${PATIENCE_MS / 1000} seconds`);
   });
   try {
     return await Promise.race([work, late]);
@@ -91,7 +91,7 @@ async function inTime<Result>(work: Promise<Result>): Promise<Result> {
   }
 }
 
-/** Memory of this process's only child, by Linux' /proc; 0 on other systems. */
+/** Returns the resident memory of the only child process, in MB. Returns 0 on systems other than Linux. */
 function memoryOfChild(): number {
   if (process.platform !== 'linux') return 0;
   const child = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim();

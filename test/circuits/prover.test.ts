@@ -75,7 +75,7 @@ it('proves with snarkjs on a processor without fused multiply-add', async () => 
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(slow))).toBe(true);
 });
 
-it('says that memory is short, not that the statement is false', async () => {
+it('reports a lack of memory instead of a false statement', async () => {
   expect(await answersWith('--wasm-max-mem-pages=100', [proveJob()])).toEqual([{ kind: 'no-memory' }]);
 });
 
@@ -102,7 +102,7 @@ it('does not verify when a point is exchanged or malformed', async () => {
 it('proves nothing false, even from a witness made by hand', async () => {
   const witness = await calculateWitness(circuit, statement.inputs);
   const honest = witnessValues(witness);
-  // A private wire: the owner claims another value behind the same public signals.
+  // Change a private wire, but keep the public signals.
   const forged = Uint8Array.from(witness);
   const offset = forged.length - 32 * honest.length + 32 * (statement.publicSignals.length + 40);
   forged[offset] = (forged[offset] as number) ^ 1;

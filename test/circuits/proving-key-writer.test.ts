@@ -22,7 +22,7 @@ function numbers(...values: number[]): Buffer {
   return Buffer.from(Uint32Array.from(values).buffer);
 }
 
-/** An r1cs file with two public signals. Nobody can satisfy its constraints, but a key does not need that. */
+/** Builds an r1cs file with two public signals. Its constraints are unsatisfiable, which does not matter for key generation. */
 function constraintsFile(constraintCount: number, wireCount: number): Buffer {
   let coefficient = FIELD_ORDER - 1n;
   const side = (row: number, entries: number): Buffer[] => [
@@ -44,7 +44,7 @@ function secrets(...values: [bigint, bigint, bigint, bigint]): Buffer {
 }
 
 it('writes the known key for known secrets, and wipes them', () => {
-  // More wires than the module multiplies in one batch.
+  // Use more wires than the key writer multiplies in one batch.
   const given = secrets(3n ** 300n, 5n ** 200n, 7n ** 170n, 11n ** 140n);
   writeProvingKey(constraintsFile(5000, 4500), given, file);
   expect(createHash('sha256').update(readFileSync(file)).digest('hex')).toBe(

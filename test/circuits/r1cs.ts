@@ -1,6 +1,6 @@
 /**
- * Reads the constraint systems that circom writes (iden3's binary format "r1cs", version 1): constraints A * B = C, each side a linear
- * combination of wires. Wire 0 is the constant 1; the public signals follow, then the private ones.
+ * Reads circom's constraint systems (iden3's binary format "r1cs", version 1). In a constraint A * B = C, each of A, B and C is a
+ * linear combination of wires. Wire 0 is the constant 1. The public signals come next, then the private signals.
  */
 
 /** A linear combination of wires. */
@@ -17,7 +17,6 @@ interface Constraint {
   readonly c: LinearCombination;
 }
 
-/** A whole constraint system. */
 export interface ConstraintSystem {
   readonly wireCount: number;
   readonly publicCount: number;
@@ -26,7 +25,7 @@ export interface ConstraintSystem {
 
 const FIELD_BYTES = 32;
 
-/** Parses the file's bytes; a file that is not circom's is an error. */
+/** Parses an r1cs file. Throws if the format or version is wrong. */
 export function parseR1cs(bytes: Uint8Array): ConstraintSystem {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (view.getUint32(0, false) !== 0x72316373 || view.getUint32(4, true) !== 1) throw new Error('not an r1cs file of version 1');

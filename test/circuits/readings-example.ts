@@ -13,7 +13,7 @@ import { summaryHash } from '../../core/dataset/table/commitment.ts';
 import { PACK_CELLS } from '../../core/dataset/table/constants.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
 
-/** The cells are `first`, an empty cell, and larger values. `spread` can widen the summary's spread. */
+/** Returns a true statement whose second cell is empty. `first` varies the readings. `spread` is the summary's minimum spread. */
 export function readingsExample(circuit: string, hash: FieldHash, first = 0, spread = 0): Statement {
   const [size] = circuitNamed(circuit).parameters as [number];
   const above = Array.from({ length: size }, (_, row) => BigInt((first + row * 7919) % 5000));
@@ -37,7 +37,7 @@ export function readingsExample(circuit: string, hash: FieldHash, first = 0, spr
   return { publicSignals, inputs: { summary: hashed, before, after, ...summary, ...nothing, u } };
 }
 
-/** The files that proofs of a circuit need; they are made if they are not there. */
+/** Returns the files needed to prove with a circuit. Generates them if they are missing. */
 export async function provingFiles(circuit: string): Promise<ProvingFiles> {
   const { provingKeyPath } = await developmentKeys(circuit);
   const [witnessCalculator, provingKey] = await Promise.all([

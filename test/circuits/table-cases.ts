@@ -59,7 +59,7 @@ export async function tableCases(hash: FieldHash): Promise<readonly Case[]> {
   ];
 }
 
-/** Four columns that cover every kind, with some empty cells. */
+/** Returns four columns that cover every kind, with some empty cells. */
 export function exampleColumns(rows: number, seed: string): readonly FilledColumn[] {
   const random = seededRandom(seed);
   const below = (end: number): number => Number(random.bytes(6).reduce((sum, byte) => sum * 256 + byte, 0) % end);
@@ -84,7 +84,7 @@ export function commit(columns: readonly FilledColumn[], hash: FieldHash): Promi
   return commitTable(tableOf(columns), { seed: new Uint8Array(32).fill(7), original: null, datasetId: 9n }, hash);
 }
 
-/** The indices of a column's facts. */
+/** Returns the indices of a column's facts. */
 function placesOf({ description }: ColumnCommitment): readonly number[] {
   const kind = KINDS[Number(description.kind) - 1] as (typeof KINDS)[number];
   return factNames(kind).map((name) => placeOfFact(kind, name) as number);
@@ -160,7 +160,7 @@ class Scene {
     }
   }
 
-  /** The owner commits to something false about a column, and opens it honestly. */
+  /** Returns the inputs of an owner who commits to a forged column and then opens the commitment correctly. */
   #lie(position: number, change: (column: ColumnCommitment) => Partial<ColumnCommitment>): WitnessInputs {
     const columns = this.#dataset.columns.map((column, index) => {
       if (index !== position) return column;
@@ -212,16 +212,16 @@ class Scene {
     }
     const [time, , number, text] = this.#dataset.columns as [ColumnCommitment, ColumnCommitment, ColumnCommitment, ColumnCommitment];
     const fact = (column: ColumnCommitment, place: number) => column.facts[place] as bigint;
-    for (const place of [3, 4, 5]) yield refuse(`a number column with a fact at place ${place}`, this.#facts(2, { [place]: 1n }));
-    for (const place of [5, 10, 15]) yield refuse(`a time column with a fact at place ${place}`, this.#facts(0, { [place]: 1n }));
-    for (const place of [6, 9, 15]) yield refuse(`a text column with a fact at place ${place}`, this.#facts(3, { [place]: 1n }));
+    for (const place of [3, 4, 5]) yield refuse(`a number column with a fact at index ${place}`, this.#facts(2, { [place]: 1n }));
+    for (const place of [5, 10, 15]) yield refuse(`a time column with a fact at index ${place}`, this.#facts(0, { [place]: 1n }));
+    for (const place of [6, 9, 15]) yield refuse(`a text column with a fact at index ${place}`, this.#facts(3, { [place]: 1n }));
     yield refuse('low1 above low5', this.#facts(2, { 8: fact(number, 9) + 1n }));
     yield refuse('a median above the greatest', this.#facts(2, { 11: fact(number, 7) + 1n }));
-    yield refuse('more different times than times', this.#facts(0, { 3: fact(time, 0) + 1n }));
-    yield refuse('more hours than different times', this.#facts(0, { 4: fact(time, 3) + 1n }));
+    yield refuse('more distinct times than values', this.#facts(0, { 3: fact(time, 0) + 1n }));
+    yield refuse('more hours than distinct times', this.#facts(0, { 4: fact(time, 3) + 1n }));
     yield refuse('a share above all rows', this.#facts(3, { 5: 1_000_001n }));
     yield refuse('a negative share', this.#facts(3, { 5: -1n }));
-    yield refuse('less than no different texts', this.#facts(3, { 3: -1n }));
+    yield refuse('a negative number of distinct texts', this.#facts(3, { 3: -1n }));
     yield refuse('a text of 64 bits', this.#facts(3, { 4: 1n << 63n }));
     yield refuse('a text column with fewer rows than the others', this.#facts(3, { 0: fact(text, 0) - 1n }));
     yield refuse(
@@ -232,7 +232,7 @@ class Scene {
     yield* this.#forgedDescriptions();
   }
 
-  /** Invented facts and summaries that break exactly one rule. */
+  /** Yields invented facts and summaries that break exactly one rule. */
   *#inventedReadings(number: ColumnCommitment, time: ColumnCommitment): Generator<Case> {
     const count = number.facts[0] as bigint;
     const rows = BigInt(this.#dataset.rows);
@@ -247,7 +247,7 @@ class Scene {
       this.#case(what, holds, this.#facts(2, change, summary));
     yield invent('readings of 0, 5 and 10', true, facts(0n, 5n, 10n, 5n, 5n), { least: 0n, spread: 10n, sum: 5n * count });
     yield invent('a sum below the spread', false, facts(0n, 0n, 10n, 0n, 1n), { least: 0n, spread: 10n, sum: 9n });
-    yield invent('a mean at the greatest of different readings', false, facts(0n, 10n, 10n, 10n, 10n), {
+    yield invent('a mean equal to the maximum although the readings differ', false, facts(0n, 10n, 10n, 10n, 10n), {
       least: 0n,
       spread: 10n,
       sum: 10n * count,
@@ -284,7 +284,7 @@ class Scene {
     }
   }
 
-  /** Inputs that contradict each other. */
+  /** Yields inputs that contradict each other. */
   *forgedInputs(): Generator<Case> {
     const slots = USED.map((position) =>
       slotFor(this.#column(position), [
@@ -293,7 +293,7 @@ class Scene {
       ]),
     );
     const honest = this.#inputs(this.#dataset, slots, USED);
-    yield this.#case('the statement that is forged next', true, honest);
+    yield this.#case('the honest statement that the forgeries start from', true, honest);
     const next = (value: bigint) => value + 1n;
     const forged: readonly (readonly [string, readonly (string | number)[], (old: bigint) => bigint])[] = [
       ['R = 0', ['R'], () => 0n],
@@ -313,11 +313,11 @@ class Scene {
       ['another leaf salt', ['salt', 0], next],
       ['another summary salt', ['summarySalt', 0], next],
       ['another heading', ['heading', 0], next],
-      ['a column from another place', ['position', 1], () => 4n],
-      ['a place beyond the tree', ['position', 1], () => 4097n],
-      ['a place below 0', ['position', 1], () => -4095n],
-      ['another node beside the way', ['children', 1, 1, 5], () => 1n],
-      ['a claim with the half of a fact', ['fact', 0, 1], () => (FIELD_ORDER + 1n) / 2n],
+      ['a column from another position', ['position', 1], () => 4n],
+      ['a position beyond the tree', ['position', 1], () => 4097n],
+      ['a position below 0', ['position', 1], () => -4095n],
+      ['a changed sibling in the Merkle path', ['children', 1, 1, 5], () => 1n],
+      ['a claim with the fact index 1/2', ['fact', 0, 1], () => (FIELD_ORDER + 1n) / 2n],
     ];
     for (const [what, path, change] of forged) yield this.#case(what, false, withInput(honest, path, change));
     const [, pressure, temperature] = slots as [EncodedSlot, EncodedSlot, EncodedSlot];
@@ -354,7 +354,7 @@ class Scene {
   }
 }
 
-/** Contradictory bounds on ordered facts, such as "at least 5 and at most 3". No invented column may meet them. */
+/** Returns cases with contradictory bounds, such as "at least 5 and at most 3". The circuit must refuse them for every column. */
 async function contradictions(hash: FieldHash): Promise<readonly Case[]> {
   const cases: Case[] = [];
   for (const [low, high] of [
@@ -369,16 +369,20 @@ async function contradictions(hash: FieldHash): Promise<readonly Case[]> {
         { fact: low, atLeast: '5' },
         { fact: high, atMost: '3' },
       ];
-      const words = { version: 2, slots: [{ asks: '', kind: 'number', unit: 'bar', claims }], keywords: [] } as unknown as Requirement;
+      const requirement = {
+        version: 2,
+        slots: [{ asks: '', kind: 'number', unit: 'bar', claims }],
+        keywords: [],
+      } as unknown as Requirement;
       const invented = await commit([{ kind: 'number', title: '', unit: 'bar', decimals: 2, rounded: false, cells }], hash);
-      const { inputs } = requirementStatement(invented, encodeSlots(words), [0], 7n, hash);
+      const { inputs } = requirementStatement(invented, encodeSlots(requirement), [0], 7n, hash);
       cases.push({ what: `${low} at least 5 and ${high} at most 3 for ${cells}`, circuit: 'requirement', inputs, holds: false });
     }
   }
   return cases;
 }
 
-/** The honest segments of one column, and forged variants. */
+/** Yields the honest segments of one column, and forged variants. */
 function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash): Generator<Case> {
   const column = dataset.columns[2] as ColumnCommitment & { readonly summary: Summary };
   const proofs = readingsProofs(column, cells, hash);
@@ -387,7 +391,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   const reading = (what: string, holds: boolean, inputs: WitnessInputs): Case => ({ what, circuit: 'readings', inputs, holds });
   for (const [segment, inputs] of parts.entries()) yield reading(`segment ${segment}`, true, inputs);
 
-  /** A segment with a changed summary and matching states. */
+  /** Returns the inputs of a segment with a changed summary and matching states. */
   const under = (segment: 0 | 1 | 2, change: Partial<Summary>): WitnessInputs => {
     const summary = { ...column.summary, ...change };
     const hashed = summaryHash(summary, hash);
@@ -403,7 +407,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   yield reading('the greatest spread', true, under(0, { spread: (1n << 32n) - 3n }));
   for (const spread of [(1n << 32n) - 2n, 1n << 32n, -1n]) yield reading(`a spread of ${spread}`, false, under(0, { spread }));
 
-  /** One cell of the first segment is changed, and everything after it computed again. */
+  /** Changes one cell of the first segment, and recomputes the totals and the final state. */
   const forgedCell = (cell: bigint): WitnessInputs => {
     const u = (parts[0].u as readonly bigint[]).with(5, cell);
     const packs = Array.from({ length: SEGMENT_CELLS / PACK_CELLS }, (_, pack) =>
@@ -431,7 +435,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   yield reading('a start at the second segment', false, { ...parts[1], before: 0n });
   yield reading('the end claimed after the first segment', false, { ...parts[0], after: 0n });
   yield reading('the end claimed after the second segment', false, { ...parts[1], after: 0n });
-  yield reading('a state after the end that is not the next one', false, { ...parts[2], after: parts[1].after as bigint });
+  yield reading('a wrong state after the last segment', false, { ...parts[2], after: parts[1].after as bigint });
   yield reading('another summary', false, { ...parts[0], summary: (dataset.columns[1] as ColumnCommitment).content });
   for (const name of ['valuesBefore', 'emptyBefore', 'sumBefore', 'hashBefore', 'salt'])
     for (const segment of [0, 1] as const)

@@ -1,4 +1,4 @@
-/** Every false statement of table-cases.ts, each breaking one rule of the circuits of version 2. */
+/** Runs all cases of table-cases.ts against the circuits `requirement` and `readings`. */
 import { test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';

@@ -1,4 +1,4 @@
-/** Witnesses of compiled circuits, computed by the circuit's own calculator in this process. */
+/** Computes witnesses in this process, with each circuit's compiled witness calculator. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import { WitnessCalculatorBuilder } from 'circom_runtime';
 import { circuitFolder } from '../../circuits/build.ts';
 import type { WitnessInputs } from '../../core/proofs/proof.ts';
 
-/** The witness file. Fails with "Assert Failed" and the lines of the circuit that refused. */
+/** Returns the witness file. If a constraint fails, throws "Assert Failed" with the circuit's source lines. */
 export async function calculateWitness(circuit: string, inputs: WitnessInputs): Promise<Uint8Array> {
   let refusal = '';
   const instance = await WebAssembly.instantiate(calculatorOf(circuit), {
@@ -31,7 +31,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
   }
 }
 
-/** The number by which a circuit's program reports that a constraint fails. */
+/** The witness calculator's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
 
 /** Cached, because compiling takes longer than computing a witness. */
@@ -43,7 +43,7 @@ function calculatorOf(circuit: string): WebAssembly.Module {
   return known;
 }
 
-/** The values of a witness file, wire by wire. */
+/** Returns the value of each wire in a witness file. */
 export function witnessValues(file: Uint8Array): bigint[] {
   const view = new DataView(file.buffer, file.byteOffset, file.byteLength);
   const values: bigint[] = [];

@@ -54,7 +54,7 @@ for (const [suite, { test_results: results }] of Object.entries(report)) {
   });
 }
 
-test('every file of tests was run', () => {
+test('every test file was run', () => {
   const run = new Set(Object.keys(report).map((suite) => path.basename(suite.slice(0, suite.indexOf(':')))));
   expect([...run].sort()).toEqual(
     readdirSync(testFolder)

@@ -78,14 +78,14 @@ describe('an owner and its dataset', () => {
     ciphertextSize: 4096n,
     recordedAt: 1_800_000_000n,
   };
-  /** Enrols by the PKG's signature. */
+  /** Enrols the owner and the buyer with the PKG's signature. */
   async function enrol(): Promise<void> {
     await evm.call(consumer.address, registry, 'enrol', await enrolment(owner, entityRoles.owner));
     await evm.call(consumer.address, registry, 'enrol', await enrolment(consumer, entityRoles.consumer));
     expect((await evm.read(registry, 'entity', owner.address)).requestKey).toBe(word('a'));
   }
 
-  /** Records by the owner's signature, under the struct hash of EIP-712. */
+  /** Records a dataset with the owner's signature, and checks that the stored hash is the EIP-712 struct hash. */
   async function recordDataset(): Promise<void> {
     const signature = await owner.signTypedData(domain(records), dataRecordTypes, record);
     const { datasetId: _, ...fields } = record;

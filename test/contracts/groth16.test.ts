@@ -1,4 +1,4 @@
-/** Groth16Verifier against proofs and keys made by snarkjs (test/vectors/groth16.json), in the EVM. */
+/** Tests Groth16Verifier against proofs and keys made by snarkjs (test/vectors/groth16.json), in the EVM. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -59,7 +59,7 @@ describe('a proof by snarkjs', () => {
     await expect(verify([publicSignals[0]!, FIELD_ORDER], proof)).rejects.toThrow('PublicSignalOutOfField(1)');
   });
 
-  test('can be negated and still holds: no proof is identified by its bytes', async () => {
+  test('stays valid when A and B are negated, so its bytes are not a unique id', async () => {
     const negated: ContractProof = {
       a: [proof.a[0], baseField - proof.a[1]],
       b: [proof.b[0], [baseField - proof.b[1][0], baseField - proof.b[1][1]]],

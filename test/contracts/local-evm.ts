@@ -1,4 +1,4 @@
-/** The compiled contracts in a bare EVM (stock @ethereumjs/evm, rules of Cancun), driven through ethers' encoding of their ABI. */
+/** Runs the compiled contracts in an unmodified @ethereumjs/evm with Cancun rules. ethers encodes the calls. */
 import { createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common';
 import { createEVM, type EVM } from '@ethereumjs/evm';
 import { Account, createAddressFromString, createZeroAddress, hexToBytes } from '@ethereumjs/util';
@@ -18,7 +18,7 @@ interface CallOutcome {
   readonly gasUsed: bigint;
 }
 
-/** A contract refused; `reason` is its named error, with arguments. */
+/** A contract call reverted. `reason` is the custom error with its arguments. */
 class Refused extends Error {
   readonly reason: string;
   constructor(reason: string) {
@@ -74,7 +74,7 @@ export class LocalEvm {
     };
   }
 
-  /** The one value that a view returns. */
+  /** Calls a view function and returns its first result. */
   async read(contract: LocalContract, method: string, ...values: readonly unknown[]) {
     return (await this.call(ZeroAddress, contract, method, values)).values[0];
   }

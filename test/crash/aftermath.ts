@@ -45,7 +45,7 @@ export interface Acknowledgement {
   readonly data: Readonly<Record<string, unknown>>;
 }
 
-/** Identifies the data that a finished story stored. */
+/** Identifies the data that a finished story (one run of the demo trade) stored. */
 interface Traces {
   readonly identities: readonly string[];
   readonly ciphertextHash: Hex;
@@ -83,10 +83,10 @@ export async function examineStories(
         await owner.close();
       }
       if ((await sha256Of(join(folder, 'received.csv'))) !== (await sha256Of(data)))
-        found.violations.push(`${basename(folder)}: the received file is not the sent one`);
+        found.violations.push(`${basename(folder)}: the received file differs from the original`);
     }
-    const requirements = (await provider.getLogs({ address: network.contracts.dataRecords, fromBlock: 0 })).length;
-    if (requirements !== stories.length) found.violations.push(`${requirements} datasets are recorded on chain, not one a story`);
+    const records = (await provider.getLogs({ address: network.contracts.dataRecords, fromBlock: 0 })).length;
+    if (records !== stories.length) found.violations.push(`${records} datasets are recorded on chain, expected one per story`);
   } finally {
     provider.destroy();
   }
@@ -100,19 +100,22 @@ async function examineOutbox({ documents }: Participant, provider: JsonRpcProvid
     if (!sent?.final) continue;
     const receipt = await provider.getTransactionReceipt(sent.hash);
     if (receipt?.status !== 1 || receipt.blockNumber !== sent.final.blockNumber)
-      found.violations.push(`${name} was final in block ${sent.final.blockNumber}, but the chain does not say so`);
+      found.violations.push(`${name} was final in block ${sent.final.blockNumber}, but that block has no successful receipt for it`);
     found.transactions++;
   }
 }
 
-/** Checks that the trade was paid once. The exclusive sale forbids the second offer, so that one must not be on the chain. */
+/** Checks that the trade was paid once. The exclusive sale forbids the second offer, so that offer must not be on the chain. */
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const [allDatasets, allOffers, allPurchases] = [await datasets(owner), await sales(owner), await boughtOffers(consumer)];
   const [dataset, purchase] = [allDatasets[0], allPurchases[0]];
   if (allDatasets.length !== 1 || allOffers.length !== 2 || allPurchases.length !== 1)
     found.violations.push(`${story}: ${allDatasets.length} datasets, ${allOffers.length} offers, ${allPurchases.length} purchases`);
   const offer = allOffers.find(({ offerId }) => offerId === purchase?.offerId);
-  assert(dataset?.state === 'ready' && offer !== undefined && purchase !== undefined, `${story} left a dataset, an offer and a purchase`);
+  assert(
+    dataset?.state === 'ready' && offer !== undefined && purchase !== undefined,
+    `${story} must leave a dataset, an offer and a purchase`,
+  );
   const onChain = await consumer.trade.offerIds({ owner: dataset.owner });
   if (onChain.length !== 1) found.violations.push(`${story}: ${onChain.length} offers on chain`);
   const paid = await consumer.trade.offer(BigInt(purchase.offerId));
@@ -144,7 +147,7 @@ export async function examineHomes(
     for (const sha256 of await examineProxy(home, own, found)) holders.set(sha256, (holders.get(sha256) ?? 0) + 1);
   }
   for (const [sha256, count] of holders) {
-    if (count < threshold) found.violations.push(`the ciphertext ${sha256} is at ${count} proxies, fewer than must answer`);
+    if (count < threshold) found.violations.push(`the ciphertext ${sha256} is stored by ${count} proxies, fewer than the threshold`);
   }
   const participants = stories.flatMap((story) => [join(story, 'owner'), join(story, 'consumer')]);
   const validators = homes.validators.flat();
@@ -167,15 +170,15 @@ async function examinePkg(
   const issued = readColumn(join(home, 'pkg.sqlite'), 'SELECT identity AS value FROM issued_identity_key');
   for (const identity of traces.flatMap(({ identities }) => identities)) {
     if (issued.includes(identity)) found.identityKeys++;
-    else found.violations.push(`a key of ${identity} is in use, but the PKG's log does not know it`);
+    else found.violations.push(`a key of ${identity} is in use, but is missing from the PKG's log`);
   }
   const said = acknowledged.filter(({ event }) => event === 'identity-key-issued').length;
-  if (issued.length < said) found.violations.push(`the PKG said of ${said} keys that they were issued; its log has ${issued.length}`);
+  if (issued.length < said) found.violations.push(`the PKG reported ${said} issued keys, but its log has ${issued.length}`);
   const documents = await readdir(home);
   for (const { event, data } of acknowledged) {
     if (event !== 'application-received') continue;
     if (!documents.includes(`pkg-application-${String(data.applicationId).slice(2)}.sealed`))
-      found.violations.push(`the PKG took the application ${data.applicationId} and does not have it`);
+      found.violations.push(`the PKG acknowledged the application ${data.applicationId} but lost it`);
   }
 }
 
@@ -198,11 +201,11 @@ async function examineProxy(home: string, acknowledged: readonly Acknowledgement
   }
   for (const name of files) {
     if ((await sha256Of(join(home, 'ciphertexts', name))) === name) found.ciphertexts++;
-    else found.violations.push(`${basename(home)} has the file ${name} with another content`);
+    else found.violations.push(`${basename(home)} has the file ${name} whose content does not match its hash`);
   }
   const begun = readColumn(join(home, 'proxy.sqlite'), 'SELECT id AS value FROM upload');
   for (const name of await readdir(join(home, 'uploads'))) {
-    if (!begun.includes(name)) found.violations.push(`${basename(home)} has ${name}, a part of an upload that it does not know`);
+    if (!begun.includes(name)) found.violations.push(`${basename(home)} has ${name}, a partial upload without a database record`);
   }
   return held;
 }
@@ -212,7 +215,7 @@ async function openAll(home: string, passphrase: string): Promise<number> {
   const store = await HomeStore.open(home, { passphrase });
   try {
     const names = await store.list();
-    for (const name of names) assert((await store.read(name, z.unknown())) !== null, `${name} in ${home} opens`);
+    for (const name of names) assert((await store.read(name, z.unknown())) !== null, `${name} in ${home} must open`);
     return names.length;
   } finally {
     await store.close();
@@ -222,11 +225,11 @@ async function openAll(home: string, passphrase: string): Promise<number> {
 /** Checks that interrupted steps left no partial file and no orphaned dataset in a member's home. */
 async function examineLeftovers(home: string, found: Aftermath): Promise<void> {
   for (const path of await filesBelow(home)) {
-    if (/\.(partial|payload|download)(\/|$)/.test(path)) found.violations.push(`${path} is left of an interrupted step`);
+    if (/\.(partial|payload|download)(\/|$)/.test(path)) found.violations.push(`${path} is left over from an interrupted step`);
   }
   const named = (await readdir(home)).flatMap((name) => /^dataset-([0-9a-f]{64})\.sealed$/.exec(name)?.[1] ?? []);
   for (const name of await readdir(join(home, 'datasets')).catch(() => [])) // A buyer may have no datasets.
-    if (!named.includes(name)) found.violations.push(`${join(home, 'datasets', name)} is a dataset that no document names`);
+    if (!named.includes(name)) found.violations.push(`${join(home, 'datasets', name)} is a dataset that no document refers to`);
 }
 
 async function filesBelow(folder: string): Promise<string[]> {

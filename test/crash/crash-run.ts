@@ -16,7 +16,7 @@ import { StoryUnderFire } from './story-under-fire.ts';
 const passphrase = 'correct horse battery staple';
 /** Limits the kills within one step. Otherwise proving, the longest step, would never finish. */
 const workflowKillsPerNewsMax = 2;
-/** A kill that waits for the story to make progress happens after this time at the latest. */
+/** The longest time that a kill waits for the story to make progress. */
 const newsWaitMsMax = 8_000;
 /** A story that prints nothing for this long counts as hung. */
 const silenceMsMax = 300_000;
@@ -87,17 +87,17 @@ class CrashRun {
     const data = join(this.#folder, 'data.csv');
     await writeSampleRows(data, rows);
     const { network, services } = await createStoryNetwork(this.#folder, passphrase);
-    onNote(`a network of ${services.length} processes is made`);
+    onNote(`created a network of ${services.length} processes`);
     try {
       for (const { name, kind, homes } of services) this.#startService(name, kind, homes);
       await this.#untilReady();
-      let story = await this.#tellNextStory(data);
+      let story = await this.#startNextStory(data);
       const plan = killPlan(seed);
       while (this.#kills < kills) {
-        if (!story.process.running) story = await this.#tellNextStory(data);
+        if (!story.process.running) story = await this.#startNextStory(data);
         await this.#perform(plan.next().value, story);
       }
-      await this.#untilTold(story);
+      await this.#untilFinished(story);
       await this.#untilReady();
       const traces = await examineStories(network, this.#storyFolders, data, passphrase, this.#found);
       await this.#stopServices();
@@ -124,7 +124,7 @@ class CrashRun {
         if (/request-failed|was given up|copy-given-up/.test(line)) this.#violation(`${name} says: ${line}`);
       },
       onEnd: (code, signal, tail) => {
-        this.#violation(`${name} ended by itself with ${signal ?? code}: ${tail}`);
+        this.#violation(`${name} exited unexpectedly with ${signal ?? code}: ${tail}`);
         return true;
       },
     });
@@ -133,7 +133,7 @@ class CrashRun {
   }
 
   /** Starts the next story in its own folder. All stories share one network. */
-  async #tellNextStory(data: string): Promise<StoryUnderFire> {
+  async #startNextStory(data: string): Promise<StoryUnderFire> {
     const number = this.#stories.length + 1;
     const folder = join(this.#folder, `story-${number}`);
     await mkdir(folder);
@@ -182,7 +182,7 @@ class CrashRun {
     return left;
   }
 
-  async #untilTold(story: StoryUnderFire): Promise<void> {
+  async #untilFinished(story: StoryUnderFire): Promise<void> {
     while (story.process.running) await Promise.race([story.finished, patience(this.#patienceLeft(story))]);
   }
 

@@ -24,12 +24,12 @@ const table = (counts: ReadonlyMap<string, number>) =>
     .map(([name, times]) => `${name}: ${times}`)
     .join(', ') || 'none';
 console.log(`
-seed ${values.seed}: ${report.kills} kills in ${report.stories} stories, each told to its end
+seed ${values.seed}: ${report.kills} kills in ${report.stories} completed trades
   by victim: ${table(report.byVictim)} (${report.whileStarting} while starting)
   by stage: ${table(report.byStage)}
   steps that found a service down and were repeated: ${table(report.interrupted)}
 present afterwards: ${aftermath.transactions} final transactions, ${aftermath.identityKeys} issued identity keys, ${aftermath.ciphertexts} whole ciphertexts,
-  ${aftermath.documents} sealed documents that open, ${aftermath.blocks} blocks that a replay from genesis makes again
+  ${aftermath.documents} sealed documents that open, ${aftermath.blocks} blocks reproduced by a replay from genesis
 violations: ${aftermath.violations.length}`);
 for (const violation of aftermath.violations) console.log(`  ${violation}`);
 process.exitCode = aftermath.violations.length === 0 ? 0 : 1;

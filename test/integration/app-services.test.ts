@@ -1,5 +1,5 @@
 /**
- * Tests the app's services without windows, linked as main links them. Two profiles trade a file on a real network using only the IPC
+ * Tests the app's services without windows, connected as in the main process. Two profiles trade a file on a real network using only the IPC
  * channels, with cancellation, restarts and refused calls.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,20 +30,20 @@ function connected(handlers: Handlers = {}): { readonly here: Link; readonly the
   return { here: new Link(port1 as unknown as Port), there: new Link(port2 as unknown as Port, handlers) };
 }
 
-/** A request as main forwards it, with file paths added. */
+/** A request as the main process forwards it, with file paths added. */
 type Sent<Name extends ChannelName> = (string extends keyof RequestOf<Name> ? unknown : Omit<RequestOf<Name>, 'file'>) & {
   readonly path?: string;
   readonly home?: string;
 };
-interface Told {
+interface ServiceEvent {
   readonly event: string;
   readonly value: unknown;
 }
 
-/** A client for a service. Like main, it validates every answer against the IPC contract. */
-class Asked {
+/** A client for a service. Like the main process, it validates every answer against the IPC contract. */
+class ServiceClient {
   readonly link: Link;
-  readonly told: Told[] = [];
+  readonly told: ServiceEvent[] = [];
   readonly service: StartedService;
 
   constructor(link: Link, service: StartedService) {
@@ -68,17 +68,17 @@ describe('two profiles of the app', () => {
   const key = new Uint8Array(32).fill(7);
   let network: Service | undefined;
   let prover: StartedService;
-  let data: Asked;
-  let owner: Asked;
-  let consumer: Asked;
+  let data: ServiceClient;
+  let owner: ServiceClient;
+  let consumer: ServiceClient;
 
-  async function openData(): Promise<Asked> {
+  async function openData(): Promise<ServiceClient> {
     prover = await startProver();
     const service = await startData({}, { peer: async () => connected(prover.peerHandlers).here, log: () => undefined });
-    return new Asked(connected(service.handlers).here, service);
+    return new ServiceClient(connected(service.handlers).here, service);
   }
 
-  async function openVault(name: string, create?: { readonly networkFile: string }): Promise<Asked> {
+  async function openVault(name: string, create?: { readonly networkFile: string }): Promise<ServiceClient> {
     const main = connected();
     const surroundings = {
       main: main.there,
@@ -88,10 +88,10 @@ describe('two profiles of the app', () => {
     const config = { home: at(name), key, artifactFolder: at('artifacts'), ...(create === undefined ? {} : { create }) };
     const service = await startVault(config, surroundings);
     main.there.answer(service.handlers);
-    return new Asked(main.here, service);
+    return new ServiceClient(main.here, service);
   }
 
-  async function enrolled(name: string, role: 'owner' | 'consumer', networkFile: string): Promise<Asked> {
+  async function enrolled(name: string, role: 'owner' | 'consumer', networkFile: string): Promise<ServiceClient> {
     const vault = await openVault(name, { networkFile });
     expect(await vault.ask('identity.get', {})).toMatchObject({ state: 'not-applied', pseudonyms: [] });
     const applied = await vault.ask('identity.apply', { realName: name, contact: `${name}@example.org`, roles: [role] });
@@ -291,7 +291,7 @@ describe('two profiles of the app', () => {
     });
   });
 
-  function notices(asked: Asked): unknown[] {
+  function notices(asked: ServiceClient): unknown[] {
     const told = asked.told.filter(({ event }) => event === 'notice').map(({ value }) => value as Notice);
     return told.map(({ title, about }) => ({ said: english(title), about }));
   }

@@ -16,7 +16,7 @@ import { codeOf } from '../kit/services-scene.ts';
 import { storageScene, storageSuite } from '../kit/storage-suite.ts';
 import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
-/** Another endpoint of the same bucket, which drops requests with the methods in `failing`. */
+/** Starts a relay to the bucket. The relay drops requests whose HTTP method is in `failing`. */
 async function relayTo(bucket: BucketChoice) {
   const failing = new Set<string | undefined>();
   const server = createServer((asked, answer) => {

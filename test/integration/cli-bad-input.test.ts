@@ -22,7 +22,7 @@ describe('the command line', () => {
   let folder: string;
   let homes: string;
   const group = (number: number) => [1, 2, 3].map((member) => `validator-${number}-${member}`);
-  /** Homes by process. */
+  /** For each kind of service, the home folders that each process serves. */
   const kinds = { validators: [1, 2, 3, 4].map(group), pkg: [['pkg']], proxies: [['proxy-1'], ['proxy-2'], ['proxy-3'], ['proxy-4']] };
   type Kind = keyof typeof kinds;
   const running = new Map<Kind, Service[]>();
@@ -72,7 +72,7 @@ describe('the command line', () => {
   afterEach(() => rmSync(homes, { recursive: true, force: true }));
 
   const run = (words: string, secret = passphrase) => vouchsafe(words.split(' '), { passphrase: secret });
-  async function does(words: string): Promise<string> {
+  async function succeeds(words: string): Promise<string> {
     const { code, output, errors } = await run(words);
     expect(errors, words).toBe('');
     expect(code, words).toBe(0);
@@ -89,10 +89,10 @@ describe('the command line', () => {
   const person = () => join(folder, 'person');
   /** Creates a home, enrols pseudonym 0 with these roles, and returns its address. */
   async function enrolled(folder: string, roles: readonly string[]): Promise<string> {
-    const joined = await does(`join --home ${folder} --network ${file()} --name Somebody --roles ${roles.join(' ')}`);
+    const joined = await succeeds(`join --home ${folder} --network ${file()} --name Somebody --roles ${roles.join(' ')}`);
     const id = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
     expect((await vouchsafe(['pkg', 'approve', id, '--network-home', network()], operator)).code).toBe(0);
-    return /(0x[0-9a-f]{40})/.exec(await does(`identity enrol --count 1 --home ${folder}`))?.[1] as string;
+    return /(0x[0-9a-f]{40})/.exec(await succeeds(`identity enrol --count 1 --home ${folder}`))?.[1] as string;
   }
   let address: string;
   const csv = (text: string) => {
@@ -111,11 +111,11 @@ describe('the command line', () => {
       expect(code).toBe(1);
       await isRefused(`identity show --home ${newcomer}`, 'IDENTITY_NOT_APPLIED');
     });
-    expect(await does(`identity apply --name Somebody --home ${newcomer}`)).toContain('is pending');
+    expect(await succeeds(`identity apply --name Somebody --home ${newcomer}`)).toContain('is pending');
   });
 
   test('accepts a phrase on numbered lines, and suggests the restore command', async () => {
-    const words = (await does(`identity phrase --home ${person()}`)).trim().split(' ');
+    const words = (await succeeds(`identity phrase --home ${person()}`)).trim().split(' ');
     const lines = [0, 6, 12, 18].map((start) =>
       words
         .slice(start, start + 6)
@@ -128,48 +128,48 @@ describe('the command line', () => {
     expect(code).toBe(0);
     const next = `vouchsafe identity restore --home ${restored}`;
     expect(output).toContain(next);
-    expect(await does(`identity show --home ${restored}`)).toContain(next);
-    await does(next.slice('vouchsafe '.length));
-    expect(await does(`identity show --home ${restored}`)).toContain(address);
+    expect(await succeeds(`identity show --home ${restored}`)).toContain(next);
+    await succeeds(next.slice('vouchsafe '.length));
+    expect(await succeeds(`identity show --home ${restored}`)).toContain(address);
   });
 
-  test('names an offline proxy when publishing, keeps the encrypted file, and resumes later', async () => {
-    const dataset = /dataset (0x[0-9a-f]{64})/.exec(await does(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
+  test('reports an offline proxy when publishing, keeps the encrypted file, and resumes later', async () => {
+    const dataset = /dataset (0x[0-9a-f]{64})/.exec(await succeeds(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('proxies', async () => {
       const errors = await isRefused(`dataset publish ${dataset} --home ${home()}`, 'SERVICE_UNREACHABLE');
       expect(errors).toContain('The storage node 1 at ');
-      expect(await does(`dataset list --home ${home()}`)).toContain('encrypted');
+      expect(await succeeds(`dataset list --home ${home()}`)).toContain('encrypted');
     });
-    const output = await does(`dataset publish ${dataset} --home ${home()}`);
+    const output = await succeeds(`dataset publish ${dataset} --home ${home()}`);
     expect(output.startsWith('uploaded\nrecorded\nready\n')).toBe(true);
   });
 
   test('reports an offline chain at each step, and resumes when it is back', async () => {
-    const dataset = /dataset (0x[0-9a-f]{64})/.exec(await does(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
+    const dataset = /dataset (0x[0-9a-f]{64})/.exec(await succeeds(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('validators', async () => {
       await isRefused(`requirement open --home ${home()}`, 'CHAIN_UNREACHABLE');
       // The proxies look up the signer on the chain, so they fail first.
       await isRefused(`dataset publish ${dataset} --home ${home()}`, 'CHAIN_UNREACHABLE');
     });
-    expect(await does(`dataset publish ${dataset} --home ${home()}`)).toContain('ready');
+    expect(await succeeds(`dataset publish ${dataset} --home ${home()}`)).toContain('ready');
   });
 
   test('reports why the contract would reject a transaction, without sending it', async () => {
-    expect(await does(`identity withdraw --to ${address} --home ${home()}`)).toContain('The market holds nothing');
+    expect(await succeeds(`identity withdraw --to ${address} --home ${home()}`)).toContain('The market holds nothing');
     const participant = await openParticipant({ home: home(), lock: { passphrase } });
     const withdrawal = participant.withdraw(participant.keysOf(0).account, address).finally(() => participant.close());
     await expect(withdrawal).rejects.toThrow('The contract would refuse withdraw: NothingToWithdraw');
-    expect(await does(`identity show --home ${home()}`)).toContain(`${address}  20 coins, 0 to withdraw`);
+    expect(await succeeds(`identity show --home ${home()}`)).toContain(`${address}  20 coins, 0 to withdraw`);
   });
 
   test("refuses a step outside the pseudonym's role before proving anything", async () => {
     const ownerOnly = join(homes, 'owner-only');
     await enrolled(ownerOnly, ['owner']);
     await isRefused(`requirement publish --column value --between 0 3 --price 5 --home ${ownerOnly}`, 'IDENTITY_NOT_LIVE');
-    expect(await does(`requirement list --home ${ownerOnly}`)).toContain('No requirement yet');
+    expect(await succeeds(`requirement list --home ${ownerOnly}`)).toContain('No requirement yet');
   });
 
-  test('names a port in use, stops cleanly, and starts once the port is free', async () => {
+  test('reports a port in use, stops cleanly, and starts once the port is free', async () => {
     const { network: content } = readNetworkFile(readFileSync(file(), 'utf8'));
     for (const kind of ['proxies', 'pkg', 'validators'] as const) await stop(kind);
     const port = Number(new URL(content.pkg.url).port);
@@ -193,10 +193,10 @@ describe('the command line', () => {
 
   test('reports a wrong passphrase and changes nothing', async () => {
     await isRefused(`dataset list --home ${home()}`, 'SEALED_WRONG_PASSPHRASE', 'another passphrase');
-    await does(`dataset list --home ${home()}`);
+    await succeeds(`dataset list --home ${home()}`);
   });
 
-  test('names a corrupt sealed document', async () => {
+  test('reports a corrupt sealed document', async () => {
     const path = join(home(), 'identity.sealed');
     const bytes = readFileSync(path);
     bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
@@ -212,7 +212,7 @@ describe('the command line', () => {
 
   test.each([
     [
-      'malformed CSV names its line',
+      'malformed CSV, reported with its line number',
       'time,value\n2024-01-01T00:00:00Z,1\n2024-01-01T00:05:00Z,"2\n',
       '',
       'DATASET_CSV_MALFORMED',
@@ -229,7 +229,7 @@ describe('the command line', () => {
   ])('%s: nothing is imported', async (_, text, options, code, part) => {
     const errors = await isRefused(`dataset import ${csv(text)} --home ${home()}${options ? ` ${options}` : ''}`, code);
     expect(errors).toContain(part);
-    expect(await does(`dataset list --home ${home()}`)).toContain('No dataset yet');
+    expect(await succeeds(`dataset list --home ${home()}`)).toContain('No dataset yet');
   });
 
   test('refuses invalid arguments with a reason', async () => {
@@ -254,7 +254,7 @@ describe('the command line', () => {
     mkdirSync(begun);
     writeFileSync(join(begun, 'home.lock'), '');
     writeFileSync(join(begun, '.home-key.sealed.0011223344556677.partial'), 'half');
-    expect(await does(`join --home ${begun} --network ${file()} --name Somebody`)).toContain('is pending');
+    expect(await succeeds(`join --home ${begun} --network ${file()} --name Somebody`)).toContain('is pending');
   });
 
   test('refuses an invalid name before creating a home', async () => {

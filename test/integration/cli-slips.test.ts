@@ -152,7 +152,7 @@ describe('joining', () => {
     expect(errors).toContain('SERVICE_UNREACHABLE');
   });
 
-  test('takes a network file in any encoding that editors save', async () => {
+  test('accepts a network file in any encoding that editors save', async () => {
     const text = readFileSync(join(folder, 'network', 'network.json'), 'utf8');
     const bigEndian = Buffer.from(text, 'utf16le').swap16();
     for (const [index, bytes] of [`\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le'), bigEndian].entries()) {
@@ -177,7 +177,7 @@ describe('a backup', () => {
     // One descriptor supplies both secrets, one per line.
     vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
 
-  test('replaces an earlier one of the same home, and no other file', async () => {
+  test('replaces an earlier backup of the same home, and no other file', async () => {
     const file = join(home, '..', 'my.vouchsafe-backup');
     const save = ['backup', 'save', file, '--home', home];
     for (let times = 0; times < 2; times++) expect(await secrets(save)).toMatchObject({ code: 0, errors: '' });

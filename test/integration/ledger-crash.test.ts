@@ -18,7 +18,7 @@ const code = compileContract(
   'Store',
 ).bytecode;
 
-/** Numbers below `bound` from a seed (mulberry32). */
+/** Returns a seeded generator (mulberry32) of integers below `bound`. */
 function seeded(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {

@@ -13,7 +13,7 @@ import { start, type ValidatorConfig } from '../../core/services/validator.ts';
 import { testGenesis, testWallet, withFolder } from '../kit/ledger-network.ts';
 import { alone } from '../kit/local-proposer.ts';
 
-/** A folder whose ledger has two blocks with a transfer each. */
+/** Runs `work` with a stopped ledger that has two blocks, each with one transfer. */
 async function withLedger(work: (config: ValidatorConfig) => Promise<void>): Promise<void> {
   await withFolder(async (folder) => {
     const config = { folder, genesis: testGenesis(), port: 0, order: alone };
@@ -38,7 +38,7 @@ async function change(folder: string, writes: (store: LedgerStore) => StoreWrite
 }
 
 function flipped(bytes: Uint8Array | undefined, position: number): Uint8Array {
-  if (bytes === undefined) throw new Error('the record is there');
+  if (bytes === undefined) throw new Error('the record must exist');
   return bytes.map((byte, index) => (index === position ? byte ^ 1 : byte));
 }
 

@@ -44,9 +44,9 @@ const failures: unknown[] = [];
 const homes = networkFolders(folder, shape).validators;
 const homeOf = (group: number, member: number): string => homes[group]?.[member] as string;
 
-async function start(...those: readonly string[]): Promise<void> {
+async function start(...validatorHomes: readonly string[]): Promise<void> {
   const started = await Promise.all(
-    those.map((home) =>
+    validatorHomes.map((home) =>
       startService(
         home,
         lock,
@@ -55,12 +55,12 @@ async function start(...those: readonly string[]): Promise<void> {
       ),
     ),
   );
-  for (const [index, home] of those.entries()) running.set(home, started[index] as Running);
+  for (const [index, home] of validatorHomes.entries()) running.set(home, started[index] as Running);
 }
 
-async function stop(...those: readonly string[]): Promise<void> {
-  await Promise.all(those.map((home) => running.get(home)?.stop()));
-  for (const home of those) running.delete(home);
+async function stop(...validatorHomes: readonly string[]): Promise<void> {
+  await Promise.all(validatorHomes.map((home) => running.get(home)?.stop()));
+  for (const home of validatorHomes) running.delete(home);
 }
 
 /** Sends a JSON-RPC request to the validator of a home. */
@@ -153,9 +153,9 @@ describe('an invalid membership order', () => {
 
   test('is refused at submission, with the reason', async () => {
     const { validators } = await operator.validators();
-    const comer: ListedValidator = { key: `0x${'01'.repeat(32)}`, transportKey: `0x${'02'.repeat(32)}`, host: '127.0.0.1', port: 9 };
+    const newcomer: ListedValidator = { key: `0x${'01'.repeat(32)}`, transportKey: `0x${'02'.repeat(32)}`, host: '127.0.0.1', port: 9 };
     const [[first, ...others], ...rest] = validators as [ListedValidator[], ...ListedValidator[][]];
-    const replaced = [[comer, ...others], ...rest];
+    const replaced = [[newcomer, ...others], ...rest];
     expect(await send(order(replaced), Wallet.createRandom() as unknown as Wallet)).toContain(
       'is not the operator account of the genesis document',
     );
@@ -166,14 +166,14 @@ describe('an invalid membership order', () => {
     expect(await send(order(validators))).toContain('it changes nothing');
     expect(await send(order([others, ...rest]))).toContain('a group must have 3 to 64 validators');
     expect(await send(order(rest))).toContain('a network must have 4 to 64 groups');
-    expect(await send(order([[comer, comer, ...others], ...rest]))).toContain('every key must be unique');
-    expect(await send(order([[...others, comer], ...rest]))).toContain('remaining validators must keep their group and position');
-    expect(await send(order([[comer, { ...(others[0] as ListedValidator), port: 1 }, ...others.slice(1)], ...rest]))).toContain(
+    expect(await send(order([[newcomer, newcomer, ...others], ...rest]))).toContain('every key must be unique');
+    expect(await send(order([[...others, newcomer], ...rest]))).toContain('remaining validators must keep their group and position');
+    expect(await send(order([[newcomer, { ...(others[0] as ListedValidator), port: 1 }, ...others.slice(1)], ...rest]))).toContain(
       'only one validator may be changed at a time',
     );
     expect(
       await send(
-        order([[first as ListedValidator, ...others, { ...comer, transportKey: (first as ListedValidator).transportKey }], ...rest]),
+        order([[first as ListedValidator, ...others, { ...newcomer, transportKey: (first as ListedValidator).transportKey }], ...rest]),
       ),
     ).toContain('every transport key must be unique');
     expect((await operator.validators()).number).toBe(0);
@@ -209,10 +209,10 @@ test('the chain refuses an order from another operator, with a translatable reas
   });
 });
 
-describe('a member that is replaced', () => {
+describe('a validator that is replaced', () => {
   let joined: string;
 
-  test('hands its place to a validator that already follows the chain', async () => {
+  test('is succeeded by a validator that already follows the chain', async () => {
     const { home, listed } = await makeValidator('joining');
     await start(home);
     joined = home;
@@ -240,14 +240,14 @@ describe('a member that is replaced', () => {
   test('follows the chain and answers, but its vote is not needed', async () => {
     const removed = homeOf(1, 0);
     await reached(removed, await transfer(homeOf(0, 0)));
-    // The removed validator still forwards transactions to the members.
+    // The removed validator still forwards transactions to the active validators.
     const height = await transfer(removed);
     await stop(removed);
     expect(await transfer(homeOf(2, 0))).toBeGreaterThan(height);
   });
 
   test('has a successor whose vote counts towards the quorum', async () => {
-    // Stop one whole group and one validator in the new member's group. A quorum now needs the new member.
+    // Stop one whole group, and one validator in the successor's group. A quorum now needs the successor.
     await stop(...(homes[3] as string[]), homeOf(1, 1));
     const height = await transfer(homeOf(0, 0));
     await reached(joined, height);
@@ -274,7 +274,7 @@ describe('a member that is replaced', () => {
     expect(await ask(homeOf(1, 0), 'vouchsafe_validators')).toEqual(await ask(joined, 'vouchsafe_validators'));
   });
 
-  test('can rejoin, and another member can be added and removed', async () => {
+  test('can rejoin, and another validator can be added and removed', async () => {
     const { home, listed } = await makeValidator('fourth of its group');
     await start(home);
     expect((await operator.changeValidators({ kind: 'add', group: 0, validator: listed })).number).toBe(2);
@@ -285,7 +285,7 @@ describe('a member that is replaced', () => {
     expect((await operator.changeValidators({ kind: 'replace', key: place.key as Hex, by: first })).validators).toEqual(
       document.validators,
     );
-    await stop(...(homes[2] as string[]), homeOf(1, 2)); // so that its vote is needed
+    await stop(...(homes[2] as string[]), homeOf(1, 2)); // A quorum now needs the validator that rejoined.
     const height = await transfer(homeOf(0, 0));
     await reached(home, height);
     await reached(joined, height);
@@ -293,7 +293,7 @@ describe('a member that is replaced', () => {
   });
 });
 
-describe('a member that votes twice', () => {
+describe('a validator that votes twice', () => {
   test('is reported by the others from unfunded accounts, and the proof is recorded once', async () => {
     const home = homeOf(3, 0);
     await stop(home);

@@ -10,8 +10,8 @@ import { readProjectFile } from '../tidy/project.ts';
 
 const alerts = 'resources/prometheus/alerts.yml';
 
-function promtool(words: readonly string[], input = ''): void {
-  const { error, status, stderr } = spawnSync('promtool', words, { input, encoding: 'utf8' });
+function promtool(args: readonly string[], input = ''): void {
+  const { error, status, stderr } = spawnSync('promtool', args, { input, encoding: 'utf8' });
   expect(error, 'This test needs promtool. On Debian: apt-get install prometheus').toBeUndefined();
   expect(status, stderr).toBe(0);
 }

@@ -33,7 +33,7 @@ let owner: Participant;
 let buyer: Participant;
 let firstFile: string;
 let shared: Hex;
-let promised: Hex;
+let reserved: Hex;
 let before: { open: bigint; sold: bigint; exclusive: bigint; draft: Hex };
 let newRequest: Hex;
 const events: string[] = [];
@@ -73,11 +73,11 @@ beforeAll(async () => {
   net = await startTradeNetwork((event) => events.push(event));
   ({ owner, buyer } = net);
   firstFile = (await networkIn(at('network'))).text;
-  [shared, promised] = [await recorded('shared.csv', 50), await recorded('promised.csv', 40)];
+  [shared, reserved] = [await recorded('shared.csv', 50), await recorded('reserved.csv', 40)];
   before = {
     open: await offered(await drafted(), shared),
     sold: await offered(await drafted(), shared),
-    exclusive: await offered(await drafted(true), promised),
+    exclusive: await offered(await drafted(true), reserved),
     draft: await drafted(),
   };
   await advanceBuying(buyer, before.sold, { buy: true, confirm: false });
@@ -136,29 +136,29 @@ test('old data is sold on the new market without the retired proxies, and its re
 });
 
 test('an exclusive offer on the old market blocks offers on the new one until it is taken back', async () => {
-  await expect(offered(newRequest, promised)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
-  await expect(offered(newRequest, promised, true)).rejects.toThrow('on another market');
+  await expect(offered(newRequest, reserved)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
+  await expect(offered(newRequest, reserved, true)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));
-  await takeBack(owner, String(await offered(newRequest, promised)));
+  await takeBack(owner, String(await offered(newRequest, reserved)));
 });
 
 test('an offer that is replaced after the buyer listed it is not bought', async () => {
-  const offerId = await offered(newRequest, promised);
+  const offerId = await offered(newRequest, reserved);
   await buyer.close();
   expect((await run('requirement', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
   buyer = await net.reopen('buyer');
   await takeBack(owner, String(offerId));
   vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 4, period: null });
-  await offered(newRequest, promised);
+  await offered(newRequest, reserved);
   await expect(advanceBuying(buyer, offerId, all)).rejects.toMatchObject({ code: 'OFFER_CHANGED' });
   await takeBack(owner, String(offerId));
 });
 
 test('an owner makes no offer if a requested text collides with one in the data', async () => {
-  // A real collision takes 2^63 hashes.
+  // The collision is mocked, because finding a real one takes 2^63 hashes.
   const checked = vi.spyOn(await owner.tables, 'hasTextOfSameNumber').mockResolvedValueOnce(true);
-  await expect(draftSale(owner, newRequest, promised)).rejects.toThrow('cannot tell from a different text');
-  expect(checked).toHaveBeenCalledWith(promised, warm, [1]);
+  await expect(draftSale(owner, newRequest, reserved)).rejects.toThrow('cannot tell from a different text');
+  expect(checked).toHaveBeenCalledWith(reserved, warm, [1]);
 });
 
 test('the old market still publishes a draft, expires offers and accepts verdicts', async () => {

@@ -36,7 +36,7 @@ describe('a lost home', () => {
   const lock = { key: new Uint8Array(32).fill(5) };
   let net: TradeNetwork;
   let networkFile: string;
-  let [adasWords, carlsWords] = ['', ''];
+  let [adasPhrase, carlsPhrase] = ['', ''];
   let datasetId: Hex;
   let requestId: Hex;
   /** Four offers: one paid, one bought but not received, and two unsold. */
@@ -57,7 +57,7 @@ describe('a lost home', () => {
   beforeAll(async () => {
     net = await startTradeNetwork();
     const { owner, buyer } = net;
-    [adasWords, carlsWords] = [owner.phrase, buyer.phrase];
+    [adasPhrase, carlsPhrase] = [owner.phrase, buyer.phrase];
     networkFile = readFileSync(at('network', 'network.json'), 'utf8');
     const file = writeReadings(at('readings.csv'), 60);
     ({ datasetId } = await importTable(owner, file, { name: 'What Ada calls it', pseudonymIndex: 0, units: new Map() }));
@@ -81,7 +81,7 @@ describe('a lost home', () => {
   afterAll(() => net.end());
 
   /** Creates a home from only the network file and the recovery phrase. */
-  async function fromWords(name: string, phrase: string): Promise<void> {
+  async function createFromPhrase(name: string, phrase: string): Promise<void> {
     await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
   }
   /** Interrupts the restore at each of `steps` in turn, then lets it finish. */
@@ -98,7 +98,7 @@ describe('a lost home', () => {
   const linesOf = (report: RestoreReport) => report.restored.map(({ kind, id, state }) => `${kind} ${id} ${state}`).sort();
 
   test('of an owner is restored with data and offers, and can take an offer back', async () => {
-    await fromWords('ada-again', adasWords);
+    await createFromPhrase('ada-again', adasPhrase);
     spoilCiphertext(at('network', 'proxy-1'));
     const { participant, report } = await restored('ada-again', ['pseudonyms', 'datasets', 'offers']);
     try {
@@ -149,7 +149,7 @@ describe('a lost home', () => {
   });
 
   test('of a buyer is restored with requests and purchases, without paying twice', async () => {
-    await fromWords('carl-again', carlsWords);
+    await createFromPhrase('carl-again', carlsPhrase);
     const { participant, report } = await restored('carl-again', ['requirements', 'purchases']);
     try {
       const lines = linesOf(report);
@@ -181,7 +181,7 @@ describe('a lost home', () => {
     expect((await command(target, 'a new passphrase', 'another passphrase')).code).toBe(0);
     expect((await command(target, 'a new passphrase', 'another passphrase')).errors).toContain('HOME_FOLDER_OCCUPIED');
     const participant = await openParticipant({ home: at('ada-elsewhere'), lock: { passphrase: 'a new passphrase' } });
-    expect(participant.phrase).toBe(adasWords);
+    expect(participant.phrase).toBe(adasPhrase);
     expect((await datasets(participant)).map(({ name }) => name)).toEqual(['What Ada calls it']);
     expect((await (await participant.tables).document(datasetId)).rows).toBe(60);
     expect(await sales(participant)).toHaveLength(4);
@@ -196,7 +196,7 @@ describe('a lost home', () => {
     expect(empty.report).toEqual({ restored: [], missing: [] });
 
     for (const proxy of [1, 2, 3, 4]) spoilCiphertext(at('network', `proxy-${proxy}`));
-    await fromWords('ada-late', adasWords);
+    await createFromPhrase('ada-late', adasPhrase);
     const late = await restoreHome({ home: at('ada-late'), lock });
     await late.participant.close();
     expect(late.report.missing.find(({ kind }) => kind === 'dataset')).toMatchObject({ id: datasetId });
@@ -209,9 +209,9 @@ describe('a lost home', () => {
   });
 
   /** Runs a command with the passphrases of the home and of the backup on descriptors 3 and 4. */
-  async function command(words: readonly string[], home: string | undefined, backup: string) {
+  async function command(args: readonly string[], home: string | undefined, backup: string) {
     const secrets = [...(home === undefined ? [] : ['--passphrase-fd', '3']), '--backup-passphrase-fd', '4'];
-    const child = spawn(process.execPath, [main, ...words, ...secrets], {
+    const child = spawn(process.execPath, [main, ...args, ...secrets], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
     });

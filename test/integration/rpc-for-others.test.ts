@@ -63,7 +63,7 @@ it('refuses filters and subscriptions from other machines', async () => {
   expect(await new Promise((resolve) => socket.once('close', resolve))).toBe(1008);
 });
 
-it('queues the calls of a busy client network without blocking other clients or blocks', { timeout: 120_000 }, async () => {
+it('queues the calls of a busy client network without stalling other clients or block production', { timeout: 120_000 }, async () => {
   const { address } = testWallet(1);
   const endless = { from: address, data: '0x5b600056', gas: '0x1c9c380' };
   const outcomes: string[] = [];

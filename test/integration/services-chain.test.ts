@@ -39,7 +39,7 @@ describe('the PKG on a real chain', () => {
     const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
     anvil = spawn(binary, ['--port', '0', '--mnemonic', mnemonic, '--chain-id', String(chainId)], { stdio: ['ignore', 'pipe', 'inherit'] });
     const { stdout } = anvil;
-    if (stdout === null) throw new Error('anvil has an output');
+    if (stdout === null) throw new Error('the output of anvil must be piped');
     const lines = createInterface(stdout);
     const port = await new Promise<string>((resolve) => {
       lines.on('line', (line) => {
@@ -99,7 +99,7 @@ describe('the PKG on a real chain', () => {
       await client.decide(operator, applicationId, { outcome: 'approve', roles: entityRoles.owner, reason: '' });
       const keys = freshPseudonym();
       const [signed] = await client.enrol(applicant, applicationId, [{ keys, roles: entityRoles.owner }]);
-      if (signed === undefined) throw new Error('the PKG enrolled the pseudonym');
+      if (signed === undefined) throw new Error('the PKG must enrol the pseudonym');
 
       const pseudonym = keys.account.address;
       expect(await chain.entity(pseudonym)).toBeNull();
@@ -151,7 +151,7 @@ describe('the PKG on a real chain', () => {
   });
 });
 
-/** Sends a call from the funded account and waits until it is final. */
+/** Returns a function that sends a contract call from the funded account and waits until it is final. */
 function transactions(provider: ChainProvider, addresses: ContractAddresses, privateKey: Uint8Array) {
   const sender = new EthersTransactionSender(provider, addresses, 0);
   const account = new Wallet(toHex(privateKey)).address.toLowerCase() as Hex;

@@ -48,7 +48,7 @@ describe('after a kill', () => {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const { stdout } = child;
-    if (stdout === null) throw new Error('the process has an output');
+    if (stdout === null) throw new Error('the output of the process must be piped');
     const [line] = (await once(createInterface(stdout), 'line')) as [string];
     return (JSON.parse(line) as { url: string }).url;
   }
@@ -159,7 +159,7 @@ describe('after a kill', () => {
     expect((await reopened.info()).enrolmentAddress).toBe(enrolmentAddress);
     for (const { applicationId, position } of acknowledged) {
       const applicant = applicants[position];
-      if (applicant === undefined) throw new Error('every application has its applicant');
+      if (applicant === undefined) throw new Error('every application must have an applicant');
       await reopened.decide(operator, applicationId, { outcome: 'approve', roles: 3, reason: '' });
       const keys = freshPseudonym();
       const enrolled = await reopened.enrol(applicant, applicationId, [{ keys, roles: 1 }]);

@@ -1,4 +1,4 @@
-/** Nodes that are far behind copy the ledger over real sockets, verify it and join consensus. */
+/** Tests that nodes that are far behind copy the ledger over real sockets, verify it and join consensus. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -115,11 +115,11 @@ afterAll(async () => {
   expect(failures).toEqual([]);
 });
 
-test('a returning member and a new node copy the ledger, reach the same state and take part', async () => {
+test('a returning validator and a new node copy the ledger, reach the same state and take part', async () => {
   const [first, second] = members as [string, string];
-  const away = members[11] as string;
-  await reached(away, await transfer(first));
-  await stop(away);
+  const returning = members[11] as string;
+  await reached(returning, await transfer(first));
+  await stop(returning);
   const { abi, bytecode } = compileContract(
     `// SPDX-License-Identifier: MIT
     pragma solidity ^0.8.0;
@@ -142,25 +142,25 @@ test('a returning member and a new node copy the ledger, reach the same state an
   });
   await makeBlocks(first, 300);
 
-  const comer = join(folder, 'comer');
-  const store = await HomeStore.openOrCreate(comer, lock);
-  await makeValidatorKeys(homeDocuments(store), comer, systemRandom);
+  const newcomer = join(folder, 'newcomer');
+  const store = await HomeStore.openOrCreate(newcomer, lock);
+  await makeValidatorKeys(homeDocuments(store), newcomer, systemRandom);
   await store.close();
-  await start(away);
-  await start(comer);
-  await vi.waitFor(() => expect(new Set(copied)).toEqual(new Set([away, comer])), { timeout: 60_000, interval: 100 });
+  await start(returning);
+  await start(newcomer);
+  await vi.waitFor(() => expect(new Set(copied)).toEqual(new Set([returning, newcomer])), { timeout: 60_000, interval: 100 });
 
-  // Stop one whole group and one validator in the returning member's group. A quorum now needs the returning member.
+  // Stop one whole group and one validator in the returning validator's group. A quorum now needs the returning validator.
   for (const home of [...members.slice(3, 6), members[10] as string]) await stop(home);
   const height = await transfer(second);
-  for (const home of [away, comer]) {
+  for (const home of [returning, newcomer]) {
     await reached(home, height);
     const events = await asking(home, (provider) => provider.getLogs({ address, fromBlock: 0, toBlock: 'latest' }));
     expect(events).toEqual(await asking(second, (provider) => provider.getLogs({ address, fromBlock: 0, toBlock: 'latest' })));
     expect(events).toHaveLength(15);
     expect(await asking(home, (provider) => provider.send('vouchsafe_certifiedBlock', [5]))).not.toBeNull();
   }
-  for (const home of [away, comer]) {
+  for (const home of [returning, newcomer]) {
     await stop(home);
     expect(existsSync(join(home, 'ledger-copy'))).toBe(false);
     // A replay from genesis must match the copy in every entry.

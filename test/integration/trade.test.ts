@@ -128,7 +128,7 @@ function encapsulated(context: Hex, identity?: string) {
 
 async function headerOfAnother(): Promise<Header> {
   const dataset = await datasetNamed(owner, datasetId);
-  if (dataset.state !== 'ready') throw new Error('the dataset is ready');
+  if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
   return decodeHeader(owner.engine, fromHex(dataset.header));
 }
 
@@ -195,7 +195,7 @@ async function recorded(
     const onState = ({ state }: { state: string }) => state === 'encrypted' && stopped.abort();
     await advance(machine, await datasetNamed(owner, id), { signal: stopped.signal, onState }).catch(() => undefined); // stopped on purpose
     const work = await datasetNamed(owner, id);
-    if (!('context' in work)) throw new Error('the dataset is encrypted');
+    if (!('context' in work)) throw new Error('the dataset must be encrypted');
     const { engine, documents } = owner;
     const other = await headerFor(work.context);
     const hash = toHex(headerHash(engine, decodeSourceContext(fromHex(work.context)), other));
@@ -300,7 +300,7 @@ describe('a sale', () => {
     expect(await codeOf(buyer.pkg.identityKey(keys, identity))).toBe('PKG_IDENTITY_NOT_OWNED');
     for (const proxy of buyer.proxies(keys)) expect(await codeOf(proxy.saleFragment(offerId))).toBe('PROXY_OFFER_NOT_SOLD');
     const dataset = await datasetNamed(owner, datasetId);
-    if (dataset.state !== 'ready') throw new Error('the dataset is ready');
+    if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
     const header = { ...encapsulated(dataset.context), context: decodeSourceContext(fromHex(dataset.context)) };
     expect(await codeOf(buyer.pkg.opening(keys, offerId, header.header, header.context))).toBe('PKG_OFFER_NOT_YOURS');
   });
@@ -458,7 +458,7 @@ describe('an owner who cheats', () => {
   let requestId: Hex | undefined;
   const ways: readonly [string, number, () => Promise<Hex>][] = [
     [
-      'a header that opens for nobody',
+      'a header for the wrong identity',
       1,
       () =>
         recorded(
@@ -469,7 +469,7 @@ describe('an owner who cheats', () => {
     ],
     ['the header of another dataset', 1, () => recorded((own) => own, undefined, headerOfAnother)],
     [
-      'a file that another key encrypts',
+      'a file encrypted with another key',
       2,
       () =>
         recorded(
@@ -489,11 +489,11 @@ describe('an owner who cheats', () => {
     ],
     ['noise instead of a table', 3, () => recorded((own) => owner.random.bytes(own.length))],
     ['a table that is cut off', 3, () => recorded((own) => own.subarray(0, own.length - 10))],
-    ['another cell', 4, () => recorded(withOtherCell)],
+    ['a changed cell', 4, () => recorded(withOtherCell)],
     ['a false fact', 4, () => recorded((own) => own, undefined, undefined, withFalseFact())],
-    ['another title', 4, () => recorded((own) => replaced(own, '"temperature"', '"temperatura"'))],
-    ['another unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
-    ['another original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
+    ['a changed title', 4, () => recorded((own) => replaced(own, '"temperature"', '"temperatura"'))],
+    ['a changed unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
+    ['a changed original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
   ];
   test.each(ways)('with %s is caught at step %i by buyer and judge, and loses the deposit', async (_, step, cheat) => {
     const id = await cheat();

@@ -103,7 +103,7 @@ describe('twelve validators', () => {
     expect(transitions).toContainEqual(expect.stringMatching(/^member \d+ became leader at term \d+$/));
   });
 
-  test('continue without one group and one member of each other group, and these catch up later', async () => {
+  test('continue without one group and one member of each other group, and the stopped validators catch up later', async () => {
     const away = [...(network.homes[0] as readonly string[]), ...[1, 2, 3].map((group) => network.homes[group]?.[2] as string)];
     for (const home of away) await stop(home);
     const height = await transfer(3);

@@ -1,4 +1,4 @@
-/** Weak passphrase hashing for tests. They open many homes, and the real cost is half a second each. */
+/** Weak passphrase hashing for tests. Tests open many homes, and the real hash takes half a second per home. */
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { DocumentLock, PassphraseCost } from '../../core/crypto/sealed-document.ts';
 

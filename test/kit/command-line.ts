@@ -32,9 +32,9 @@ export interface Run {
   readonly msMax?: number;
 }
 
-function start(words: readonly string[], { passphrase, phrase, environment }: Run): ChildProcess {
+function start(args: readonly string[], { passphrase, phrase, environment }: Run): ChildProcess {
   const secrets = [...(passphrase === undefined ? [] : ['--passphrase-fd', '3']), ...(phrase === undefined ? [] : ['--phrase-fd', '4'])];
-  const child = spawn(process.execPath, [main, ...words, ...secrets], {
+  const child = spawn(process.execPath, [main, ...args, ...secrets], {
     env: { ...process.env, ...environment, ELECTRON_RUN_AS_NODE: '1' },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
   });
@@ -53,8 +53,8 @@ function start(words: readonly string[], { passphrase, phrase, environment }: Ru
 }
 
 /** Runs a command and waits for it to exit. */
-export async function vouchsafe(words: readonly string[], run: Run = {}): Promise<Ended> {
-  const child = start(words, run);
+export async function vouchsafe(args: readonly string[], run: Run = {}): Promise<Ended> {
+  const child = start(args, run);
   const hanging = setTimeout(() => child.kill('SIGTERM'), run.msMax ?? commandMsMax);
   let [output, errors] = ['', ''];
   child.stdout?.on('data', (chunk: Buffer) => {
@@ -69,8 +69,8 @@ export async function vouchsafe(words: readonly string[], run: Run = {}): Promis
 }
 
 /** Starts a command in the background. */
-export function begin(words: readonly string[], run: Run = {}) {
-  const child = start(words, run);
+export function begin(args: readonly string[], run: Run = {}) {
+  const child = start(args, run);
   let text = '';
   for (const stream of [child.stdout, child.stderr])
     stream?.on('data', (chunk: Buffer) => {
@@ -86,7 +86,7 @@ export function begin(words: readonly string[], run: Run = {}) {
           if (text.split(what).length > times) resolve();
         };
         for (const stream of [child.stdout, child.stderr]) stream?.on('data', look);
-        child.once('exit', (code) => reject(new Error(`${words.join(' ')} ended with ${code}: ${text}`)));
+        child.once('exit', (code) => reject(new Error(`${args.join(' ')} ended with ${code}: ${text}`)));
         look();
       }),
     /** Sends the signal if the command is still running, and waits for it to exit. */
@@ -105,8 +105,8 @@ export interface Service {
 }
 
 /** Starts a command and waits until `count` services report that they are ready. */
-export async function serve(words: readonly string[], count: number, run: Run = {}): Promise<Service> {
-  const service = begin(words, run);
+export async function serve(args: readonly string[], count: number, run: Run = {}): Promise<Service> {
+  const service = begin(args, run);
   await service.says('ready: ', count);
   return { stop: () => service.end('SIGTERM') };
 }

@@ -57,7 +57,7 @@ export async function openLedger(store: LedgerStore): Promise<Ledger> {
   });
 }
 
-/** Commits a block with one transaction of the first wallet, certified by the members of its epoch. */
+/** Commits a block with one transaction of the first wallet, certified by the validators of its epoch. */
 export async function append(
   ledger: Ledger,
   call: { readonly to: Hex | null; readonly data?: Hex; readonly value?: bigint },
@@ -68,7 +68,7 @@ export async function append(
   if (!verdict.ok) throw new Error(verdict.reason);
   const committee = new Committee(ledger.genesisHash, ledger.epoch.number, membersOf(ledger.epoch.validators));
   const executed = await ledger.propose({ view: 0 });
-  // The second group does not vote. Its members change, and the test keys follow the old numbering.
+  // The second group does not vote, because `makeChain` replaces one of its validators and `certificate` knows only the original keys.
   const votes = certificate(committee, 'commit', { height: executed.block.header.height, view: 0, blockHash: executed.hash }, [0, 2, 3]);
   await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, votes) });
 }

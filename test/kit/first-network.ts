@@ -31,7 +31,7 @@ interface Contents {
   readonly unpublished: Hex;
   /** Offers by their state. */
   readonly offers: Readonly<Record<'none' | 'proving' | 'verified' | 'accepted' | 'granted' | 'paid', string>>;
-  /** A requirement without offers, funded for two. */
+  /** A requirement without offers, funded for two purchases. */
   readonly unused: Hex;
   /** The chain's time when it was archived, in Unix seconds. */
   readonly endedAt: number;
@@ -112,5 +112,5 @@ async function startChain(state: string) {
   const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
   const child = spawn(binary, ['--port', String(CHAIN_PORT), '--load-state', state], { stdio: ['ignore', 'pipe', 'inherit'] });
   for await (const chunk of child.stdout as AsyncIterable<Buffer>) if (chunk.toString().includes('Listening on')) return child;
-  throw new Error('anvil ended before it listened');
+  throw new Error('anvil exited before it started listening');
 }

@@ -13,14 +13,14 @@ const account = HDNodeWallet.fromMnemonic(
 );
 const wallets = new Map<number, HDNodeWallet>();
 
-/** Key number `index` of the well-known development phrase. */
+/** Returns the wallet at `index` of the standard development mnemonic. */
 export function testWallet(index: number): HDNodeWallet {
   const known = wallets.get(index) ?? account.deriveChild(index);
   wallets.set(index, known);
   return known;
 }
 
-/** A development network in which the first ten test wallets have 10,000 coins each. */
+/** Returns a development genesis in which the first ten test wallets have 10,000 coins each. */
 export function testGenesis(chainId = 7331): GenesisDocument {
   const alloc = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [testWallet(index).address, 10_000n * 10n ** 18n]));
   return createGenesisDocument({ chainId, timestampSeconds: 1_700_000_000, development: true, alloc });
@@ -41,7 +41,7 @@ interface CompiledContract {
   readonly bytecode: string;
 }
 
-/** Compiles the one contract of a Solidity source for the EVM version of the ledger. */
+/** Compiles the contract `name` for the ledger's EVM version. */
 export function compileContract(source: string, name: string): CompiledContract {
   const solc = createRequire(import.meta.url)('solc') as { compile(input: string): string };
   const settings = {
@@ -58,19 +58,19 @@ export function compileContract(source: string, name: string): CompiledContract 
 }
 
 export function memoryStore(entries = new Map<string, Uint8Array>()): LedgerStore {
-  const spell = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+  const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   return {
-    get: (key) => entries.get(spell(key)),
+    get: (key) => entries.get(hexOf(key)),
     write: async (writes) => {
       for (const { key, value } of writes) {
-        if (value === null) entries.delete(spell(key));
-        else entries.set(spell(key), value);
+        if (value === null) entries.delete(hexOf(key));
+        else entries.set(hexOf(key), value);
       }
     },
     scan: async ({ from, to, limit, bytesMax = Number.POSITIVE_INFINITY }) => {
       let bytes = 0;
       return [...entries]
-        .filter(([key]) => key >= spell(from) && key < spell(to))
+        .filter(([key]) => key >= hexOf(from) && key < hexOf(to))
         .sort(([left], [right]) => (left < right ? -1 : 1))
         .slice(0, limit)
         .filter(([key, value]) => {

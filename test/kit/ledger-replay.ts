@@ -31,7 +31,7 @@ export async function replayLedger(folder: string, genesis: GenesisDocument): Pr
       if (!verdict.ok) throw new Error(`block ${next}: ${verdict.reason}`);
       await replayed.commit(verdict.executed, certificate);
     }
-    if (replayed.head().hash !== original.head().hash) throw new Error('the replay ends in another block');
+    if (replayed.head().hash !== original.head().hash) throw new Error('the replay ends with a different head block');
     await requireSameState(store, replayedStore);
     return { height, stateRoot };
   } finally {
@@ -62,7 +62,7 @@ async function requireSameState(store: LedgerStore, replayedStore: LedgerStore):
   for (const kind of ['a', 's', 'n', 'm']) {
     const range = { from: Uint8Array.of(kind.charCodeAt(0)), to: Uint8Array.of(kind.charCodeAt(0) + 1), limit: 1_000_000 };
     const [entries, expected] = [await store.scan(range), await replayedStore.scan(range)];
-    const spell = (pairs: typeof entries) => pairs.map(([key, value]) => `${toHex(key)}=${toHex(value)}`).join('\n');
-    if (entries.length === 0 || spell(entries) !== spell(expected)) throw new Error(`the state differs in the entries "${kind}"`);
+    const format = (pairs: typeof entries) => pairs.map(([key, value]) => `${toHex(key)}=${toHex(value)}`).join('\n');
+    if (entries.length === 0 || format(entries) !== format(expected)) throw new Error(`the state differs in the entries "${kind}"`);
   }
 }

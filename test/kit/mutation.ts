@@ -35,7 +35,8 @@ export function fuzz<T>(options: {
       refused++;
       continue;
     }
-    if (!equalBytes(encode(value), input)) throw new Error(`taken, but encoded otherwise: ${Buffer.from(input).toString('hex')}`);
+    if (!equalBytes(encode(value), input))
+      throw new Error(`the decoder accepted a non-canonical input: ${Buffer.from(input).toString('hex')}`);
     taken++;
   }
   return { taken, refused };

@@ -52,7 +52,7 @@ export class MemoryTrade {
   }
 }
 
-/** A market with one proxy, which is added once its keys are known. */
+/** Returns a market with a threshold of 1. The caller adds the proxy once its keys are known. */
 export function marketOfOne(): TradeMarket {
   const address = (digits: string) => `0x${digits.repeat(20)}` as const;
   return { version: 2, address: address('44'), verifier: address('55'), circuits: {}, threshold: 1, proxies: [] };
@@ -105,7 +105,7 @@ export function recordDataset(
 }
 export type RecordedDataset = ReturnType<typeof recordDataset>;
 
-/** A request that stays open for a week. */
+/** Publishes a request that stays open for a week. */
 export function askOnChain(world: World, trade: MemoryTrade, buyer = freshPseudonym()) {
   world.enrolOnChain(buyer, entityRoles.consumer);
   const requestId = toHex(systemRandom.bytes(32));
@@ -172,13 +172,13 @@ export async function makeGrant(
   const ownerKey = generateIdentityKey(engine, masterSecret, source.ownerIdentity, systemRandom);
   const key = generateReEncryptionKey(engine, publicParameters, ownerKey, context, systemRandom);
   const [proxy] = market.proxies;
-  if (proxy === undefined) throw new TypeError('the market has a proxy');
+  if (proxy === undefined) throw new TypeError('the market must have a proxy');
   const keys = [change.signingKey ?? proxy.signingKey, ...(change.threshold === 2 ? [toHex(systemRandom.bytes(32))] : [])];
   const sharesOf = (made: typeof key) => shareReEncryptionKey(engine, made, change.threshold ?? 1, keys.map(fromHex), systemRandom);
   const { grant, shares } = sharesOf(key);
   const other = generateReEncryptionKey(engine, publicParameters, ownerKey, context, systemRandom);
   const [share] = change.share === undefined ? shares : sharesOf(other).shares;
-  if (share === undefined) throw new TypeError('the proxy has a share');
+  if (share === undefined) throw new TypeError('the proxy must have a share');
   const messageKey = fromHex(proxy.messageKey);
   return {
     requestId,

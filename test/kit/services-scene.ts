@@ -99,7 +99,7 @@ export function freshPseudonym(index = 0): PseudonymKeys {
   } as PseudonymKeys;
 }
 
-/** A signer that has no pseudonym: an applicant or the operator. */
+/** Creates a signer without a pseudonym, as used by an applicant or the operator. */
 export function freshKeySigner(): RequestSigner {
   return keySigner(requestKeyFrom(systemRandom.bytes(32)));
 }
@@ -321,7 +321,7 @@ export async function createTrade(
 /** Returns the encoded grant and share that the owner sends to one proxy. */
 export async function grantMessage(world: World, trade: Trade, position: number, messageKey: Uint8Array) {
   const share = trade.shares[position];
-  assert(share !== undefined, 'the trade has this share');
+  assert(share !== undefined, 'the trade must have a share at this position');
   return {
     grant: encodeGrant(world.engine, trade.grant),
     context: encodeGrantContext(trade.grantContext),
@@ -333,7 +333,7 @@ export function headerMessage(world: World, trade: Trade) {
   return { header: encodeHeader(world.engine, trade.header), context: encodeSourceContext(trade.sourceContext) };
 }
 
-/** The code of the AppError with which `promise` fails. */
+/** Returns the error code that `promise` rejects with, or 'no error' if it resolves. */
 export async function codeOf(promise: Promise<unknown>): Promise<string> {
   try {
     await promise;

@@ -45,7 +45,7 @@ export function grantContextOf(source: SourceContext, headerHash: Uint8Array, of
 
 export const proxyKeys = (count: number) => Array.from({ length: count }, (_, position) => new Uint8Array(32).fill(position + 1));
 
-/** A PKG, and the owner's first dataset with its header and keys. */
+/** Sets up a PKG. Returns its parameters, and functions that create identity keys and datasets. */
 export function network(engine: PairingEngine, seed: string) {
   const random = seededRandom(seed);
   const { masterSecret, publicParameters } = setUp(engine, random);
@@ -66,7 +66,7 @@ export function network(engine: PairingEngine, seed: string) {
 type Network = ReturnType<typeof network>;
 type Dataset = ReturnType<Network['dataset']>;
 
-/** The grant of `dataset` for an offer, t of n, with the fragments of all proxies. */
+/** Creates an offer's grant and `count` shares, of which `threshold` are needed to deliver. */
 export function grantOf(net: Network, dataset: Dataset, offerId: bigint, threshold: number, count: number) {
   const { engine, publicParameters, random } = net;
   const grantContext = grantContextOf(dataset.sourceContext, dataset.headerHash, offerId);

@@ -1,4 +1,4 @@
-/** Tables in memory. */
+/** Builds in-memory tables for tests. */
 import { BLOCK_ROWS } from '../../core/dataset/table/constants.ts';
 import { type Column, EMPTY, type Table } from '../../core/dataset/table/table.ts';
 

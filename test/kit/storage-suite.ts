@@ -1,4 +1,4 @@
-/** Tests that every storage backend of a proxy must pass, over real HTTP. */
+/** A shared test suite for the storage backends of a proxy. It uses real HTTP. */
 import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -28,7 +28,7 @@ try {
       progress: (text) => say({ kind: 'progress', text }),
       check(text, holds) {
         if (!holds)
-          throw new AppError('STORY_CHECK_FAILED', { what: text, consequence: 'The story stopped here.', remedy: 'Tell it again.' });
+          throw new AppError('STORY_CHECK_FAILED', { what: text, consequence: 'The story stopped here.', remedy: 'Run it again.' });
         say({ kind: 'checked', text });
       },
     },

@@ -48,7 +48,7 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
   const provider = new ChainProvider([anvil.url], 31337);
   const people: Participant[] = [];
 
-  /** Opens a member's home, and joins first if needed. Tests close a home to take its member offline. */
+  /** Creates a funded and enrolled member. Tests close the participant to take the member offline. */
   const person = async (name: string, roles: number): Promise<Participant> => {
     const config = { home: join(folder, name), lock, artifactFolder: folders.artifacts };
     const networkFile = await readFile(folders.networkFile, 'utf8');
@@ -104,7 +104,7 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
   };
 }
 
-/** A file with temperatures between 20 and 30. */
+/** Writes a CSV file with temperatures from `first` to `first` + 10, and returns its path. */
 export function writeReadings(path: string, rows: number, first = 20): string {
   const lines = Array.from({ length: rows }, (_, row) => {
     const time = new Date(Date.UTC(2026, 0, 1) + row * 60_000).toISOString();

@@ -1,4 +1,4 @@
-/** ZIP archives and Excel workbooks in memory. */
+/** Builds ZIP archives and Excel workbooks in memory. */
 import { crc32, deflateRawSync } from 'node:zlib';
 
 const ENTRY = 0x04034b50;
@@ -6,7 +6,7 @@ const DIRECTORY = 0x02014b50;
 const END = 0x06054b50;
 const DEFLATED = 8;
 
-/** A ZIP archive of texts by name. */
+/** Builds a ZIP archive from a map of file names to contents. */
 export function zipOf(files: Readonly<Record<string, string>>): Buffer {
   const parts: Buffer[] = [];
   const directory: Buffer[] = [];
@@ -42,7 +42,10 @@ function uint32(value: number): Buffer {
   return bytes;
 }
 
-/** A workbook with these sheets, whose rows are XML. Texts are shared; style 1 is a date, style 2 a date with a time, style 3 a time of day. */
+/**
+ * Builds a workbook. `sheets` maps sheet names to rows in XML, and `texts` is the shared string table. Style 1 is a date, style 2 a
+ * date with a time, and style 3 a time of day.
+ */
 export function workbookOf(sheets: Readonly<Record<string, string>>, texts: readonly string[] = []): Buffer {
   const names = Object.keys(sheets);
   const main = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"';

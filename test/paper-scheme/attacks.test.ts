@@ -40,7 +40,7 @@ const one = toScalar(1n);
 const minus = (scalar: Scalar) => toScalar(-scalar);
 const cell = <Value>(values: readonly Value[], at: number): Value => values[at] as Value;
 
-/** The inverse of a square matrix of scalars, by elimination. */
+/** Inverts a square matrix of scalars by Gauss-Jordan elimination. */
 function invert(matrix: readonly (readonly Scalar[])[]): Scalar[][] {
   const rows = matrix.map((row, at) => [...row, ...matrix.map((_, column) => (column === at ? one : zero))]);
   for (let pivot = 0; pivot < rows.length; pivot++) {
@@ -63,13 +63,13 @@ const solve = (matrix: readonly (readonly Scalar[])[], inG1: readonly G1Element[
   return { g1: inverse.map((row) => combineG1(engine, inG1, row)), g2: inverse.map((row) => combineG2(engine, inG2, row)) };
 };
 
-/** g and h to the powers a, b, c. */
+/** The values that an attacker recovers: the generators g and h, each raised to the master secrets a, b and c. */
 interface Recovered {
   readonly g1: readonly G1Element[];
   readonly g2: readonly G2Element[];
 }
 
-/** One full key is three equations: t = A1 a + A1 I b - c, x = (B1 - 1) a + B1 I b, y = B2 a + (B2 I - 1) b. */
+/** One full key gives three equations: t = A1 a + A1 I b - c, x = (B1 - 1) a + B1 I b, y = B2 a + (B2 I - 1) b. */
 const recoverFromFullKey = (key: FullKey): Recovered =>
   solve(
     [
@@ -81,13 +81,13 @@ const recoverFromFullKey = (key: FullKey): Recovered =>
     [cell(key.d, 0), cell(key.d, 1), key.a2],
   );
 
-/** (alpha, h^(alpha (a + b I) - c), g^(the same)) is a key of I for every alpha. */
+/** Forges a key for identity I. For any alpha, (alpha, h^t, g^t) with t = alpha (a + b I) - c is a valid key. */
 const forgeKey = ({ g1, g2 }: Recovered, identity: Scalar, alpha: Scalar): DecryptionKey => {
   const coefficients = [alpha, multiplyScalars(alpha, identity), minus(one)];
   return { a1: alpha, a2: combineG2(engine, g2, coefficients), a3: combineG1(engine, g1, coefficients) };
 };
 
-/** lambda with lambda + mu = 1 and lambda * left + mu * right = wanted. */
+/** Returns [lambda, mu] such that lambda + mu = 1 and lambda * left + mu * right = wanted. */
 const weights = (left: Scalar, right: Scalar, wanted: Scalar): [Scalar, Scalar] => {
   const lambda = divideScalars(addScalars(wanted, minus(right)), addScalars(left, minus(right)));
   return [lambda, addScalars(one, minus(lambda))];
@@ -105,7 +105,7 @@ const net = network(engine, 'attacks on the repaired scheme');
 const parameters = net.publicParameters;
 const [target, other, third] = [net.dataset(1), net.dataset(2), net.dataset(3)];
 const scalarOf = (number: number) => identityScalar(sourceContextOf(number).ownerIdentity);
-/** The key that the same linear combination gives in the repaired scheme. */
+/** Returns a linear combination of identity keys in our scheme. */
 const combineKeys = (keys: readonly IdentityKey[], coefficients: readonly Scalar[]): IdentityKey => ({
   a1: combineG2(
     engine,
@@ -132,7 +132,7 @@ test('the paper’s scheme with its misprints fixed decrypts directly and after 
 });
 
 describe('1. one full key opens every identity', () => {
-  test('the forged key of the vectors', () => {
+  test('reproduces the forged key in the test vectors', () => {
     const { paperScheme } = JSON.parse(readFileSync(new URL('../vectors/identity-based-re-encryption.json', import.meta.url), 'utf8'));
     const hex = (text: string) => fromHex(`0x${text}`);
     const { key, ciphertextOfI2, forgedKeyForI2 } = paperScheme;
@@ -159,7 +159,7 @@ describe('1. one full key opens every identity', () => {
     expect(toHex(engine.encodeGt(opened)).slice(2)).toBe(paperScheme.m);
   });
 
-  test('an ordinary user recovers h^a, h^b, h^c and reads the victim', () => {
+  test('an ordinary user recovers h^a, h^b, h^c and decrypts the victim’s data', () => {
     const recovered = recoverFromFullKey(keyOfPaper('mallory'));
     expect(recovered.g2.map((point) => toHex(engine.encodeG2(point)))).toEqual(
       [secret.a, secret.b, secret.c].map((scalar) => toHex(engine.encodeG2(engine.multiplyG2(engine.g2, scalar)))),
@@ -167,7 +167,7 @@ describe('1. one full key opens every identity', () => {
     expect(opens(forgeKey(recovered, victim, randomScalar(random)))).toBe(true);
   });
 
-  test('against ours: the exponent of A1 is secret, and multiples of a key are not keys', () => {
+  test('fails against our scheme: the exponent of A1 is secret, and multiples of a key are not keys', () => {
     const mallory = net.keyOf(other.sourceContext.ownerIdentity);
     isUseless(mallory);
     isUseless({ ...mallory, a1: engine.multiplyG2(mallory.a1, divideScalars(scalarOf(2), scalarOf(1))) });
@@ -176,7 +176,7 @@ describe('1. one full key opens every identity', () => {
 });
 
 describe('2. three decryption keys open every identity', () => {
-  test('against the paper', () => {
+  test('succeeds against the paper’s scheme', () => {
     const keys = ['first', 'second', 'third'].map(keyOfPaper);
     const recovered = solve(
       keys.map((key) => [key.a1, multiplyScalars(key.a1, key.identity), minus(one)]),
@@ -186,7 +186,7 @@ describe('2. three decryption keys open every identity', () => {
     expect(opens(forgeKey(recovered, victim, randomScalar(random)))).toBe(true);
   });
 
-  test('against ours: keys interpolated to the victim’s identity open nothing', () => {
+  test('fails against our scheme: keys interpolated to the victim’s identity open nothing', () => {
     const keys = [net.keyOf(other.sourceContext.ownerIdentity), net.keyOf(third.sourceContext.ownerIdentity)];
     isUseless(combineKeys(keys, weights(scalarOf(2), scalarOf(3), scalarOf(1))));
     const [again] = [net.keyOf(other.sourceContext.ownerIdentity)];
@@ -216,7 +216,7 @@ const reKey = (dataset: typeof target, key: IdentityKey, offer: bigint) => {
 };
 
 describe('3. a proxy with two unrelated re-encryption keys forges one between any identities', () => {
-  test('against the paper', () => {
+  test('succeeds against the paper’s scheme', () => {
     const grants = [
       {
         rk: paperReKeyGen(engine, keyOfPaper('owner 1'), identityScalar('consumer 1'), random),
@@ -242,7 +242,7 @@ describe('3. a proxy with two unrelated re-encryption keys forges one between an
     expect(opens(accomplice, paperReEncrypt(engine, forged, ciphertext))).toBe(true);
   });
 
-  test('against ours: whole re-encryption keys, even with their masks, serve no third identity', () => {
+  test('fails against our scheme: whole re-encryption keys, even with their masks, serve no third identity', () => {
     const grants = [
       reKey(other, net.keyOf(other.sourceContext.ownerIdentity), 1n),
       reKey(third, net.keyOf(third.sourceContext.ownerIdentity), 2n),
@@ -277,7 +277,7 @@ describe('3. a proxy with two unrelated re-encryption keys forges one between an
 });
 
 describe('4. two grants of one source give a grant to a third receiver', () => {
-  test('against the paper', () => {
+  test('succeeds against the paper’s scheme', () => {
     const owner = paperKeyGen(engine, secret, victim, random);
     const [first, second] = [identityScalar('consumer 1'), identityScalar('consumer 2')];
     const grants = [paperReKeyGen(engine, owner, first, random), paperReKeyGen(engine, owner, second, random)];
@@ -299,7 +299,7 @@ describe('4. two grants of one source give a grant to a third receiver', () => {
     expect(opens(accomplice, paperReEncrypt(engine, forged, ciphertext))).toBe(true);
   });
 
-  test('against ours: a mixture of K2 and R opens for no third receiver', () => {
+  test('fails against our scheme: a mixture of K2 and R opens for no third receiver', () => {
     const ownerKey = net.keyOf(target.sourceContext.ownerIdentity);
     const grants = [reKey(target, ownerKey, 1n), reKey(target, ownerKey, 2n)];
     const accomplice = net.keyOf(receivingIdentityOf(3n));
@@ -338,8 +338,8 @@ describe('4. two grants of one source give a grant to a third receiver', () => {
   });
 });
 
-describe('5. a grant u to d and one d to e give one u to e', () => {
-  test('against the paper', () => {
+describe('5. grants from u to d and from d to e combine into a grant from u to e', () => {
+  test('succeeds against the paper’s scheme', () => {
     const owner = paperKeyGen(engine, secret, victim, random);
     const [middle, last] = [keyOfPaper('middle'), keyOfPaper('last')];
     const [first, second] = [paperReKeyGen(engine, owner, middle.identity, random), paperReKeyGen(engine, middle, last.identity, random)];
@@ -352,7 +352,7 @@ describe('5. a grant u to d and one d to e give one u to e', () => {
     expect(opens(last, paperReEncrypt(engine, composed, ciphertext))).toBe(true);
   });
 
-  test('against ours: a receiver cannot pass on a grant, and the keys do not compose', () => {
+  test('fails against our scheme: a receiver cannot pass on a grant, and the keys do not compose', () => {
     const received = contextOf(target, 1n);
     expect(() => encodeGrantContext({ ...contextOf(target, 2n), ownerIdentity: received.receiverIdentity })).toThrow(
       'must match its dataset and its offer',

@@ -37,17 +37,17 @@ export interface PaperReEncryptionKey {
   readonly rk3: G1Element;
 }
 
-/** Product of points[i]^coefficients[i]. */
+/** Returns the product of points[i]^coefficients[i]. */
 export function combineG1(engine: PairingEngine, points: readonly G1Element[], coefficients: readonly Scalar[]): G1Element {
   return points.map((point, at) => engine.multiplyG1(point, coefficients[at] as Scalar)).reduce((sum, term) => engine.addG1(sum, term));
 }
 
-/** Product of points[i]^coefficients[i]. */
+/** Returns the product of points[i]^coefficients[i]. */
 export function combineG2(engine: PairingEngine, points: readonly G2Element[], coefficients: readonly Scalar[]): G2Element {
   return points.map((point, at) => engine.multiplyG2(point, coefficients[at] as Scalar)).reduce((sum, term) => engine.addG2(sum, term));
 }
 
-/** a + b * I. */
+/** Returns a + b * I for the identity I. */
 const exponentOf = (secret: MasterSecret, identity: Scalar) => addScalars(secret.a, multiplyScalars(secret.b, identity));
 
 /** Equation 1. The paper misprints y as x in B2. */
@@ -69,7 +69,7 @@ export function paperKeyGen(engine: PairingEngine, secret: MasterSecret, identit
   };
 }
 
-/** Equation 2, its last component named C4. */
+/** Equation 2. Its last component is called C4 here. */
 export function paperEncrypt(engine: PairingEngine, secret: MasterSecret, identity: Scalar, m: GtElement, random: Random): Ciphertext {
   const [r, s] = [randomScalar(random), randomScalar(random)];
   const both = addScalars(r, s);

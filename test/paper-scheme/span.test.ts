@@ -47,7 +47,7 @@ function isInReach(world: () => World): boolean {
 const identities = { victim: 11n, other: 13n, first: 17n, second: 19n, mine: 23n, mineToo: 29n };
 type Name = keyof typeof identities;
 
-/** The public parameters and headers, and what a leak or a grant adds to them. */
+/** Samples a network. The attacker starts with the public parameters. The returned functions reveal keys, headers and grants. */
 function network() {
   const [a, b, c] = [draw(), draw(), draw()];
   const exponent = (name: Name) => add(a, times(b, toScalar(identities[name])));
@@ -64,7 +64,7 @@ function network() {
     return { m, r };
   };
   /**
-   * A 2-of-3 grant that publishes K1, W and R. The attacker gets `shares` shares and `fragments` fragments of `source`. It also gets
+   * Creates a 2-of-3 grant that publishes K1, W and R. The attacker gets `shares` shares and `fragments` fragments of `source`. It also gets
    * the mask if it can open R.
    */
   const grant = (
@@ -112,7 +112,7 @@ test('the method detects reachable targets: a key, a full delivery, and old shar
   expect(delivered(1, 1, false)).toBe(false);
 });
 
-test('1 and 2: keys of other identities, and two keys of one, open no header', () => {
+test('attacks 1 and 2: keys of other identities open no header, even with two keys for one identity', () => {
   expect(
     reach(({ key, leak, header }) => {
       const { m } = header('victim');
@@ -122,7 +122,7 @@ test('1 and 2: keys of other identities, and two keys of one, open no header', (
   ).toBe(false);
 });
 
-test('3: whole re-encryption keys of others, with their masks, open no header of a third', () => {
+test('attack 3: the re-encryption keys and masks of another owner do not open the victim’s header', () => {
   expect(
     reach(({ key, leak, header, grant }) => {
       const { m } = header('victim');
@@ -136,7 +136,7 @@ test('3: whole re-encryption keys of others, with their masks, open no header of
   ).toBe(false);
 });
 
-test('4: two grants of one source with all shares, and no key of a receiver, open neither header nor X', () => {
+test('attack 4: without a receiver’s key, all shares of two grants reveal neither the header’s secret nor X', () => {
   for (const wanted of ['m', 'x'] as const) {
     expect(
       reach(({ key, leak, header, grant }) => {
@@ -151,7 +151,7 @@ test('4: two grants of one source with all shares, and no key of a receiver, ope
   }
 });
 
-test('one proxy with a receiver, over two grants of the same source, is still too few', () => {
+test('a receiver and one proxy cannot open a header, even with shares of two grants', () => {
   expect(
     reach(({ key, leak, header, grant }) => {
       const source = header('victim');
@@ -164,7 +164,7 @@ test('one proxy with a receiver, over two grants of the same source, is still to
   ).toBe(false);
 });
 
-test('why KeyGen draws t: two keys that share the exponent of A1 open every header', () => {
+test('KeyGen needs a random t: two keys that share the exponent of A1 open every header', () => {
   expect(
     isInReach(() => {
       const [a, b, c, r, m, shared] = [draw(), draw(), draw(), draw(), draw(), draw()];

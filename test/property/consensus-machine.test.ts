@@ -31,7 +31,7 @@ function after(height: number): number {
 /** Generates the messages of an attacker who has every key. */
 class Liar {
   readonly #random: Seeded;
-  /** The machine's current position. Numbers near it are the most likely to find bugs. */
+  /** The machine's current height, view and term. Numbers near these are the most likely to find bugs. */
   place = { height: 1, view: 0, term: 1, parentHash: genesisHash };
   /** The nonce that the machine sent when it asked for its lost votes. */
   nonce = 0;

@@ -43,7 +43,7 @@ const times = <Value>(count: number, make: (position: number) => Value): Value[]
 const flipped = (bytes: Uint8Array, bit: number) =>
   bytes.map((byte, position) => (position === bit >> 3 ? byte ^ (0x80 >> (bit & 7)) : byte));
 const withFlags = (bytes: Uint8Array, flags: number) => bytes.map((byte, position) => (position === 0 ? (byte & 0x1f) | flags : byte));
-/** Flips any bit except the sign of y. Flipping the sign gives the negated point, which is valid. */
+/** Picks a random bit other than the sign of y. Flipping the sign would give the negated point, which is valid. */
 const anyBit = (bytes: Uint8Array, from = 0) => {
   for (;;) {
     const bit = Number(below(BigInt(8 * bytes.length)));
@@ -305,7 +305,7 @@ describe('the order check in GT', () => {
         const forged: Fragment = { ...statement, s: respond(challenge) };
         if (verifyFragment(textbook, net.publicParameters, grantContext, grant, forged, dataset.header)) return { forged, tries };
       }
-      throw new RangeError('thirty challenges, none of them 1 modulo 3');
+      throw new RangeError('none of thirty challenges was 1 modulo 3');
     };
     const { forged, tries } = forge();
     expect(tries).toBeLessThanOrEqual(10);

@@ -249,7 +249,7 @@ describe('refusals', () => {
   test('a fragment for another header, grant or context fails its proof', () => {
     const second = net.dataset(1);
     const [share] = shares;
-    if (share === undefined) throw new RangeError('the grant has shares');
+    if (share === undefined) throw new RangeError('the grant must have shares');
     const ofHeader = fragmentsOf(net, grantContext, grant, [share], second.header);
     const ofContext = fragmentsOf(net, { ...grantContext, headerHash: `0x${'00'.repeat(32)}` }, grant, [share], dataset.header);
     for (const fragment of [...ofHeader, ...ofContext]) {
@@ -307,7 +307,7 @@ describe('refusals', () => {
     expect(checkProxyShare(engine, grant, { ...first, index: 4 })).toBe(false);
   });
 
-  test('an R for another receiver is the owner’s fault', () => {
+  test('a receiver header (R) for another receiver is the owner’s fault', () => {
     const forAnother = generateReEncryptionKey(
       engine,
       parameters,

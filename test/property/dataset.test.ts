@@ -43,7 +43,7 @@ describe('Poseidon', () => {
 });
 
 describe('decimals', () => {
-  test('are read as they were written', () => {
+  test('survive formatting and parsing', () => {
     fc.assert(
       fc.property(decimal, fc.constantFrom('.' as const, ',' as const), (value, mark) => {
         const read = parseDecimal(formatDecimal(value).replace('.', mark), mark) as Decimal;

@@ -42,7 +42,7 @@ const column = fc.constantFrom('number', 'time', 'text').chain((kind) =>
 /** Bytes to overwrite, counted from the end, where the frame is. */
 const changes = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 1 });
 
-test('a payload with extreme cells, strange units or a changed byte fails at a step', async () => {
+test('a payload with extreme cells, unusual units or a changed byte gets a verdict and throws no error', async () => {
   const steps = new Set<number | null>();
   const judged = fc.asyncProperty(column, changes, async (made, changed) => {
     const manifest = encodeManifest({ columns: [made], rows: 2, seed, original: null });

@@ -167,7 +167,7 @@ test('sharing execution results does not change the state of a validator', async
           executions = 0;
           const place = { height: chain.length + 1, view: 0, parentHash: validator.ledger.head().hash, mayBeEmpty: false };
           const block = await answerOf<ProposedBlock | null>(validator, (done) => validator.port.build(place, done));
-          if (block === null) throw new Error('there was something to put into a block');
+          if (block === null) throw new Error('the ledger must build a block from its pending transactions');
           for (const other of running) if (other.port.height === chain.length) expect(await execute(other, block)).toBe(true);
           expect(executions).toBeLessThanOrEqual(1);
           chain.push(block);

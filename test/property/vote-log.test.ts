@@ -133,7 +133,7 @@ function troubledWorld(seed: number): World {
 }
 
 /** Restarts a member from the given records and ledger height. Returns its state and the messages that it sends first. */
-function lifeFrom(world: World, nodeId: number, restored: readonly DurableRecord[], ledgerHeight: number): unknown {
+function restartFrom(world: World, nodeId: number, restored: readonly DurableRecord[], ledgerHeight: number): unknown {
   const node = world.nodes[nodeId]!;
   const members = Array.from({ length: groups }, (_, group) =>
     Array.from({ length: groupMembers }, (_, member) => quickKeys.publicKey(group * groupMembers + member)),
@@ -191,7 +191,7 @@ describe('compaction', () => {
           const needed = neededRecords(records, settled);
           dropped += records.length - needed.length;
           if ((node.runtime.machine?.status.view ?? 0) > 0) views++;
-          expect(lifeFrom(world, node.id, needed, settled)).toEqual(lifeFrom(world, node.id, records, settled));
+          expect(restartFrom(world, node.id, needed, settled)).toEqual(restartFrom(world, node.id, records, settled));
         }
       }
     }

@@ -17,7 +17,7 @@ const groups = [1, 2, 3, 4].map(
   (group): AllowedPlace => ({
     file: new RegExp(`^memory/group-${group}$`),
     secret: new RegExp(`^the (consensus|transport|home) key of validator ${group}-\\d$`),
-    reason: `group ${group} at work: the keys of its own validators`,
+    reason: `group ${group} holds the keys of its own validators`,
   }),
 );
 
@@ -25,57 +25,54 @@ const proxies = [1, 2, 3, 4].map(
   (index): AllowedPlace => ({
     file: new RegExp(`^memory/proxy-${index}$`),
     secret: new RegExp(`^(the (signing|message|home) key of proxy ${index}|share ${index} of K2)$`),
-    reason: `proxy ${index} at work: its own keys and its own share`,
+    reason: `proxy ${index} holds its own keys and its own share`,
   }),
 );
 
 export const allowedPlaces: readonly AllowedPlace[] = [
   { file: /^data\.csv$/, secret: anyReading, reason: "the owner's own file, before it is imported" },
-  { file: /^received\.csv$/, secret: anyReading, reason: 'what the consumer has paid for and saved as a file' },
+  { file: /^received\.csv$/, secret: anyReading, reason: 'the file that the buyer paid for and saved' },
   {
     file: /^owner\/datasets\/[0-9a-f]{64}\//,
     secret: anyReading,
-    reason: "the owner's copy of its own data: a file like any other of this user, mode 0400 in a folder 0700",
+    reason: "the owner's copy of its own data, with mode 0400 in a folder with mode 0700",
   },
   {
     file: /^consumer\/received\/\d+\//,
     secret: /^(a reading|readings) as |^the seed of the dataset$/,
-    reason: 'the received data, with the seed that recomputes its root: mode 0400 in a folder 0700',
+    reason: 'the received data, with the seed that recomputes its root (file mode 0400, folder mode 0700)',
   },
   {
     file: /^traffic\/PKG-\d+-request$/,
     secret: realName,
-    reason: "the applicant's own application to the PKG; in clear on loopback only, since a service on any other address insists on TLS",
+    reason: "the applicant's own application to the PKG (unencrypted only on loopback; other addresses require TLS)",
   },
   {
     file: /^traffic\/PKG-\d+-answer$/,
     secret: realName,
-    reason:
-      'the list of applications that the operator asked for under its signature, in order to decide; in clear on loopback only, as above',
+    reason: 'the list of applications in the answer to a signed operator request (unencrypted only on loopback)',
   },
   {
     file: /^(traffic\/proxy-\d-\d+-(request|answer)|network\/proxy-\d\/proxy\.sqlite(-wal)?|memory\/proxy-\d)$/,
     secret: /^A1 of the dataset$/,
-    reason:
-      'K1 of every grant is A1, by the scheme: proxies and receiver have it; what keeps a key secret is A2, which is masked and shared',
+    reason: 'every grant publishes A1 as K1; only A2, the other half of the key, must stay secret',
   },
   {
     file: /^memory\/(PKG|proxy-\d|group-\d|story)$/,
     secret: /^the passphrase$/,
-    reason: 'the process was given it to open its home, or the homes of its group',
+    reason: 'the process needs the passphrase to open its home, or the homes of its group',
   },
   {
     file: /^memory\/PKG$/,
     secret: /^(the (real name|contact|home key of the PKG|enrolment key)|[abc] of the master secret|A[12] of the )/,
-    reason: 'the PKG at work: its master secret, its applicants, and the keys that it has made',
+    reason: 'the PKG holds its master secret, the applications and the keys that it issued',
   },
   ...proxies,
   ...groups,
   {
     file: /^memory\/story$/,
     secret: /(of the (owner|consumer|operator|dataset|receiver)|readings? as \w+|^the (network|decision|treasury|data-encryption) key|K2)$/,
-    reason:
-      'the process of this harness that plays owner, consumer and operator: it holds what those three hold, and nothing of PKG, proxies or validators',
+    reason: 'this test process acts as owner, buyer and operator, so it holds their secrets',
   },
 ];
 

@@ -18,7 +18,7 @@ const proxies = [1, 2, 3, 4].map(
   (index): AllowedPlace => ({
     file: new RegExp(`^memory/[^/]+/proxy-network-${index}$`),
     secret: new RegExp(`^(the (signing|message|home) key of proxy ${index}|share ${index} of K2)$`),
-    reason: `proxy ${index} at work: its own keys and its own share`,
+    reason: `proxy ${index} holds its own keys and its own share`,
     mustHold: true,
   }),
 );
@@ -26,7 +26,7 @@ const groups = [1, 2, 3, 4].map(
   (group): AllowedPlace => ({
     file: new RegExp(`^memory/[^/]+/validator-network-${group}$`),
     secret: new RegExp(`^the (consensus|transport|home) key of validator ${group}-\\d$`),
-    reason: `group ${group} at work: the keys of its own validators`,
+    reason: `group ${group} holds the keys of its own validators`,
     mustHold: true,
   }),
 );
@@ -35,21 +35,21 @@ export const appPlaces: readonly AllowedPlace[] = [
   // Controls, which prove that the search works.
   {
     file: /^memory\/[^/]+\/main window$/,
-    secret: /^what was planted in the page$/,
-    reason: "planted there to be found: the copy of the window's memory is what it is taken for",
+    secret: /^the control value$/,
+    reason: "the control value proves that this is a dump of the window's memory",
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/main$/,
-    secret: /^what was planted in the page$/,
-    reason: 'the harness planted it through main',
+    secret: /^the control value$/,
+    reason: 'the harness sent the control value through the main process',
   },
 
   // Phrases and passphrases are allowed in the secret window and on their way to and from it.
   {
     file: /^memory\/the phrase is shown\/secret window$/,
     secret: wordsOf('owner'),
-    reason: 'the secret window while it shows the phrase; its process ends with it',
+    reason: 'the secret window while it shows the phrase; its process exits when the window closes',
     mustHold: true,
   },
   {
@@ -67,44 +67,44 @@ export const appPlaces: readonly AllowedPlace[] = [
   {
     file: /^recorded\/bridge\/secret\/secret\.give\/request$/,
     secret: /^(the passphrase|words of the phrase of the (owner|consumer))$/,
-    reason: 'what was typed into the secret window',
+    reason: 'text typed into the secret window',
     mustHold: true,
   },
   {
     file: /^recorded\/ports\/main--vault-consumer\/start\/request$/,
     secret: wordsOf('consumer'),
-    reason: 'a typed phrase on its way to the vault that is made of it',
+    reason: 'a typed phrase on its way to the vault that derives its keys from the phrase',
     mustHold: true,
   },
   {
     file: /^recorded\/ports\/main--unseal\/seal\/request$/,
     secret: /^the (passphrase|sealing key)$/,
-    reason: 'the process that seals the sealing key under the passphrase, and ends',
+    reason: 'the short-lived process that encrypts the sealing key with the passphrase',
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/main$/,
     secret: /^(the passphrase|words of the phrase of the (owner|consumer))$/,
-    reason: 'passed through main; JavaScript cannot erase a string (docs/desktop-app.md)',
+    reason: 'the secret passes through the main process, and JavaScript cannot erase a string',
     mustHold: true,
   },
 
-  // The sealing key is allowed in main and in the services that open a home.
+  // The sealing key is allowed in the main process and in the services that open a home.
   {
     file: /^recorded\/ports\/main--(vault|operator|validator|pkg|proxy)-[a-z0-9-]+\/start\/request$/,
     secret: /^the sealing key$/,
-    reason: 'handed once to a service that opens its home with it',
+    reason: 'each service receives the sealing key once, to open its home',
     mustHold: true,
   },
   {
     file: /^recorded\/ports\/main--backup\/rebuild\/request$/,
     secret: /^the sealing key$/,
-    reason: 'the process that rebuilds a history from the chain, and ends',
+    reason: 'the short-lived process that rebuilds a history from the chain',
   },
   {
     file: /^memory\/[^/]+\/(main|(vault|operator|validator|pkg|proxy)-[a-z0-9-]+)$/,
     secret: /^the sealing key$/,
-    reason: 'main while unlocked, and services that opened their homes with it',
+    reason: 'the main process and the services hold the sealing key while the app is unlocked',
     mustHold: true,
   },
 
@@ -118,7 +118,7 @@ export const appPlaces: readonly AllowedPlace[] = [
   {
     file: /^memory\/[^/]+\/(main window|main|vault-(owner|consumer)|operator-network|pkg-network)$/,
     secret: realNames,
-    reason: 'whoever types it, passes it on, keeps it or decides about it',
+    reason: 'the processes that enter, forward, store or review an application',
     mustHold: true,
   },
 
@@ -128,25 +128,25 @@ export const appPlaces: readonly AllowedPlace[] = [
     secret: new RegExp(
       `^(${keysOf('owner')}|the seed of the dataset|the data-encryption key|A[12] of the dataset|K2|share [1234] of K2|a reading as text)$`,
     ),
-    reason: "the vault of the owner at work: that person's keys, its dataset, and the bounds of a dry run",
+    reason: "the owner's vault holds the owner's keys, the dataset's secrets, and the bounds of a dry run",
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/vault-consumer$/,
     secret: new RegExp(`^(${keysOf('consumer')}|the seed of the dataset|the data-encryption key|A1 of the dataset)$`),
-    reason: "the vault of the consumer at work: that person's keys, and what it was granted",
+    reason: "the buyer's vault holds the buyer's keys and the secrets of the bought dataset",
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/operator-network$/,
     secret: /^the (network|decision|treasury) key$|^the home key of the operator$/,
-    reason: 'the operator at work',
+    reason: 'the operator process holds its own keys',
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/pkg-network$/,
     secret: /^(the (home key of the PKG|enrolment key)|[abc] of the master secret|A[12] of the (dataset|receiver))$/,
-    reason: 'the PKG at work: its master secret, and the keys that it has made',
+    reason: 'the PKG holds its master secret and the keys that it issued',
     mustHold: true,
   },
   ...groups,
@@ -154,32 +154,31 @@ export const appPlaces: readonly AllowedPlace[] = [
   {
     file: /^(memory\/[^/]+\/proxy-network-[1234]|user-data\/networks\/[a-z0-9]+\/proxy-[1234]\/proxy\.sqlite(-wal)?)$/,
     secret: /^A1 of the dataset$/,
-    reason: 'K1 of every grant is A1, by the scheme: proxies and receiver have it; what keeps a key secret is A2',
+    reason: 'every grant publishes A1 as K1; only A2, the other half of the key, must stay secret',
   },
 
   // A dataset's readings, key and seed are allowed where they are processed.
   {
     file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/tables\.work\/(request|answer)$/,
     secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,
-    reason: 'work on files, with the seed or the key of the one dataset that it is about, or the bounds of a dry run',
+    reason: 'a job for the data process carries the seed or key of one dataset, or the bounds of a dry run',
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/data$/,
     secret: /^((a reading|readings) as \w+|the seed of the dataset|the data-encryption key)$/,
-    reason: 'the data process at work: files, and what came with the work on them',
+    reason: 'the data process holds the readings, seed and key of its jobs',
     mustHold: true,
   },
   {
     file: /^memory\/(nobody looks|the data is shown)\/main$/,
     secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,
-    reason:
-      'rows that are shown pass through main; the rest, because the recorder of this harness lets the messages of services to each other go through it: what main itself is sent is in recorded/ports/main--*',
+    reason: 'displayed rows pass through the main process, and the test recorder also relays messages between services through it',
   },
   {
     file: /^(recorded\/bridge\/call\/table\.rows\/answer|recorded\/ports\/main--data\/table\.rows\/answer|memory\/the data is shown\/main window)$/,
     secret: /^a reading as text$/,
-    reason: 'the rows that the consumer has received and looks at, on their way to the window and in it while they are shown',
+    reason: 'received rows are sent to the window while the buyer views them',
     mustHold: true,
   },
   { file: /^data\.csv$/, secret: readings, reason: "the owner's own file, before it is imported", mustHold: true },

@@ -85,7 +85,7 @@ class AppRun {
     await this.#choosePassphrase();
     const { networkId } = await ask(window, 'ownNetwork.create', { name: 'Planted network', proxies, threshold: 2 });
     this.#roles.set(networkId, 'network');
-    this.#onNote('the network runs');
+    this.#onNote('the network is running');
     const owner = await this.#ownerWithNewPhrase(networkId);
     const consumer = await this.#consumerWithTypedPhrase(networkId);
     this.#onNote('two people have joined');
@@ -120,7 +120,7 @@ class AppRun {
         data: this.#path('data.csv'),
       })),
       { name: 'the sealing key', bytes: key, form: 'number' },
-      { name: 'what was planted in the page', bytes: utf8(control), form: 'text' },
+      { name: 'the control value', bytes: utf8(control), form: 'text' },
     ];
     this.#onNote(`searching for ${new Set(secrets.map(({ name }) => name)).size} secrets`);
     const findings = await findSecrets({ folder: this.#folder, secrets, places: appPlaces, leakInto: 'memory/nobody looks/main window' });
@@ -139,7 +139,7 @@ class AppRun {
   }
 
   get #app(): RunningApp {
-    if (this.#running === undefined) throw new Error('the app does not run');
+    if (this.#running === undefined) throw new Error('the app is not running');
     return this.#running;
   }
 
@@ -282,11 +282,11 @@ class AppRun {
           contents?.forcefullyCrashRenderer();
         }),
     );
-    this.#onNote(`the page ended: ${await crashed}`);
+    this.#onNote(`the page crashed: ${await crashed}`);
     await this.#keepCores('main window');
   }
 
-  /** The kernel writes core files to the working folder, which is the user's data folder. */
+  /** Archives the core files, and returns whether there were any. The kernel writes them to the user's data folder. */
   async #keepCores(name: string): Promise<boolean> {
     const cores = (await readdir(this.#path('user-data'))).filter((file) => /^core(\.\d+)?$/.test(file));
     for (const core of cores) await packSparse(this.#path('user-data'), core, this.#path(join('crashes', name)));
@@ -294,7 +294,7 @@ class AppRun {
     return cores.length > 0;
   }
 
-  /** Opens the sealing key like the app does, with the passphrase and the system keychain. Only main can use the keychain. */
+  /** Opens the sealing key like the app does, with the passphrase and the system keychain. Only the main process can use the keychain. */
   async #sealingKey(): Promise<Uint8Array> {
     const { state } = z
       .object({ state: z.object({ keychain: z.object({ mode: z.literal('keychain-and-passphrase'), sealed: z.string() }) }) })

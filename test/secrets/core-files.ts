@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
  * it.
  */
 export function allowCoreFiles(folder: string): string | undefined {
-  if (process.platform !== 'linux') return `core files of ${process.platform} are not known to this program`;
+  if (process.platform !== 'linux') return `core files on ${process.platform} are not supported by this check`;
   const pattern = readFileSync('/proc/sys/kernel/core_pattern', 'utf8').trim();
   if (/[|/]/.test(pattern)) return `the kernel gives core files to "${pattern}", not to the folder of the process`;
   try {

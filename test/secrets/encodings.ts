@@ -30,7 +30,7 @@ export function patternsOf(secret: Secret): Pattern[] {
   ];
   if (form !== 'text') found.push(['raw, reversed', Buffer.from(raw).reverse()]);
   if (form === 'text') found.push(['JSON', Buffer.from(JSON.stringify(raw.toString('utf8')).slice(1, -1))]);
-  if (form === 'text') found.push(['two bytes a letter', Buffer.from(raw.toString('utf8'), 'utf16le')]);
+  if (form === 'text') found.push(['UTF-16', Buffer.from(raw.toString('utf8'), 'utf16le')]);
   if (form === 'number') found.push(['decimal', Buffer.from(BigInt(`0x${raw.toString('hex')}`).toString())]);
   for (const encoding of ['base64', 'base64url'] as const) {
     for (const before of [0, 1, 2]) found.push([`${encoding} after ${before} bytes`, Buffer.from(innerBase64(raw, before, encoding))]);

@@ -10,7 +10,7 @@ import { chunkBytes, type Hit, Search } from './search.ts';
 interface Findings {
   readonly secrets: number;
   readonly patterns: number;
-  /** Files and bytes that were searched, by the kind of place. */
+  /** Files and bytes that were searched, by top-level folder. */
   readonly searched: ReadonlyMap<string, { files: number; bytes: number }>;
   /** The names of secrets found in allowed places, keyed by the place's reason. */
   readonly expected: ReadonlyMap<string, ReadonlySet<string>>;
@@ -57,10 +57,10 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
     searched.set(kind, { files: counted.files + 1, bytes: counted.bytes + (await stat(path)).size });
     for (const hit of [...(await search.file(path)), ...search.bytes(Buffer.from(file), `the name ${file}`)]) judge(hit, file);
     if (kind === 'traffic' && /^content-encoding:/im.test(await readFile(path, 'latin1')))
-      violations.push(`${file} is compressed: the search is blind there`);
+      violations.push(`${file} is compressed, so it cannot be searched`);
   }
   for (const { file, secret, reason } of unseen)
-    violations.push(`nothing was found where something must be (${reason}): no file like ${file.source} holds ${secret.source}`);
+    violations.push(`an expected secret was not found (${reason}): no file like ${file.source} holds ${secret.source}`);
   return { secrets: secrets.length, patterns: patterns.length, searched, expected, violations };
 }
 

@@ -116,7 +116,7 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
   const parameters = publicParametersOf(engine, master);
   const encapsulated = decodeHeader(engine, fromHex(dataset.header));
   const dataKey = decapsulate(engine, parameters, identityKey, encapsulated, decodeSourceContext(fromHex(dataset.context)));
-  assert(dataKey !== null, 'the header opens with the key of its identity');
+  assert(dataKey !== null, 'the header must open with the key of its identity');
   secrets.push(key('the seed of the dataset', dataset.seed), key('the data-encryption key', dataKey));
   secrets.push(point(engine, 'A1 of the dataset', identityKey.a1), point(engine, 'A2 of the dataset', identityKey.a2));
   return [...secrets, ...(await grantSecrets(engine, network.proxies, lock)), ...(await readings(owner.home, dataset.datasetId, data))];
@@ -132,11 +132,11 @@ async function grantSecrets(engine: PairingEngine, proxies: readonly string[], l
     database.close();
     for (const { offer_id: offer, context, share_box: box } of rows) {
       const share = await openBox(messageKeyFrom(fromHex(messageKey)), proxyShareLabel(decodeGrantContext(context)), box);
-      assert(share !== null, 'a proxy opens its own share');
+      assert(share !== null, 'a proxy must be able to open its own share');
       byOffer.set(offer, [...(byOffer.get(offer) ?? []), decodeProxyShare(engine, share)]);
     }
   }
-  assert(byOffer.size > 0, 'a grant was made');
+  assert(byOffer.size > 0, 'the proxies must hold at least one grant');
   return [...byOffer.values()].flatMap((shares) => {
     const [first, second] = shares as [ProxyShare, ProxyShare];
     const indices = [first.index, second.index];
@@ -170,7 +170,7 @@ async function keysOfPhrase(who: string, phrase: string): Promise<Secret[]> {
   ];
 }
 
-/** The key under which all other documents of a home are sealed. */
+/** Returns the key under which all other documents of a home are sealed. */
 async function homeKey(who: string, home: string, lock: DocumentLock): Promise<Secret> {
   const sealed = await readFile(join(home, 'home-key.sealed'));
   const opened = (await openDocument(systemSealing, 'home-key', lock, sealed)) as { key: Hex };
@@ -200,7 +200,7 @@ async function documentOf<Value>(home: string, lock: DocumentLock, start: string
   try {
     const [name, ...more] = (await store.list()).filter((each) => each === start || (start.endsWith('-') && each.startsWith(start)));
     const value = name === undefined || more.length > 0 ? null : await store.read(name, schema);
-    assert(value !== null, `${home} has one document ${start}`);
+    assert(value !== null, `${home} must have exactly one document ${start}`);
     return value;
   } finally {
     await store.close();

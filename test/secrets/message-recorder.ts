@@ -1,6 +1,6 @@
 /**
  * Records every IPC message of the app as a structured clone, the form in which it is sent.
- * recorded-app.ts imports this file first. It wraps Electron's API, so main and the services run unchanged.
+ * recorded-app.ts imports this file first. It wraps Electron's API, so the main process and the services run unchanged.
  * Each kind of message has a file in the folder VOUCHSAFE_RECORDED: `bridge/<call|secret>/<channel>/<request|answer>`,
  * `bridge/event/<name>` or `ports/<one>--<other>/<method>/<request|answer|progress|event>`.
  */
@@ -10,7 +10,7 @@ import { serialize } from 'node:v8';
 import { app, ipcMain, MessageChannelMain, type MessagePortMain, utilityProcess } from 'electron';
 
 const folder = process.env.VOUCHSAFE_RECORDED;
-if (folder === undefined) throw new Error('VOUCHSAFE_RECORDED names no folder');
+if (folder === undefined) throw new Error('VOUCHSAFE_RECORDED must be set to a folder');
 
 function record(place: string, value: unknown): void {
   const file = join(folder as string, place);
@@ -58,8 +58,8 @@ app.on('web-contents-created', (_, contents) => {
 });
 
 const fork = utilityProcess.fork.bind(utilityProcess);
-utilityProcess.fork = (path, words, options) => {
-  const child = fork(path, words, options);
+utilityProcess.fork = (path, args, options) => {
+  const child = fork(path, args, options);
   const service = fileName(options?.serviceName).replace(/^vouchsafe-/, '');
   const hear = linkRecorder(`main--${service}`);
   const post = child.postMessage.bind(child);
@@ -75,7 +75,7 @@ utilityProcess.fork = (path, words, options) => {
   return child;
 };
 
-/** Returns a replacement for `port` that relays messages through main and records them. */
+/** Returns a replacement for `port` that relays messages through the main process and records them. */
 function relayed(port: MessagePortMain, hear: ReturnType<typeof linkRecorder>): MessagePortMain {
   const { port1, port2 } = new MessageChannelMain();
   const pass = (from: MessagePortMain, to: MessagePortMain, name: 'one' | 'other') => {

@@ -1,4 +1,4 @@
-/** The app's entry point for `npm run check:secrets`. Starts main with all IPC messages recorded. */
+/** The app's entry point for `npm run check:secrets`. Starts the main process with all IPC messages recorded. */
 import './message-recorder.ts';
 
 /** The bundle is a build output and has no types. */

@@ -76,14 +76,14 @@ export class Search {
       start = offset === 0 ? bytes.readUInt32LE(0) : (start >>> 8) | ((bytes[offset + startBytes - 1] as number) << 24);
       if (filter[slotOf(start)] === 0) continue;
       for (const { pattern, zeros } of this.#byStart.get(start >>> 0) ?? []) {
-        if (standsAt(bytes, offset - zeros, pattern.bytes)) found(pattern, offset - zeros);
+        if (matchesAt(bytes, offset - zeros, pattern.bytes)) found(pattern, offset - zeros);
       }
     }
   }
 }
 
 /** Must not allocate, because it runs millions of times. */
-function standsAt(bytes: Buffer, offset: number, pattern: Buffer): boolean {
+function matchesAt(bytes: Buffer, offset: number, pattern: Buffer): boolean {
   for (let at = pattern.length - 1; at >= 0; at--) if (bytes[offset + at] !== pattern[at]) return false;
   return true;
 }

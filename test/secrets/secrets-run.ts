@@ -75,9 +75,9 @@ class SecretsRun {
     await this.#startRecorded(services);
     onNote('the services run, each behind a recorder');
     const names = [owner.name, consumer.name];
-    await this.#tellStory(data, names, stageOfCopy);
-    onNote('the memory of the story was copied in stage 8, and it is told again');
-    await this.#tellStory(data, names);
+    await this.#runStory(data, names, stageOfCopy);
+    onNote('dumped the memory of the demo trade in stage 8; restarting the trade');
+    await this.#runStory(data, names);
     for (const [name, service] of this.#running) {
       await this.#copyAndEnd(name, service);
       onNote(`the memory of ${name} was copied`);
@@ -103,7 +103,7 @@ class SecretsRun {
       await recorder.stop();
     }
     for (const [service, count] of connections)
-      if (count === 0) this.#violations.push(`no connection to ${service} was recorded: traffic went past the recorder`);
+      if (count === 0) this.#violations.push(`no connection to ${service} was recorded: traffic bypassed the recorder`);
   }
 
   #path(name: string): string {
@@ -145,7 +145,7 @@ class SecretsRun {
   }
 
   /** Runs the story. At the stage whose title starts with `untilStage`, it dumps the story's memory and stops the process. */
-  async #tellStory(data: string, names: readonly string[], untilStage?: string): Promise<void> {
+  async #runStory(data: string, names: readonly string[], untilStage?: string): Promise<void> {
     const story = spawn(process.execPath, [storyProcess, this.#folder, data, ...names], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', XDG_CACHE_HOME: this.#path('cache') },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],

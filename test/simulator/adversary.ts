@@ -19,7 +19,7 @@ import { genesisHash, movedTo, withOtherTime, withWrongRoot } from './toy-ledger
 const keptMax = 60;
 
 interface AdversaryOptions {
-  /** Keys that Byzantine nodes have, by name. */
+  /** Maps the public key of each Byzantine node to its key number. */
   readonly keyOf: ReadonlyMap<Hex, number>;
   /** Members that campaign, and then send only heartbeats. */
   readonly idleLeaders: ReadonlySet<Hex>;
@@ -256,7 +256,7 @@ export class Adversary {
       }
   }
 
-  /** A valid VIEW-CHANGE that hides the member's lock or final height. */
+  /** Builds a signed VIEW-CHANGE that hides the member's lock or final height. */
   #viewChange(from: MemberId, newView: number): ProvenViewChange {
     const finals = this.#certificates.filter(({ phase }) => phase === 'commit');
     const finalCertificate = this.#random.pick([null, ...finals, finals.at(-1) ?? null]);

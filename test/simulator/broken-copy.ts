@@ -16,7 +16,7 @@ export function makeBrokenCopy(edits: readonly Edit[]): string {
   for (const { file, find, replace } of edits) {
     const source = readFileSync(path.join(folder, file), 'utf8');
     const pieces = source.split(find);
-    if (pieces.length !== 2) throw new Error(`${file} has ${pieces.length - 1} places to edit, and must have one: ${find}`);
+    if (pieces.length !== 2) throw new Error(`${file} must match the pattern once, but has ${pieces.length - 1} matches: ${find}`);
     writeFileSync(path.join(folder, file), pieces.join(replace));
   }
   return folder;

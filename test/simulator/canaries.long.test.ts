@@ -1,4 +1,4 @@
-/** The canaries that need many seeds, after the quick ones in canaries.test.ts. */
+/** Runs the canaries (deliberately broken consensus variants) that need many seeds. canaries.test.ts runs the others. */
 import { expect, test } from 'vitest';
 import { canaries } from './canaries.ts';
 import { quickSeedsMax, violationIn } from './canary-run.ts';

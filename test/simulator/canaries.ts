@@ -18,7 +18,7 @@ export interface Canary {
   readonly caughtAs: RegExp;
   /** The number of seeds to try, starting at 1. */
   readonly seedsMax: number;
-  /** Only seeds with these numbers of groups and members. */
+  /** Restricts the seeds to one network size. For example, `5x3` means five groups of three. */
   readonly network?: string;
 }
 
@@ -136,20 +136,20 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'a member whose log was cut votes without asking',
+    name: 'a member whose log was truncated votes without recovering its lost votes',
     edits: [{ file: runtime, find: 'restored, needsRecovery: this.#needsRecovery });', replace: 'restored, needsRecovery: false });' }],
     caughtAs: /^S(1|6|7|9)/,
     seedsMax: 100,
   },
   {
-    name: 'a member whose log was cut asks, and votes in views that it may have voted in',
+    name: 'a member whose log was truncated rejoins in a view that it may have voted in',
     edits: [{ file: lostVotes, find: '    replica.rejoin(view + 1, lock ?? null);', replace: '    replica.rejoin(0, lock ?? null);' }],
     caughtAs: /^S(1|6|7|9)/,
     seedsMax: 300,
     network: '1x5',
   },
   {
-    name: 'the entry of a view is not durable: after a restart only VIEW-CHANGEs raise the own view',
+    name: 'entering a view is not durable: a restart restores the view only from VIEW-CHANGEs',
     edits: [
       { file: voteBook, find: '        this.#advanceTo(record.vote.height, record.vote.view);\n', replace: '' },
       { file: replica, find: '        this.#book.enter(record.view);\n', replace: '' },
@@ -215,7 +215,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 5,
   },
   {
-    name: 'members take a NEW-VIEW unverified',
+    name: 'members accept a NEW-VIEW without verifying it',
     edits: [
       {
         file: message,

@@ -1,4 +1,4 @@
-/** Runs the simulator on a canary. */
+/** Runs the simulator on a canary, a deliberately broken variant of the consensus. */
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import path from 'node:path';

@@ -16,7 +16,7 @@ export class Violation extends Error {
 
 interface Epoch {
   readonly groupOf: readonly number[];
-  /** By group. */
+  /** The number of votes that form a majority in each group. */
   readonly majorities: readonly number[];
   readonly quorum: number;
   readonly byzantine: readonly boolean[];
@@ -39,7 +39,7 @@ interface GroupLog {
 /** Observes all outgoing messages. Node ids are fixed, while member ids belong to an epoch. */
 export class Invariants {
   readonly #epochs: Epoch[] = [];
-  /** By epoch, phase, height and view, then by hash. */
+  /** Vote counts, keyed by epoch, phase, height and view, and then by block hash. */
   readonly #votes = new Map<string, Map<Hex, Count>>();
   readonly #commits = new Map<string, MemberVote[]>();
   readonly #viewChanges = new Map<string, ViewChange[]>();
@@ -49,7 +49,7 @@ export class Invariants {
   readonly #committed = new Map<number, { readonly hash: Hex; readonly views: Map<string, number> }>();
   readonly #chain: { readonly hash: Hex; readonly stateRoot: string }[] = [];
   readonly #applied = new Set<string>();
-  readonly #told = new Map<number, number>();
+  readonly #reportedHeights = new Map<number, number>();
   readonly #places = new Map<number, { readonly epoch: number; readonly view: number; readonly height: number }>();
   readonly #shownViews = new Map<string, number>();
   readonly #leaders = new Map<string, number>();
@@ -151,28 +151,28 @@ export class Invariants {
     applied: readonly string[],
   ): void {
     this.#checkCertificate(epoch, certificate, height, blockHash);
-    const last = this.#told.get(node) ?? 0;
+    const last = this.#reportedHeights.get(node) ?? 0;
     const known = this.#chain[height - 1];
     if (known !== undefined && known.hash !== blockHash)
       throw new Violation(`S2: two final blocks at ${height}: ${known.hash} and ${blockHash}`);
     if (known !== undefined && known.stateRoot !== stateRoot) throw new Violation(`S4: two states after block ${height}`);
     if (known === undefined) {
       if (height !== this.#chain.length + 1)
-        throw new Violation(`S2: node ${node} went to height ${height}, and nobody was at ${height - 1}`);
+        throw new Violation(`S2: node ${node} went to height ${height}, but no node has reached ${height - 1}`);
       this.#chain.push({ hash: blockHash, stateRoot });
       for (const transaction of applied) {
         if (this.#applied.has(transaction)) throw new Violation(`S3: transaction ${transaction} was applied twice`);
         const [account = '', nonce = ''] = transaction.split(' ');
         if (!account.startsWith('0x') && nonce !== '0' && !this.#applied.has(`${account} ${Number(nonce) - 1}`))
-          throw new Violation(`S3: transaction ${transaction} was applied out of its order`);
+          throw new Violation(`S3: transaction ${transaction} was applied out of order`);
         this.#applied.add(transaction);
       }
     }
     if (height > last + 1) throw new Violation(`S2: node ${node} went from height ${last} to ${height}`);
-    this.#told.set(node, Math.max(last, height));
+    this.#reportedHeights.set(node, Math.max(last, height));
   }
 
-  /** Checks an honest node's position after a step. */
+  /** Checks an honest node's epoch, view and height after a step. */
   onSlot(node: number, epoch: number, view: number, height: number): void {
     const last = this.#places.get(node);
     if (last !== undefined && last.epoch === epoch && last.view === view && last.height === height) return;
@@ -183,16 +183,16 @@ export class Invariants {
     this.#places.set(node, { epoch, view, height });
   }
 
-  /** Checks an honest node's position after a restart. */
+  /** Checks an honest node's epoch, view and height after a restart. */
   onRestart(node: number, epoch: number, member: number | undefined, view: number, height: number): void {
-    if (height < (this.#told.get(node) ?? 0)) throw new Violation(`S11: node ${node} lost final blocks in a restart`);
+    if (height < (this.#reportedHeights.get(node) ?? 0)) throw new Violation(`S11: node ${node} lost final blocks in a restart`);
     // A restart may lose a view only if the member sent no signature for it.
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and restarted in view ${view}`);
     this.#places.set(node, { epoch, view, height });
   }
 
-  /** Records that a node lost durable records. Until it rejoins, its position may go back and it may forget a COMMIT. */
+  /** Records that a node lost durable records. Until it rejoins, its view and height may decrease, and it may forget a COMMIT. */
   onForgotten(node: number, name: Hex): void {
     this.#forgetful.add(name);
     this.#places.delete(node);
@@ -204,7 +204,7 @@ export class Invariants {
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and rejoined in view ${view}`);
   }
 
-  /** A member leads its group in a term. */
+  /** Records a leader, and checks that its group has no other leader in this term. */
   onLeader(epochNumber: number, member: number, term: number): void {
     const epoch = this.#epoch(epochNumber);
     if (epoch.byzantine[member]) return;
@@ -230,11 +230,11 @@ export class Invariants {
 
   /** Checks a proof that an honest member reported. */
   onEvidence(epochNumber: number, evidence: Evidence, holds: boolean): void {
-    if (!holds) throw new Violation('S10: a proof does not hold');
+    if (!holds) throw new Violation('S10: a proof of misbehaviour is invalid');
     const epoch = this.#epoch(epochNumber);
     if (evidence.kind === 'amnesia' && this.#mayForget(epoch, accusedBy(evidence))) return;
     if (!epoch.byzantine[accusedBy(evidence)])
-      throw new Violation(`S10: a proof of ${evidence.kind} names the honest member ${accusedBy(evidence)}`);
+      throw new Violation(`S10: a proof of ${evidence.kind} accuses the honest member ${accusedBy(evidence)}`);
   }
 
   #epoch(epochNumber: number): Epoch {
@@ -264,13 +264,13 @@ export class Invariants {
 
   #checkMemory(epoch: Epoch, viewChange: ViewChange, commit: MemberVote): void {
     if (forgets(viewChange, commit) && !this.#mayForget(epoch, viewChange.member))
-      throw new Violation(`S10: amnesia could be proven of the honest member ${viewChange.member}`);
+      throw new Violation(`S10: amnesia could be proved against the honest member ${viewChange.member}`);
   }
 
   #checkCertificate(epochNumber: number, certificate: Certificate, height: number, blockHash: Hex): void {
     const epoch = this.#epoch(epochNumber);
     if (certificate.phase !== 'commit' || certificate.height !== height || certificate.blockHash !== blockHash)
-      throw new Violation('S5: a certificate of something else');
+      throw new Violation('S5: the certificate is not a COMMIT certificate for this block');
     const groups = new Map<number, Set<number>>();
     for (const { group, signatures } of certificate.groups)
       for (const { member } of signatures)

@@ -11,7 +11,7 @@ const { values } = parseArgs({
     trace: { type: 'boolean', default: false },
     /** Stops after this many failures. */
     failures: { type: 'string', default: '10' },
-    /** Only seeds whose set-up has these numbers of groups and members, as `5x3`. */
+    /** Restricts the seeds to one network size. For example, `5x3` means five groups of three. */
     network: { type: 'string' },
   },
 });
@@ -40,7 +40,7 @@ if (values.seed !== undefined) {
   }
   const { user, system } = process.cpuUsage();
   const aMinute = (milliseconds: number) => Math.round(run / (milliseconds / 60_000));
-  const rates = `${aMinute(performance.now() - begun)} a minute, ${aMinute((user + system) / 1_000)} a minute of processor time`;
+  const rates = `${aMinute(performance.now() - begun)} per minute, ${aMinute((user + system) / 1_000)} per minute of processor time`;
   print(`${run} seeds, ${failures} failed, ${rates}`);
   for (const name of coverageNames) print(`  ${name}: ${total[name]}`);
   process.exitCode = failures === 0 ? 0 : 1;

@@ -34,7 +34,7 @@ export interface Surroundings {
 
 export class SimulatedNode {
   readonly id: number;
-  /** The number of its key; two nodes with one key are twins. */
+  /** The index of the node's key. Two nodes that share a key are called twins. */
   readonly key: number;
   readonly name: Hex;
   readonly isHonest: boolean;
@@ -45,15 +45,15 @@ export class SimulatedNode {
   /** Whether the node has failed permanently. */
   isGone = false;
   pausedUntil = 0;
-  /** How far its clock is off, in ticks. */
+  /** The error of the node's clock, in ticks. */
   clockOffset = 0;
-  /** Whether its election timeouts are always the shortest. */
+  /** Whether the node's election timeouts are always the shortest. */
   campaignsFirst = false;
   /** Selects the transactions that this node censors as leader. */
   censors: (transaction: ToyTransaction) => boolean = () => false;
-  /** Whether its log was truncated or restored, and recovery is not complete. */
+  /** Whether the node's log was truncated or restored, and recovery is not complete. */
   needsRecovery = false;
-  /** Whether its log has lost durable records. */
+  /** Whether the node's log has lost durable records. */
   isForgetful = false;
   readonly #around: Surroundings;
   /** Blocks that stay in the ledger even if the log is truncated. */
@@ -85,7 +85,7 @@ export class SimulatedNode {
     return this.runtime.committee.epoch;
   }
 
-  /** Its number among the members of its epoch. */
+  /** The node's member id in its current epoch, or undefined if the node is an observer. */
   get member(): number | undefined {
     return this.runtime.committee.memberWith(this.name);
   }
@@ -149,7 +149,7 @@ export class SimulatedNode {
     this.check();
   }
 
-  /** The clock runs ahead: many ticks at once. */
+  /** Simulates a forward clock jump by running many ticks at once. */
   jump(ticks: number): void {
     for (let tick = 0; tick < ticks; tick++) this.tick();
   }
@@ -286,7 +286,7 @@ export class SimulatedNode {
     if (!this.isHonest) return;
     const { invariants, coverage, note } = this.#around;
     if (!this.#around.isCertified(certificate, epoch))
-      throw new Violation(`S5: the certificate of block ${block.height} is not of its epoch`);
+      throw new Violation(`S5: the certificate of block ${block.height} is not valid for its epoch`);
     invariants.onFinal(this.id, block.height, block.hash, certificate, epoch, this.ledger.stateRoot, transactionsOf(block));
     if (this.#isBooting) return;
     coverage.blocks++;

@@ -28,7 +28,7 @@ test.each([
   expect(slow).toEqual([]);
 });
 
-/** Twelve honest members with minimal network delay. */
+/** Creates a network of twelve honest members with minimal network delay. */
 function network(seed: number): World {
   const nobody = { byzantine: [], twins: [], idleLeaders: [], selfishLeaders: [] };
   const world = new World({ seed, groups: 4, members: 3, ...nobody, spares: 0, keys: quickKeys });
@@ -51,7 +51,7 @@ function proposingLeader(world: World): SimulatedNode {
   }
 }
 
-/** Gives a transaction to one node; ticks until the last node has it in a final block. */
+/** Submits a transaction, and returns the number of ticks until it is final on the last running node. */
 function untilNextFinal(world: World): number {
   const running = world.nodes.filter(({ isUp }) => isUp);
   world.submit(0, running[0]);

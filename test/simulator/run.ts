@@ -16,9 +16,9 @@ interface Outcome {
 
 /** The configuration derived from a seed. */
 interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
-  /** Ticks with faults; afterwards the network heals. */
+  /** The number of ticks during which faults are injected. The network then heals. */
   readonly faultTicks: number;
-  /** Whole groups that do not come back. */
+  /** Groups that fail permanently. */
   readonly deadGroups: readonly number[];
   /** Whether a membership transaction is submitted. */
   readonly changesMembers: boolean;
@@ -28,13 +28,13 @@ interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
 
 /** All transactions must be final within two virtual minutes after healing. That is four maximum view timeouts. */
 const healedTicksMax = 4_800;
-/** An idle chain must stay quiet for this long: three seconds, three of the longest election timeouts. */
+/** An idle chain must have no election or view change for three seconds, which is three maximum election timeouts. */
 const idleTicks = 120;
-/** Allows a running view change to finish first. */
+/** The number of attempts to see a quiet period. A view change may still be running during the first attempts. */
 const idleWindowsMax = 20;
 /** Most members that campaign first are elected within these three seconds. */
 const electedTicks = 120;
-/** Under load a leader that does nothing must be deposed within this time: thirty seconds. */
+/** Under load, an idle leader must be replaced within thirty seconds. */
 const deposedTicksMax = 1_200;
 
 export function setUpOf(seed: number): SeedOptions {
@@ -130,7 +130,7 @@ class Run {
     const forgetsAt = this.#options.forgets ? faultTicks / 4 + random.below(faultTicks / 2) : Number.POSITIVE_INFINITY;
     let hasForgotten = false;
     while (world.now < faultTicks) {
-      if (world.now % 40 === 0) changeWeather(world);
+      if (world.now % 40 === 0) changeNetworkConditions(world);
       if (world.now % 160 === 0) chooseWhatToHide(world);
       if (random.chance(0.03)) world.submit();
       if (world.now === changeAt) replaceMember(world);
@@ -222,7 +222,7 @@ class Run {
 }
 
 /** Picks new network conditions. */
-function changeWeather(world: World): void {
+function changeNetworkConditions(world: World): void {
   const { random, nodes, coverage } = world;
   world.loss = random.pick([0, 0, 0.02, 0.1, 0.3]);
   world.duplication = random.pick([0, 0.03, 0.1]);
@@ -276,7 +276,7 @@ function disturb(world: World): void {
       crashFor(world, node);
       return;
     case 3: {
-      // A whole group at once.
+      // Crash a whole group.
       const group = random.pick(world.nodes).member;
       const { committee } = world;
       if (group === undefined || group >= committee.size) return;

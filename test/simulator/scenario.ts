@@ -32,11 +32,11 @@ class Player {
   #notes: { readonly at: number; readonly node: string; readonly what: string }[] = [];
 
   play(command: string): string[] {
-    const [verb = '', ...words] = command.split(' ');
-    const numbers = words.map((word) => Number(word.replace(/^n/, ''))).filter(Number.isFinite);
-    if (verb === 'network') return this.#begin(numbers, words);
+    const [verb = '', ...args] = command.split(' ');
+    const numbers = args.map((word) => Number(word.replace(/^n/, ''))).filter(Number.isFinite);
+    if (verb === 'network') return this.#begin(numbers, args);
     const world = this.#world;
-    if (world === null) throw new Error('a scenario begins with a network');
+    if (world === null) throw new Error('a scenario must begin with the command `network`');
     const nodes = numbers.flatMap((id) => world.nodes[id] ?? []);
     switch (verb) {
       case 'submit':
@@ -75,7 +75,7 @@ class Player {
         );
         break;
       case 'hide':
-        world.hides = { phase: words[0] === 'prepare' ? 'prepare' : 'commit', chance: 1 };
+        world.hides = { phase: args[0] === 'prepare' ? 'prepare' : 'commit', chance: 1 };
         break;
       case 'heal':
         world.heal();
@@ -94,16 +94,16 @@ class Player {
     return this.#takeNotes();
   }
 
-  #begin([groups = 4, members = 3, ...byzantine]: readonly number[], words: readonly string[]): string[] {
+  #begin([groups = 4, members = 3, ...byzantine]: readonly number[], args: readonly string[]): string[] {
     this.#notes = [];
     const world: World = new World({
       seed: 1,
       groups,
       members,
       byzantine,
-      twins: words.includes('twins') ? byzantine : [],
-      idleLeaders: words.includes('idle') ? byzantine : [],
-      selfishLeaders: words.includes('selfish') ? byzantine : [],
+      twins: args.includes('twins') ? byzantine : [],
+      idleLeaders: args.includes('idle') ? byzantine : [],
+      selfishLeaders: args.includes('selfish') ? byzantine : [],
       spares: 1,
       keys: quickKeys,
       onNote: (node, what) => this.#notes.push({ at: (this.#world?.now ?? 0) * tickMs, node, what }),

@@ -8,12 +8,12 @@ export class Seeded {
     this.#state = seed >>> 0;
   }
 
-  /** From 0 to `bound` - 1. */
+  /** Returns an integer from 0 to `bound` - 1. */
   below(bound: number): number {
     return Math.floor(this.#next() * bound);
   }
 
-  /** True with this chance. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean {
     return this.#next() < probability;
   }
@@ -33,7 +33,7 @@ export class Seeded {
     return left;
   }
 
-  /** From 0 to 1. */
+  /** Returns a number in [0, 1). */
   #next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);

@@ -1,8 +1,8 @@
-/** Further seeds of the simulator, after the sample in simulator.test.ts. */
+/** Runs 2,000 seeds of the consensus simulator. simulator.test.ts runs a smaller sample. */
 import { expect, test } from 'vitest';
 import { violationsOf } from './seed-range.ts';
 
-/** Split into parts, so a failure names its range of seeds. */
+/** The seeds are split into parts, so a failing test shows the range of seeds. */
 const parts = 8;
 const seedsPerPart = 250;
 

@@ -6,7 +6,7 @@ import { runSeed } from './run.ts';
 import { violationsOf } from './seed-range.ts';
 
 describe('seeds', () => {
-  // In seed 251 primaries leave a transaction out of many blocks. That is rare.
+  // Seed 251 is added because it covers a rare case: primaries leave a transaction out of many blocks.
   const seeds = [...Array.from({ length: 200 }, (_, index) => 1 + index), 251];
 
   test('keep all invariants and cover every fault and protocol step', { timeout: 600_000 }, () => {

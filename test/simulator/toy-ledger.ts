@@ -73,7 +73,7 @@ export function isWellFormed(block: ProposedBlock): boolean {
   return contentOf(block) !== null;
 }
 
-/** The transactions of a block, as texts. */
+/** Returns the transactions of a block as strings. */
 export function transactionsOf(block: ProposedBlock): readonly string[] {
   return contentOf(block)?.transactions ?? [];
 }
@@ -91,19 +91,19 @@ function parse(text: string): ToyTransaction {
   return first.startsWith('0x') ? { replaced: first as Hex, by: second as Hex } : { account: Number(first), nonce: Number(second) };
 }
 
-/** A block that an honest member must find invalid: its state root is wrong. */
+/** Returns a copy of the block with a wrong state root. Honest members must refuse it. */
 export function withWrongRoot(block: ProposedBlock): ProposedBlock {
   const content = contentOf(block);
   return content === null ? block : makeBlock({ ...content, stateRoot: 'wrong' });
 }
 
-/** A valid block that differs from another in its timestamp only. */
+/** Returns a copy of the block with its timestamp increased by `later`. */
 export function withOtherTime(block: ProposedBlock, later: number): ProposedBlock {
   const content = contentOf(block);
   return content === null ? block : makeBlock({ ...content, timestamp: content.timestamp + later });
 }
 
-/** The same block under another height, view or parent. */
+/** Returns a copy of the block with another height, view, parent or timestamp. */
 export function movedTo(
   block: ProposedBlock,
   place: Partial<Pick<ToyContent, 'height' | 'view' | 'parentHash' | 'timestamp'>>,
@@ -168,7 +168,7 @@ export class ToyLedger {
     return this.#pool.has(new TextDecoder().decode(bytes));
   }
 
-  /** Number of transactions that wait. */
+  /** The number of pending transactions. */
   get waiting(): number {
     return this.#pool.size;
   }
@@ -200,7 +200,7 @@ export class ToyLedger {
       if ('account' in transaction) continue;
       nextMembers = this.#changed(transaction);
       if (nextMembers === null) continue;
-      transactions.push(text); // the last of its block and epoch
+      transactions.push(text); // A membership change ends the block and the epoch.
       break;
     }
     if (transactions.length === 0 && !mayBeEmpty) return null;
@@ -239,7 +239,7 @@ export class ToyLedger {
     return content.stateRoot === `${this.#epoch + (members === null ? 0 : 1)} ${next.join(' ')}`;
   }
 
-  /** Appends a final block; false if it does not follow from the head. */
+  /** Appends a final block. Returns false if the block is not a valid successor of the head. */
   commit(block: ProposedBlock, certificate: Certificate): boolean {
     if (!this.isValid(block, null)) return false;
     const texts = transactionsOf(block);

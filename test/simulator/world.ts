@@ -17,7 +17,6 @@ import { SimulatedNode, type Surroundings } from './node.ts';
 import { Fingerprint, Seeded } from './seeded.ts';
 import { encodeTransaction, genesisHash, isWellFormed, type ToyTransaction } from './toy-ledger.ts';
 
-/** How a network is set up. */
 export interface NetworkOptions {
   readonly seed: number;
   readonly groups: number;
@@ -54,7 +53,7 @@ export class World {
   delayTicks = 2;
   /** The phase whose votes the network drops, and how often. */
   hides: { readonly phase: Phase; readonly chance: number } | null = null;
-  /** One-way: messages from the first to the second node are lost. */
+  /** The links that drop all messages. Each entry covers one direction. */
   readonly cut = new Set<number>();
   readonly #options: NetworkOptions;
   readonly #byName = new Map<Hex, SimulatedNode[]>();
@@ -131,7 +130,7 @@ export class World {
     return this.nodes.filter(({ isHonest }) => isHonest);
   }
 
-  /** Whether a change of the members is possible with this many groups and members. */
+  /** Whether the network is large enough for a membership change. */
   get mayChangeMembers(): boolean {
     return membershipFault(this.committee.keys) === null;
   }
@@ -165,7 +164,7 @@ export class World {
     else due.push(event);
   }
 
-  /** A client gives the next transaction of an account to one node. */
+  /** Submits the next transaction of an account to one node. */
   submit(account = this.random.below(accounts), to?: SimulatedNode): void {
     const nonce = this.#nonces[account] ?? 0;
     this.#nonces[account] = nonce + 1;
@@ -180,7 +179,7 @@ export class World {
     this.#hand(bytes, to);
   }
 
-  /** Clients that have no receipt ask again. */
+  /** Resubmits every transaction that no honest node has settled. */
   resubmit(): void {
     for (const { transaction, bytes } of this.submitted)
       if (!this.honest.some(({ ledger }) => ledger.isSettled(transaction))) this.#hand(bytes);
@@ -194,7 +193,7 @@ export class World {
       if (kept > 0 && kept < count) {
         if (!isAnswered) return 0;
         this.coverage.tornTails++;
-        node.needsRecovery = true; // the log is cut
+        node.needsRecovery = true; // The log was truncated.
       }
       return kept;
     });
@@ -264,7 +263,7 @@ export class World {
     );
   }
 
-  /** Describes each node's position. */
+  /** Describes each node's consensus status. */
   describe(): string {
     return this.nodes
       .map(({ label, isUp, isHonest, epoch, runtime, ledger }) => {
@@ -346,7 +345,7 @@ export class World {
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
     const isNeighbour =
       from.member !== undefined && to.member !== undefined && this.committee.groupOf(from.member) === this.committee.groupOf(to.member);
-    // Members' votes reach their leaders.
+    // Votes within a group are never hidden, so they still reach the group's leader.
     const messages = envelope.messages.filter((message) => (message.kind === 'vote' && isNeighbour) || isSilentOn(message, hides.phase));
     this.coverage.hidden += envelope.messages.length - messages.length;
     return messages.length === envelope.messages.length ? envelope : { ...envelope, messages };

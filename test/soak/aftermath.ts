@@ -56,7 +56,7 @@ export async function examineChain(
           at,
         ]);
         try {
-          if (given === null) throw new Error('there is none');
+          if (given === null) throw new Error('it is missing');
           const { kind, votes } = given.certificate;
           const { hash } = verifyBlock(genesis, at, { block: fromHex(given.block), certificate: { kind, votes: fromHex(votes) } });
           if (hash !== first?.hash) throw new Error(`it is for ${hash}`);
@@ -81,7 +81,7 @@ export async function examineChain(
   for (const { rpcUrl, name } of members) {
     const data = counterAbi.encodeFunctionData('total');
     const total = BigInt(await asked<Hex>(rpcUrl, 'eth_call', [{ to: counter, data }, 'latest']));
-    if (total !== BigInt(calls)) onViolation(`the contract at ${name} counted ${total} calls of ${calls}`);
+    if (total !== BigInt(calls)) onViolation(`the contract at ${name} counted ${total} calls instead of ${calls}`);
   }
   return { blocks: height, transactions: finalIn.size, certificates };
 }

@@ -15,14 +15,14 @@ const elapsed = () => `${((performance.now() - begun) / 1000).toFixed(1).padStar
 const report = await soak({ minutes, seed, onNote: (text) => print(`${elapsed()}  ${text}`) });
 const { aftermath, violations, latencyMs, memoryMiB } = report;
 const seconds = latencyMs.map((ms) => `${(ms / 1000).toFixed(1)} s`);
-const disks = { full: 'full', limited: 'limits on files', none: 'none' }[report.diskKind];
+const disks = { full: 'full', limited: 'file size limit', none: 'none' }[report.diskKind];
 print(`
 seed ${seed}, ${minutes} minutes: ${[...report.byKind.values()].reduce((total, times) => total + times, 0)} disturbances
   ${[...report.byKind].map(([kind, times]) => `${kind}: ${times}`).join(', ')}
-  ${report.kills} kills, ${report.pauses} pauses of processes, ${report.fullDisks} disks (${disks}); ${report.cutLogs} logs were cut by it
+  ${report.kills} kills, ${report.pauses} pauses of processes, ${report.fullDisks} disks (${disks}); ${report.cutLogs} vote logs were truncated
   ${report.viewChanges} view changes, ${report.leaderChanges} leader changes
-  ${[...new Set(report.diskWords)].map((words) => `it said: ${words}`).join('\n  ')}
-load: ${report.acknowledged} transactions acknowledged, ${report.tradeSteps} of them steps of trades, ${report.retries} sent again to another; final after ${seconds[0]} (half), ${seconds[1]} (99 of 100), ${seconds[2]} (all)
+  ${[...new Set(report.diskErrors)].map((message) => `disk error: ${message}`).join('\n  ')}
+load: ${report.acknowledged} transactions acknowledged, ${report.tradeSteps} of them steps of trades, ${report.retries} resent to another validator; final after ${seconds[0]} (median), ${seconds[1]} (p99), ${seconds[2]} (max)
 memory of a process: ${memoryMiB?.[0]} MiB when warm, at most ${memoryMiB?.[1]} MiB at the end
 present afterwards on each validator: ${aftermath.blocks} blocks with ${aftermath.transactions} transactions; ${aftermath.certificates} certificates verified with the genesis document
 violations: ${violations.length}`);

@@ -71,7 +71,7 @@ export async function openMarket(rpcUrls: readonly string[], chainId: number, wa
   }
 }
 
-/** One trade after another. Each step succeeds only if those before it did. */
+/** Yields the transactions of an endless series of trades. Each transaction succeeds only if all earlier ones did. */
 function* trades(chainId: bigint, market: Hex, account: ChainAccount, datasetId: Hex): MarketLoad['steps'] {
   const call = (method: string, values: readonly unknown[], value = 0n) => callOf('tradeMarket', market, method, values, value);
   for (let trade = 1n; ; trade++) {

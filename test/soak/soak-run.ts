@@ -30,7 +30,7 @@ const accounts = 60;
 const perSecond = 20;
 const followMs = 250;
 /** The pause between recovery and the next disturbance. */
-const breathMs = { min: 1_000, max: 4_000 };
+const restMs = { min: 1_000, max: 4_000 };
 /** A validator that has not recovered after this long counts as failed. */
 const recoveryMsMax = 300_000;
 /** Memory is measured only after this uptime. Until then, V8 is still growing its heap. */
@@ -56,15 +56,15 @@ interface SoakOptions {
 
 interface SoakReport {
   readonly violations: readonly string[];
-  /** Disturbances of each kind. */
+  /** The number of disturbances of each kind. */
   readonly byKind: ReadonlyMap<Disturbance, number>;
   readonly kills: number;
   readonly pauses: number;
   readonly fullDisks: number;
-  /** Whether a disk was really full; otherwise the system refused larger files. */
+  /** The method used to simulate a full disk: a full tmpfs, or a file size limit. */
   readonly diskKind: SmallDisk['kind'] | 'none';
   /** The messages of validators that stopped because of a full disk. */
-  readonly diskWords: readonly string[];
+  readonly diskErrors: readonly string[];
   readonly viewChanges: number;
   readonly leaderChanges: number;
   /** The number of members that asked for their votes after their log was truncated. */
@@ -105,7 +105,7 @@ class SoakRun {
   readonly #disks = new Map<string, SmallDisk>();
   readonly #violations: string[] = [];
   readonly #byKind = new Map<Disturbance, number>();
-  readonly #diskWords: string[] = [];
+  readonly #diskErrors: string[] = [];
   readonly #warm: number[] = [];
   #processes: ValidatorProcesses | null = null;
   #kills = 0;
@@ -177,7 +177,7 @@ class SoakRun {
       const kind = order.next().value;
       if (kind === 'full-disk' && this.#disks.size === 0) continue;
       await this.#disturb(processes, kind, ++number, load);
-      await delay(breathMs.min + this.#random.below(breathMs.max - breathMs.min));
+      await delay(restMs.min + this.#random.below(restMs.max - restMs.min));
     }
     await load.stop();
     const last = await this.#untilRecovered(processes, 'at the end');
@@ -185,7 +185,7 @@ class SoakRun {
     this.#isOver = true;
     await following;
     const memoryMiB = minutes === undefined ? null : await this.#compareMemory(processes);
-    onNote('everything is being compared and verified');
+    onNote('comparing and verifying the chains');
     const aftermath = await examineChain(network, processes.members, load.acknowledged, counter, (what) => this.#violation(what));
     await processes.stopAll();
     const latencies = [...load.acknowledged.values()]
@@ -199,7 +199,7 @@ class SoakRun {
       pauses: this.#pauses,
       fullDisks: this.#fullDisks,
       diskKind: [...this.#disks.values()][0]?.kind ?? 'none',
-      diskWords: this.#diskWords,
+      diskErrors: this.#diskErrors,
       viewChanges: viewOf(last) - viewOf(first),
       leaderChanges: termsOf(last) - termsOf(first),
       cutLogs: this.#cutLogs,
@@ -258,16 +258,16 @@ class SoakRun {
     const ended = Promise.withResolvers<void>();
     this.#isDiskFull = true;
     process.mayEnd = (code, tail) => {
-      const words = /(There is no room on the disk|could not be written|LEDGER_DISK_FAILED|VOTE_LOG_FAILED)[^\n]*/.exec(tail)?.[0];
-      if (code !== 1 || words === undefined)
-        this.#violation(`${name} ended with ${code} on its full disk, and without words for it: ${tail}`);
-      else this.#diskWords.push(words.replaceAll(home, name));
+      const message = /(There is no room on the disk|could not be written|LEDGER_DISK_FAILED|VOTE_LOG_FAILED)[^\n]*/.exec(tail)?.[0];
+      if (code !== 1 || message === undefined)
+        this.#violation(`${name} ended with ${code} on its full disk (expected status 1 and a disk error): ${tail}`);
+      else this.#diskErrors.push(message.replaceAll(home, name));
       ended.resolve();
     };
     await this.#disks.get(home)?.fill(process.fire.pid as number);
     const isOver = await Promise.race([ended.promise.then(() => true), delay(recoveryMsMax, false, { ref: false })]);
     if (!isOver) {
-      this.#violation(`${name} goes on with a full disk`);
+      this.#violation(`${name} keeps running with a full disk`);
       await processes.kill(process);
     }
     process.mayEnd = null;
@@ -326,7 +326,7 @@ class SoakRun {
       await delay(followMs);
     }
     await this.#untilRecovered(processes, 'when all was final');
-    // A lagging validator learns that blocks are final before it executes them. The final check reports any that stays behind.
+    // A lagging validator learns that blocks are final before it executes them. The final check reports any validator that stays behind.
     const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
     while (new Set(await Promise.all(processes.members.map(heightOf))).size > 1 && performance.now() - begunMs < recoveryMsMax)
       await delay(followMs);
@@ -359,7 +359,8 @@ class SoakRun {
     const memory = this.#warmMemory(processes);
     const warm = median(this.#warm);
     for (const [name, bytes] of memory)
-      if (bytes > growthMax * warm) this.#violation(`${name} holds ${mebi(bytes)} MiB of memory; warm ones held ${mebi(warm)}`);
+      if (bytes > growthMax * warm)
+        this.#violation(`${name} holds ${mebi(bytes)} MiB of memory; the median after warm-up was ${mebi(warm)}`);
     return [mebi(warm), mebi(Math.max(...memory.values()))];
   }
 

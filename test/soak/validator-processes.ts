@@ -140,7 +140,7 @@ export class ValidatorProcesses {
         },
         onEnd: (code, signal, tail) => {
           process.isReady = false;
-          if (process.mayEnd === null) onEnd(`${name} ended by itself with ${signal ?? code}: ${tail}`);
+          if (process.mayEnd === null) onEnd(`${name} exited unexpectedly with ${signal ?? code}: ${tail}`);
           else process.mayEnd(code, tail);
           return false;
         },

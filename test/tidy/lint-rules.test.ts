@@ -1,6 +1,6 @@
 /**
  * Checks that the lint rules enforce the layers of ARCHITECTURE.md, by planting violations under the project's biome.json. There is one
- * file per ordered pair of core's folders. Each restriction on the pure layers, the renderer and Electron has one too.
+ * file per ordered pair of core's folders. Each restriction on the pure layers, the renderer and Electron also has a file.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

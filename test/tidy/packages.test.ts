@@ -38,7 +38,7 @@ describe('runtime', () => {
     expect(version).toBe(process.versions.electron);
   });
 
-  test('the set-up chooses packages for the oldest Node that they run on', () => {
+  test('the set-up chooses packages for the oldest Node that the app may run on', () => {
     const [, oldest] = /'v([\d.]+)'/.exec(readProjectFile('scripts/setup/electron-node-version.mjs'))!;
     if (process.versions.electron === copy) expect(process.versions.node).toBe(oldest);
     else expect(process.versions.node.localeCompare(oldest!, 'en', { numeric: true })).toBeGreaterThanOrEqual(0);

@@ -21,14 +21,14 @@ export const layers = [
 ] as const;
 
 /** The top-level source folders. */
-const rooms = ['circuits', 'contracts', 'core', 'docs', 'electron', 'renderer', 'resources', 'scripts', 'test'];
+const sourceFolders = ['circuits', 'contracts', 'core', 'docs', 'electron', 'renderer', 'resources', 'scripts', 'test'];
 
 /** Lists all files in the source folders, as project-relative paths with forward slashes. */
 export function projectFiles(): string[] {
-  return rooms
-    .filter((room) => existsSync(path.join(projectRoot, room)))
-    .flatMap((room) =>
-      readdirSync(path.join(projectRoot, room), { recursive: true, withFileTypes: true })
+  return sourceFolders
+    .filter((folder) => existsSync(path.join(projectRoot, folder)))
+    .flatMap((folder) =>
+      readdirSync(path.join(projectRoot, folder), { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
         .map((entry) => path.relative(projectRoot, path.join(entry.parentPath, entry.name)).replaceAll('\\', '/')),
     )

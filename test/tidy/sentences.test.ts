@@ -7,7 +7,7 @@ import { saidInSource } from './said-in-source.ts';
 
 const { templates, loose } = saidInSource();
 const german = JSON.parse(readProjectFile('electron/texts/de.json')) as Record<string, string>;
-const places = (text: string) => (text.match(/\{\d+\}/g) ?? []).toSorted().join();
+const placeholders = (text: string) => (text.match(/\{\d+\}/g) ?? []).toSorted().join();
 
 describe('sentences', () => {
   test('are found in the source', () => {
@@ -31,8 +31,8 @@ describe('sentences', () => {
     expect(keys).toEqual(keys.toSorted());
   });
 
-  test('have the same values in both languages', () => {
-    const different = Object.entries(german).filter(([template, text]) => places(template) !== places(text));
+  test('have the same placeholders in both languages', () => {
+    const different = Object.entries(german).filter(([template, text]) => placeholders(template) !== placeholders(text));
     expect(different).toEqual([]);
   });
 });

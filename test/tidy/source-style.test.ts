@@ -27,8 +27,8 @@ describe('names', () => {
   });
 
   test('no file or folder has a catch-all name such as utils', () => {
-    const drawer = /(?:^|[/.-])(?:utils?|helpers?|managers?|misc|common)(?=[/.-]|$)/i;
-    expect(files.filter((file) => drawer.test(file))).toEqual([]);
+    const catchAll = /(?:^|[/.-])(?:utils?|helpers?|managers?|misc|common)(?=[/.-]|$)/i;
+    expect(files.filter((file) => catchAll.test(file))).toEqual([]);
   });
 });
 

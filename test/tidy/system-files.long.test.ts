@@ -13,8 +13,8 @@ const sources = {
 };
 
 /** Runs a program, expects success and returns its output. */
-function printedBy(program: keyof typeof sources, ...words: string[]): string {
-  const { error, status, stdout, stderr } = spawnSync(program, words, { cwd: projectRoot, encoding: 'utf8' });
+function printedBy(program: keyof typeof sources, ...args: string[]): string {
+  const { error, status, stdout, stderr } = spawnSync(program, args, { cwd: projectRoot, encoding: 'utf8' });
   if (error !== undefined) throw new Error(`This test needs ${program}: ${sources[program]}`, { cause: error });
   expect(status, stdout + stderr).toBe(0);
   return stdout + stderr;

@@ -21,7 +21,7 @@ describe('texts', () => {
     expect(Object.entries({ ...english, ...german }).filter(([, text]) => typeof text !== 'string' || text === '')).toEqual([]);
   });
 
-  test.each(areas)('%s puts the same values into both languages', (area) => {
+  test.each(areas)('%s has the same placeholders in both languages', (area) => {
     const german = catalogue('de', area);
     const different = Object.entries(catalogue('en', area)).filter(
       ([key, text]) => placeholders(text).join() !== placeholders(german[key]).join(),

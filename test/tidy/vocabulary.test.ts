@@ -1,4 +1,7 @@
-/** Owners and buyers read one plain term for each thing. The protocol's own terms stay on operator pages and under "Details". */
+/**
+ * Checks that owners and buyers see one plain term for each thing. Protocol terms may appear only on operator pages and under
+ * "Details".
+ */
 import { expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 import { saidInSource } from './said-in-source.ts';

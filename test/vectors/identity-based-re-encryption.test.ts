@@ -1,4 +1,4 @@
-/** Known answers for every equation of the scheme, computed by an independent program; on both engines, byte for byte. */
+/** Checks every equation of the scheme on both engines, against known answers from an independent program. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fromHex, toHex } from '../../core/base/bytes.ts';

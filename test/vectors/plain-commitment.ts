@@ -4,7 +4,7 @@ import * as poseidon from 'poseidon-lite';
 
 const poseidons = poseidon as unknown as Record<`poseidon${number}`, (inputs: readonly bigint[]) => bigint>;
 
-/** Poseidon of as many inputs as there are, by poseidon-lite. */
+/** Hashes the inputs with the poseidon-lite function of matching arity. */
 export function plainPoseidon(inputs: readonly bigint[]): bigint {
   const hash = poseidons[`poseidon${inputs.length}`];
   if (hash === undefined) throw new Error(`no Poseidon of ${inputs.length} inputs`);
@@ -29,7 +29,7 @@ interface PlainDataset {
   readonly datasetId: string;
 }
 
-/** The dataset root. */
+/** Computes the dataset root. */
 export function plainRoot(dataset: PlainDataset): bigint {
   const rows = dataset.columns[0]?.stored.length ?? 0;
   const segments = Math.ceil(rows / 1008);

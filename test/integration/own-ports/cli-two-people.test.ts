@@ -120,7 +120,7 @@ describe('two people with two homes', () => {
     await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
     expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
     expect(await ada.does(`offer make ${requirement} ${dataset}`)).toContain(`offer ${offer}\n`);
-    // Neither shares the operator's cache, so these proving keys came from the proxies.
+    // Neither person shares the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
     await services.stop();

@@ -1,4 +1,4 @@
-/** A network file that does not match its chain must be refused before anything is signed. The error names the difference. */
+/** A network file that does not match its chain must be refused before anything is signed. The error states the difference. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,10 +51,10 @@ const withMarket = (network: Network, change: (market: TradeMarket) => Partial<T
   markets: network.markets.map((market) => ({ ...market, ...change(market) })),
 });
 
-/** Reorders the points of a verifying key, so the same name stands for a different statement. */
+/** Returns the circuits with a wrong verifying key for `requirement`. The key's points are reordered. */
 function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
   const { requirement, ...rest } = circuits;
-  if (requirement === undefined) throw new TypeError('every network has the requirement circuit');
+  if (requirement === undefined) throw new TypeError('the network must have the requirement circuit');
   const { IC } = requirement.verifyingKey as { IC: unknown[] };
   return { ...rest, requirement: { ...requirement, verifyingKey: { ...requirement.verifyingKey, IC: [...IC].reverse() } } };
 }

@@ -92,7 +92,7 @@ test('serves clients over HTTPS, and validators under the same host name', { tim
   await vi.waitFor(async () => expect((await joined.status()).height).toBeGreaterThanOrEqual(height), { timeout: 60_000 });
 
   rmSync(folders.networkFile);
-  expect(await createNetwork({ ...plan, name: 'Another' }), 'lost and made again').toEqual(network);
+  expect(await createNetwork({ ...plan, name: 'Another' }), 'a lost network file must be recreated unchanged').toEqual(network);
   expect(readFileSync(folders.networkFile, 'utf8')).toBe(text);
 
   // Simulates a creation that was interrupted before its last steps.

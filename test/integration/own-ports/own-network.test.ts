@@ -1,4 +1,4 @@
-/** Tests a network hosted in the app, from its creation to its restore from a backup. The services are linked as main links them. */
+/** Tests a network hosted in the app, from its creation to its restore from a backup. Services are connected as in the main process. */
 
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ const networkId = 'abcdefgh';
 const key = new Uint8Array(32).fill(7);
 const proxyCount = 3;
 
-/** A service as main sees it. */
+/** A service as the main process sees it. */
 class Supervised {
   readonly link: Link;
   readonly told: { readonly event: string; readonly value: unknown }[] = [];
@@ -104,10 +104,10 @@ describe('a network hosted in the app', () => {
     const cancelled = operator.link.call('create', plan, {
       signal: cancelling.signal,
       onProgress: (value) => {
-        if (progressView.parse(value).step === 'network-contracts') cancelling.abort(new Error('thought better of it'));
+        if (progressView.parse(value).step === 'network-contracts') cancelling.abort(new Error('cancelled by the user'));
       },
     });
-    await expect(cancelled).rejects.toThrow('thought better of it');
+    await expect(cancelled).rejects.toThrow('cancelled by the user');
     await expect(operator.ask('ownNetwork.applications', { networkId })).rejects.toMatchObject({ code: 'NETWORK_NOT_MADE' });
 
     const steps: string[] = [];
@@ -236,7 +236,7 @@ describe('a network hosted in the app', () => {
     expect(pace!.greatestMs.some((wait) => wait !== null && wait > 0)).toBe(true);
   });
 
-  test('replaces a misbehaving validator with a new one, and removes that one again', async () => {
+  test('replaces a misbehaving validator and then removes the replacement', async () => {
     const networkFile = readFileSync(join(home, 'network.json'), 'utf8');
     const { network } = readNetworkFile(networkFile);
     const joining = { networkFile, host: '127.0.0.1' };
@@ -299,7 +299,7 @@ describe('a network hosted in the app', () => {
     });
   });
 
-  test('reports one stopped group and continues, but halts without two', async () => {
+  test('continues when one group stops, and halts when two groups stop', async () => {
     const [first, second] = services;
     await first!.stop();
     const without = await operator.ask('ownNetwork.validators', { networkId });

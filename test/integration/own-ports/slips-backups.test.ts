@@ -24,7 +24,7 @@ let home: string;
 const hex = (digits: string, bytes: number): Hex => `0x${digits.repeat(bytes)}`;
 /** The fields common to all trade documents. */
 const facts = { version: 1, requestId: hex('11', 32), datasetId: hex('22', 32), pseudonymIndex: 0 } as const;
-const run = (words: readonly string[]) => vouchsafe(words, { passphrase });
+const run = (args: readonly string[]) => vouchsafe(args, { passphrase });
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'slips-backups-'));
@@ -78,18 +78,18 @@ test('a home can be read when its disk is full or read-only', async () => {
     // If no disk can be filled, a read-only folder simulates a full one.
     if (disk?.kind === 'full') await disk.fill(process.pid);
     else for (const full of [copy, pkg]) chmodSync(full, 0o500);
-    for (const words of [
+    for (const args of [
       ['identity', 'phrase'],
       ['dataset', 'list'],
       ['requirement', 'list'],
     ])
-      expect(await run([...words, '--home', copy])).toMatchObject({ code: 0, errors: '' });
+      expect(await run([...args, '--home', copy])).toMatchObject({ code: 0, errors: '' });
     expect((await run(['purchase', 'list', '--home', copy])).output).toContain('The next step is unknown');
     // This command opens the dataset folders, which do not exist yet.
     expect((await run(['purchase', 'save', '7', join(folder, 'saved.csv'), '--home', copy])).errors).toContain('PURCHASE_NOT_RECEIVED');
     for (const full of [copy, pkg]) {
-      const words = ['backup', 'save', join(folder, `${basename(full)}.backup`), '--home', full, '--backup-passphrase-fd', '3'];
-      expect(await vouchsafe(words, { passphrase: `${passphrase}\nthe passphrase of the backup` })).toMatchObject({ code: 0, errors: '' });
+      const args = ['backup', 'save', join(folder, `${basename(full)}.backup`), '--home', full, '--backup-passphrase-fd', '3'];
+      expect(await vouchsafe(args, { passphrase: `${passphrase}\nthe passphrase of the backup` })).toMatchObject({ code: 0, errors: '' });
     }
   } finally {
     for (const full of [copy, pkg]) chmodSync(full, 0o700);
@@ -104,15 +104,15 @@ describe('a backup', () => {
   const backupOf = (name: string) => join(folder, `${name}.vouchsafe-backup`);
   const running = new Map<string, Service>();
 
-  async function does(words: readonly string[]): Promise<string> {
-    const { code, output, errors } = await run(words);
+  async function does(args: readonly string[]): Promise<string> {
+    const { code, output, errors } = await run(args);
     expect(errors).toBe('');
     expect(code).toBe(0);
     return output;
   }
   /** One descriptor supplies both secrets, one per line, in the order of the prompts. */
-  const withBackup = (words: readonly string[], secrets: readonly string[]) =>
-    vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: secrets.join('\n') });
+  const withBackup = (args: readonly string[], secrets: readonly string[]) =>
+    vouchsafe([...args, '--backup-passphrase-fd', '3'], { passphrase: secrets.join('\n') });
   const ofBackup = 'the passphrase of the backup';
   const save = (name: string, place = join(net(), name)) =>
     withBackup(['backup', 'save', backupOf(name), '--home', place], [passphrase, ofBackup]);
@@ -152,8 +152,8 @@ describe('a backup', () => {
     for (const name of [...names, 'network.json', 'genesis.json', 'artifacts']) rmSync(join(net(), name), { recursive: true });
 
     for (const name of names) {
-      const words = ['backup', 'restore', backupOf(name), '--home', join(other(), name)];
-      expect(await withBackup(words, [ofBackup, passphrase])).toMatchObject({ code: 0, errors: '' });
+      const args = ['backup', 'restore', backupOf(name), '--home', join(other(), name)];
+      expect(await withBackup(args, [ofBackup, passphrase])).toMatchObject({ code: 0, errors: '' });
     }
     await start('pkg', 'pkg', other());
     await start('proxy', 'proxy-1', other());

@@ -79,8 +79,8 @@ describe('a service of the command line', () => {
   });
   afterEach(() => void service?.kill('SIGKILL'));
 
-  const start = (program: string, words: readonly string[], output: 'ignore' | number): ChildProcess => {
-    service = spawn(program, [...words, '--passphrase-fd', '0'], {
+  const start = (program: string, args: readonly string[], output: 'ignore' | number): ChildProcess => {
+    service = spawn(program, [...args, '--passphrase-fd', '0'], {
       cwd: project,
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['pipe', output, 'ignore'],
@@ -109,7 +109,7 @@ describe('a service of the command line', () => {
     expect(await once(validator, 'exit')).toEqual([0, null]);
   });
 
-  test('is named in the error of a second start, and stops when npm is stopped', async () => {
+  test('blocks a second start, whose error gives its process id, and stops when npm is stopped', async () => {
     const npm = start('npm', ['run', '--silent', 'vouchsafe', '--', 'validator', '--home', home], 'ignore');
     await answers();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });
@@ -122,8 +122,8 @@ describe('a service of the command line', () => {
 
   test('differs from `validator init`, which exits with 1 if its output is lost', async () => {
     const made = join(folder, 'new-validator');
-    const words = ['core/cli/main.ts', 'validator', 'init', '--home', made, '--network', network.genesisFile, '--port', '32001'];
-    expect(await once(start(process.execPath, words, openSync('/dev/full', 'w')), 'exit')).toEqual([1, null]);
+    const args = ['core/cli/main.ts', 'validator', 'init', '--home', made, '--network', network.genesisFile, '--port', '32001'];
+    expect(await once(start(process.execPath, args, openSync('/dev/full', 'w')), 'exit')).toEqual([1, null]);
     expect(existsSync(join(made, 'validator.json'))).toBe(true);
   });
 });
@@ -141,8 +141,8 @@ describe('a proxy that hangs', () => {
     const { network } = readNetworkFile(readFileSync(join(home, 'network.json'), 'utf8'));
     const clients = network.proxies.map((proxy) => new ProxyClient({ ...proxy, clock: systemClock, random: systemRandom }));
     for (const { index } of network.proxies) {
-      const words = ['core/cli/main.ts', 'proxy', '--home', join(home, `proxy-${index}`), '--passphrase-fd', '0'];
-      const child = spawn(process.execPath, words, {
+      const args = ['core/cli/main.ts', 'proxy', '--home', join(home, `proxy-${index}`), '--passphrase-fd', '0'];
+      const child = spawn(process.execPath, args, {
         cwd: fileURLToPath(new URL('../../..', import.meta.url)),
         env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
         stdio: ['pipe', 'ignore', 'ignore'],

@@ -9,7 +9,7 @@ import { begin, startAnvil, vouchsafe } from '../../kit/command-line.ts';
 describe('the demo', () => {
   let anvil: Awaited<ReturnType<typeof startAnvil>>;
   let temporary: string;
-  const demo = (...words: string[]) => vouchsafe(['demo', ...words], { environment: { TMPDIR: temporary } });
+  const demo = (...args: string[]) => vouchsafe(['demo', ...args], { environment: { TMPDIR: temporary } });
 
   beforeAll(async () => {
     anvil = await startAnvil();
@@ -67,8 +67,8 @@ describe('the demo', () => {
     [['--rows', '-1'], 'ARGUMENT_INVALID', '--rows takes a whole number'],
     [['--data', 'no-such-file.csv'], 'ARGUMENT_INVALID', 'no-such-file.csv cannot be read'],
     [['--chain', 'http://127.0.0.1:1'], 'CHAIN_UNREACHABLE', 'The chain does not answer'],
-  ])('refuses %j before creating anything', async (words, code, text) => {
-    const ended = await demo(...words);
+  ])('refuses %j before creating anything', async (args, code, text) => {
+    const ended = await demo(...args);
     expect(ended.errors).toContain(code);
     expect(ended.errors).toContain(text);
     expect(ended.code).toBe(1);
