@@ -48,15 +48,16 @@ export function saidInSource(): SaidInSource {
 }
 
 function nodesOf(file: string, text: string): Node[] {
-  return [...within(parseAst(text, { lang: file.endsWith('x') ? 'tsx' : 'ts' }))];
+  return within(parseAst(text, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
 }
 
-function* within(node: unknown): Generator<Node> {
-  if (Array.isArray(node)) for (const part of node) yield* within(part);
+function within(node: unknown, found: Node[] = []): Node[] {
+  if (Array.isArray(node)) for (const part of node) within(part, found);
   else if (typeof node === 'object' && node !== null) {
-    if ('type' in node && typeof node.type === 'string') yield node as Node;
-    for (const part of Object.values(node)) yield* within(part);
+    if ('type' in node && typeof node.type === 'string') found.push(node as Node);
+    for (const part of Object.values(node)) within(part, found);
   }
+  return found;
 }
 
 function templateOf({ quasis }: Node): string {
@@ -91,8 +92,9 @@ function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: reado
     if (!isArrow && made.type !== 'FunctionDeclaration') return [];
     const parameters = (isArrow ? (made.init as Node).params : made.params) as Node[];
     const place = parameters.findIndex(({ name }) => name === node.name);
+    if (place < 0) return [];
     const calls = (exported.has(made) ? everywhere : nodes).filter(
-      ({ type, callee }) => place >= 0 && type === 'CallExpression' && (callee as Node).name === (made.id as Node).name,
+      ({ type, callee }) => type === 'CallExpression' && (callee as Node).name === (made.id as Node).name,
     );
     return calls.flatMap((call) => {
       const given = (call.arguments as Node[])[place];
