@@ -1,7 +1,6 @@
 /**
- * The typed way to everything outside the window, and the only file that touches `window`'s bridge. Answers are checked
- * against the contract on this side too; what does not match never reaches a screen. Invariant: what a screen shows of the
- * outside is asked for again as soon as an event says that it changed.
+ * The typed IPC client of the main window, and the only file that uses the preload bridge. It validates every response against the IPC
+ * contract before a screen sees it. Cached responses are refetched when an event reports a change.
  */
 
 import {
@@ -27,7 +26,7 @@ import {
 import { english, say } from '../../electron/language.ts';
 import { type ErrorView, errorView, type FileView, fileView, type ProgressView, type TaskView } from '../../electron/views.ts';
 
-// The page's policy allows no code made from text, which zod would try for speed.
+// The content security policy forbids `eval`, which zod would use for speed.
 z.config({ jitless: true });
 
 interface Bridge {
@@ -42,7 +41,7 @@ declare global {
   }
 }
 
-/** A call that failed, with the three sentences that say so. */
+/** A failed IPC call. `view` says what happened, what it means for the data, and what to do. */
 export class CallError extends Error {
   readonly view: ErrorView;
   constructor(view: ErrorView) {
@@ -52,7 +51,7 @@ export class CallError extends Error {
   }
 }
 
-/** Any error in the shape that screens show. */
+/** Converts any error to the form that screens display. */
 export function errorViewOf(error: unknown): ErrorView {
   if (error instanceof CallError) return error.view;
   return {
@@ -87,7 +86,7 @@ function answerNotUnderstood(channel: string, detail: string): CallError {
   });
 }
 
-/** The value of an answer, or its error thrown. */
+/** Returns the value of a response. Throws a CallError if the response is an error or is malformed. */
 function answerValue(channel: string, answer: unknown): unknown {
   if (typeof answer === 'object' && answer !== null && 'ok' in answer) {
     if (answer.ok === true && 'value' in answer) return answer.value;
@@ -99,7 +98,7 @@ function answerValue(channel: string, answer: unknown): unknown {
   throw answerNotUnderstood(channel, 'neither a value nor an error');
 }
 
-/** Asks `channel`, and resolves with its checked answer. */
+/** Calls `channel` and returns the validated response. */
 export async function call<Name extends ChannelName>(channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
   const value = answerValue(channel, await bridge().call(channel, request));
   const parsed = contract[channel].response.safeParse(value);
@@ -107,14 +106,14 @@ export async function call<Name extends ChannelName>(channel: Name, request: Req
   return parsed.data as ResponseOf<Name>;
 }
 
-/** Hands over a file that was dropped on the window. */
+/** Registers a dropped file with the main process. */
 export async function dropFile(file: File): Promise<FileView> {
   const parsed = fileView.safeParse(answerValue('file.dropped', await bridge().dropped(file)));
   if (!parsed.success) throw answerNotUnderstood('file.dropped', parsed.error.message);
   return parsed.data;
 }
 
-/** The answers that the window keeps. Everything is on this machine, so being offline pauses nothing. */
+/** Creates the response cache. IPC calls are local, so they must not pause while the computer is offline. */
 export function makeQueryClient(): QueryClient {
   return new QueryClient({
     defaultOptions: {
@@ -142,7 +141,7 @@ const channelsOf: Record<Topic, readonly string[]> = {
 type Listener = (event: EventName, value: unknown) => void;
 const listeners = new Set<Listener>();
 
-/** Connects the events of the rest with the answers that `queries` keeps. Once a window. */
+/** Listens for events from the main process and invalidates the affected queries. Call it once per window. */
 export function connect(queries: QueryClient): void {
   const again = (prefixes: readonly string[]) =>
     queries.invalidateQueries({ predicate: ({ queryKey: [channel] }) => prefixes.some((prefix) => String(channel).startsWith(prefix)) });
@@ -166,7 +165,7 @@ export function connect(queries: QueryClient): void {
   });
 }
 
-/** Hears an event while the component is there. */
+/** Subscribes to an event while the component is mounted. */
 export function useEvent<Name extends EventName>(name: Name, react: (value: EventOf<Name>) => void): void {
   const latest = useRef(react);
   useEffect(() => {
@@ -184,15 +183,15 @@ export function useEvent<Name extends EventName>(name: Name, react: (value: Even
 }
 
 export interface CallOptions {
-  /** False while the request is not known yet. */
+  /** If false, no call is made. */
   readonly enabled?: boolean;
-  /** Goes on showing the answer to the last request until the new one is there. */
+  /** Keeps the previous response until the response to a changed request arrives. */
   readonly keepPrevious?: boolean;
-  /** Asks again so often while the window is seen: for what changes and nobody tells of. */
+  /** The polling interval while the window is visible. Use it for data that changes without an event. */
   readonly everyMs?: number;
 }
 
-/** The answer of `channel`, kept, and asked for anew when an event says that it changed. */
+/** Returns the cached response of `channel`, and refetches it when an event reports a change. */
 export function useCall<Name extends ChannelName>(
   channel: Name,
   request: RequestOf<Name>,
@@ -208,9 +207,9 @@ export function useCall<Name extends ChannelName>(
 }
 
 export interface Action<Name extends ChannelName> {
-  /** Resolves with the answer, rejects with a CallError. */
+  /** Resolves with the response, or rejects with a CallError. */
   readonly run: (request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
-  /** The same for an event handler: an error is in `error`, and nowhere else. */
+  /** Like `run`, but for event handlers. A failure is reported only in `error`. */
   readonly start: (request: RequestOf<Name>) => void;
   readonly running: boolean;
   readonly value: ResponseOf<Name> | undefined;
@@ -218,12 +217,12 @@ export interface Action<Name extends ChannelName> {
   readonly reset: () => void;
 }
 
-/** Whether anything that the user began in this window is under way. */
+/** Returns whether any action that the user started in this window is still running. */
 export function useIsActing(): boolean {
   return useIsMutating() > 0;
 }
 
-/** Something that the user does; a repeated start begins anew. */
+/** Wraps a call that the user triggers. Each start resets the previous result and error. */
 export function useAction<Name extends ChannelName>(channel: Name): Action<Name> {
   const mutation = useMutation<ResponseOf<Name>, Error, RequestOf<Name>>({ mutationFn: (request) => call(channel, request) });
   return {
@@ -238,11 +237,14 @@ export function useAction<Name extends ChannelName>(channel: Name): Action<Name>
 
 export interface Task<Name extends ChannelName> extends Action<Name> {
   readonly channel: Name;
-  /** When it was started last, in Unix milliseconds. */
+  /** The time of the latest start, in Unix milliseconds. */
   readonly startedAtMs: number;
 }
 
-/** An action that takes its time. {@link useRunning} tells how far it is: whoever starts it is not drawn anew ten times a second. */
+/**
+ * Wraps a long-running action. Read its progress with {@link useRunning}. The hooks are separate so that progress updates do not
+ * re-render the component that started the task.
+ */
 export function useTask<Name extends ChannelName>(channel: Name): Task<Name> {
   const action = useAction(channel);
   const queries = useQueryClient();
@@ -267,14 +269,14 @@ export function useTask<Name extends ChannelName>(channel: Name): Task<Name> {
   };
 }
 
-/** How far a task is that runs, and the way to end it. */
+/** Returns the progress of a running task, and a function that cancels it. */
 export function useRunning<Name extends ChannelName>({
   channel,
   running,
   startedAtMs,
 }: Task<Name>): { readonly task: TaskView | null; readonly progress: ProgressView | null; readonly cancel: () => void } {
   const tasks = useCall('app.tasks', {}, { enabled: running });
-  // The newest task of this channel that began with this start is this one: a window starts a channel once at a time.
+  // Take the newest task of this channel since our start. This assumes that a window runs one task per channel at a time.
   const newest = tasks.data
     ?.filter((candidate) => candidate.kind === channel && candidate.startedAtMs >= startedAtMs - 1000)
     .toSorted((first, second) => second.startedAtMs - first.startedAtMs)[0];

@@ -1,4 +1,4 @@
-/** The window: what it shows follows from the lock, the profiles and the route. */
+/** The root component. It shows the lock screen, the first-start screen or the shell. */
 import { useQueryClient } from '@tanstack/react-query';
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { I18nProvider, RouterProvider } from 'react-aria-components';
@@ -18,7 +18,6 @@ import { useTheme } from './theme.ts';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
-/** Everything in the window. */
 export function App() {
   const app = useCall('app.get', {});
   const language = useLanguage();
@@ -59,7 +58,7 @@ function NoApp({ error, onRetry }: { readonly error: Error | null; readonly onRe
 
 function Content({ app }: { readonly app: AppView }) {
   const isEmpty = app.lock === 'first-start' || (app.profiles.length === 0 && app.networks.length === 0);
-  // The first start goes on to its end: what it makes is there before all of it is.
+  // Keep the first-start screen open until setup has finished. A network or profile already exists before the last step.
   const [isBeginning, setBeginning] = useState(false);
   if (app.lock === 'locked') return <LockedScreen />;
   if (isEmpty || isBeginning) {
@@ -74,7 +73,7 @@ function Content({ app }: { readonly app: AppView }) {
   return <Shell />;
 }
 
-/** Forgets what the window knows of a profile when another one is active, or the lock is closed. */
+/** Clears the cached data of a profile when the user switches profiles or the app locks. */
 function useForgetting(app: AppView | undefined): void {
   const queries = useQueryClient();
   const whose = app === undefined ? null : app.lock === 'unlocked' ? app.activeProfile : app.lock;

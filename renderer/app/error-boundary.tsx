@@ -1,4 +1,4 @@
-/** Catches what goes wrong while drawing, so that one screen's error is not the end of the window. */
+/** Catches rendering errors, so that one broken screen does not break the whole window. */
 import { Component, type ReactNode } from 'react';
 import { ErrorPanel } from '../ui/index.ts';
 import styles from './shell.module.css';
@@ -7,7 +7,7 @@ interface State {
   readonly error: Error | null;
 }
 
-/** Shows the error in the place of its children, with a way to draw them again. */
+/** Replaces its children with the error and a retry button. */
 export class ErrorBoundary extends Component<{ readonly children: ReactNode }, State> {
   override readonly state: State = { error: null };
 

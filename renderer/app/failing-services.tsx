@@ -1,11 +1,11 @@
-/** Says above every screen that a process which the profile needs was left alone, and starts it again at a press. */
+/** Shows an error with a restart button above every screen if a service that the profile needs keeps failing. */
 import type { ServiceView } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
 import { ErrorPanel } from '../ui/index.ts';
 import styles from './shell.module.css';
 import { useProfile } from './state.tsx';
 
-/** The failing processes of this profile and of everybody; those of networks are on the network's own screen. */
+/** Covers shared services and the active profile's services. Failures of a network's services appear on the operator's screens. */
 export function FailingServices() {
   const profile = useProfile();
   const services = useCall('app.services', {});

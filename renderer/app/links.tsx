@@ -1,6 +1,6 @@
 /**
- * Where the rest of the program wants the window to go. A link from outside is asked about first, whatever the window shows;
- * while the lock is closed the question waits behind it.
+ * Handles navigation requests from the main process. The user must confirm a deep link before it opens. While the app is locked, the
+ * confirmation dialog stays hidden.
  */
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -13,12 +13,11 @@ import { useTexts } from './texts.ts';
 
 const InvitationState = createContext<InvitationView | null>(null);
 
-/** The network that a followed link was about, or null. */
+/** Returns the network invitation from the last link that the user accepted, or null. */
 export function useInvitation(): InvitationView | null {
   return useContext(InvitationState);
 }
 
-/** Hears where to go, and asks where that must be asked. */
 export function Links({
   isLocked,
   activeProfile,
@@ -35,13 +34,13 @@ export function Links({
   const [next, setNext] = useState<{ readonly route: string; readonly profile: string } | null>(null);
   useEvent('app.show', ({ about, profile }) => {
     const route = routeOf(about);
-    // An application is the operator's, and no link from outside can name one.
+    // Deep links cannot point to a membership application, so this needs no confirmation.
     if (about.kind === 'application') navigate(route);
     else if (profile === null) setAsked({ route, invitation: null });
     else setNext({ route, profile });
   });
   useEffect(() => {
-    // The profile before may not have the screen, and would lead home.
+    // Wait for the profile switch. The previous profile may lack the screen and would redirect to Home.
     if (next === null || next.profile !== activeProfile) return;
     setNext(null);
     navigate(next.route);

@@ -1,4 +1,4 @@
-/** What the window shows while the lock is closed: nothing of anybody's data; and the way on where the key to it is lost. */
+/** The lock screen. It shows no user data, and offers to start over if the keychain has lost the key. */
 import { useState } from 'react';
 import { CallError, useAction, useCall } from '../api/client.ts';
 import { Button, ConfirmDialog, ErrorPanel, toast } from '../ui/index.ts';
@@ -6,10 +6,9 @@ import { Mark } from './mark.tsx';
 import styles from './shell.module.css';
 import { useTexts } from './texts.ts';
 
-/** Errors of an unlock after which no repetition helps unless the system's keychain comes back. */
+/** After these errors, unlocking keeps failing until the system keychain is restored. */
 const lost = ['KEYCHAIN_RESET', 'KEYCHAIN_UNAVAILABLE'];
 
-/** The closed lock. */
 export function LockedScreen() {
   const t = useTexts('app');
   const app = useCall('app.get', {});

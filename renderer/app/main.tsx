@@ -1,4 +1,4 @@
-/** The first script of the main window. What index.html shows is painted before the rest is read, which takes longer than the painting. */
+/** The entry point of the main window. It lets the browser paint the splash screen in index.html before it loads the app. */
 import './base.css';
 
 requestAnimationFrame(() => setTimeout(() => void import('./start.tsx')));

@@ -1,6 +1,6 @@
-/** The mark of the application: a seal with a tick that is its letter too. */
+/** The app's logo: a shield with a tick that forms a V. */
 
-/** The mark, in the colour of its text. */
+/** Draws the logo in the current text colour. */
 export function Mark({ className }: { readonly className?: string | undefined }) {
   return (
     <svg viewBox="0 0 32 32" fill="none" aria-hidden="true" className={className}>

@@ -1,4 +1,4 @@
-/** The search over the screen: type a part of a name, and Enter opens what was found. */
+/** The command palette. The user types part of a name, and Enter opens the result. */
 import { CornerDownLeft, Search } from 'lucide-react';
 import { type KeyboardEvent, useRef, useState } from 'react';
 import { Autocomplete, Dialog, Header, Input, Menu, MenuItem, MenuSection, Modal, ModalOverlay, SearchField } from 'react-aria-components';
@@ -8,7 +8,7 @@ import styles from './palette.module.css';
 import { type SearchEntry, useCommands, useThings } from './search-entries.ts';
 import { useTexts } from './texts.ts';
 
-/** Entries of one section. Typing more finds the others. */
+/** The maximum number of results per section. */
 const SHOWN_MAX = 20;
 
 export interface PaletteProps {
@@ -17,7 +17,6 @@ export interface PaletteProps {
   readonly onTasks: () => void;
 }
 
-/** The palette over the screen. */
 export function Palette({ isOpen, onClose, onTasks }: PaletteProps) {
   const t = useTexts('app');
   return (
@@ -57,7 +56,7 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
     if (typeof to === 'string') navigate(to);
     else to();
   };
-  // An entry that arrives after the last key has no focus. Enter then opens the first one.
+  // Results that load after the last keystroke get no focus. In that case, Enter opens the first result.
   const menu = useRef<HTMLDivElement>(null);
   const openFirst = (event: KeyboardEvent) => {
     const first = sections[0]?.found[0];

@@ -1,7 +1,7 @@
-/** Where the window shows a thing. The rest of the program names the thing alone. */
+/** Maps datasets, requests, offers and other items to routes. Code outside the renderer does not know the routes. */
 import type { AboutView } from '../../electron/views.ts';
 
-/** The route of the screen that shows it, from its side. */
+/** Returns the route of the screen that shows an item. Owners and buyers have different screens. */
 export function routeOf({ kind, id, side }: AboutView): string {
   switch (kind) {
     case 'dataset':
@@ -9,7 +9,7 @@ export function routeOf({ kind, id, side }: AboutView): string {
     case 'requirement':
       return side === 'owner' ? `/open-requirements/${id}` : `/requirements/${id}`;
     case 'offer':
-      // A consumer sees an offer among those for its requirement.
+      // A buyer sees an offer on the page of its request.
       return side === 'owner' ? `/grants/${id}` : `/requirements/offers/${id}`;
     case 'application':
       return `/network/${id}/members`;

@@ -1,4 +1,4 @@
-/** The left rail: the screens of the person at the window, each with the number of things that wait there. */
+/** The navigation rail on the left. Each link shows how many items on its screen need the user's attention. */
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
 import { call } from '../api/client.ts';
@@ -11,7 +11,7 @@ import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 import { useTrader } from './trader.ts';
 
-/** The rail. A profile that both sells and buys gets a title over each half. */
+/** If the profile both sells and buys, the links are grouped under two headings. */
 export function Rail({ screens, current }: { readonly screens: readonly Screen[]; readonly current: Screen | undefined }) {
   const t = useTexts('app');
   const trader = useTrader();
@@ -46,7 +46,7 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   );
 }
 
-/** How many people wait for the operator's decision, in all running networks. */
+/** Counts the pending membership applications in all running networks. */
 function usePendingApplications(): number {
   const { networks } = useApp();
   const asked = useTrader() === null ? networks.filter(({ state }) => state === 'running' || state === 'partly-running') : [];

@@ -1,6 +1,6 @@
 /**
- * The screens of the window. A feature is a folder with a component as the default export of its index; it is loaded when
- * it is first opened. A trader's screens follow from the roles of the profile. The operator has screens of its own.
+ * The table of screens. Each screen is the default export of `features/<name>/index.tsx` and is loaded lazily. A trader's screens
+ * depend on the profile's roles. The operator has separate screens.
  */
 import {
   BadgeCheck,
@@ -25,10 +25,13 @@ import {
 import { type ComponentType, lazy } from 'react';
 import type { ProfileView } from '../../electron/views.ts';
 
-/** Whose screen it is. `unlisted` ones are every trader's, and links and the search lead to them. */
+/**
+ * The section of the navigation rail. `own` is for owners and `need` is for buyers. Traders reach `unlisted` screens only through links
+ * and the search.
+ */
 export type RouteGroup = 'top' | 'own' | 'need' | 'unlisted' | 'operate' | 'bottom';
 export interface Screen {
-  /** Name of the feature's folder, and key of its title in the texts of the application. */
+  /** The name of the feature's folder. The screen's title has the text key `screen.<name>`. */
   readonly name: string;
   readonly path: string;
   readonly icon: LucideIcon;
@@ -67,7 +70,7 @@ export const screens: readonly Screen[] = [
 /** The operator's first screen. */
 export const operatorPath = screens.find(({ group }) => group === 'operate')?.path ?? '/settings';
 
-/** The screens of a trader, or of the operator if `trader` is null. */
+/** Returns the screens of a trader, or of the operator if `trader` is null. */
 export function screensFor(trader: ProfileView | null): readonly Screen[] {
   const shown: Record<RouteGroup, boolean> = {
     top: trader !== null,
@@ -84,12 +87,11 @@ export function screensFor(trader: ProfileView | null): readonly Screen[] {
   });
 }
 
-/** The path of a screen by its name. */
 export function pathOf(name: string): string {
   return screens.find((screen) => screen.name === name)?.path ?? '/';
 }
 
-/** The screen that a path belongs to. */
+/** Returns the screen that a path belongs to. */
 export function screenOf(path: string): Screen | undefined {
   return screens.find((candidate) =>
     candidate.path === '/' ? path === '/' : path === candidate.path || path.startsWith(`${candidate.path}/`),

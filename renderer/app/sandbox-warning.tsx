@@ -1,4 +1,4 @@
-/** Says when the window runs without Chromium's sandbox. An AppImage turns it off in silence where the system forbids it. */
+/** Warns if the window runs without Chromium's sandbox. An AppImage silently disables the sandbox on systems that forbid it. */
 import { useState } from 'react';
 import { Button, Notice } from '../ui/index.ts';
 import styles from './shell.module.css';

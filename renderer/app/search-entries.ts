@@ -1,4 +1,4 @@
-/** What the search finds: screens, actions, and the datasets, requests, people and settings of the person at the window. */
+/** The entries of the command palette: screens, actions, datasets, requests, people and settings. */
 import {
   Database,
   FileSearch,
@@ -29,14 +29,14 @@ export interface SearchEntry {
   /** Shown beside the label, and searched too. */
   readonly detail?: string;
   readonly icon: LucideIcon;
-  /** A path, or what to do. */
+  /** A route to open, or a function to run. */
   readonly to: string | (() => void);
 }
 
-/** Entries by the key of their section's title. */
+/** Entries by section. A section's title has the text key `palette.<section>`. */
 export type SearchSections = Readonly<Record<string, readonly SearchEntry[]>>;
 
-/** What is listed before anything is typed. */
+/** Returns the screens and actions, which are listed even if the query is empty. */
 export function useCommands(onTasks: () => void): SearchSections {
   const t = useTexts('app');
   const { profiles } = useApp();
@@ -60,7 +60,7 @@ export function useCommands(onTasks: () => void): SearchSections {
   };
 }
 
-/** What is found by typing. The operator finds nothing of a trader. */
+/** Returns the entries that appear only once the user types. The operator gets only settings. */
 export function useThings(): SearchSections {
   const t = useTexts('settings');
   const trader = useTrader();

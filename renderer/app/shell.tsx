@@ -1,4 +1,4 @@
-/** The frame around every screen: title bar, rail, tasks drawer, palette, and what the keyboard and the menu ask for. */
+/** The frame around every screen: title bar, navigation rail, tasks drawer and palette. It also handles shortcuts and menu commands. */
 
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
@@ -20,13 +20,12 @@ import { TraderState, useTrader, useTraderAt } from './trader.ts';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
-/** The frame and the screen in it. */
 export function Shell() {
   const [path] = useLocation();
   const trader = useTraderAt(path);
   const who = trader?.id;
-  // A notice is for one person: it leaves with a switch, and when the lock closes.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the change of person is the reason to run.
+  // Toasts belong to one profile, so clear them when the profile changes or the app locks.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the cleanup must run when the profile changes.
   useEffect(() => clearToasts, [who]);
   return (
     <TraderState value={trader}>
@@ -110,7 +109,7 @@ interface Shortcuts {
   readonly screen: (index: number) => void;
 }
 
-/** Ctrl or Command with K, J, a comma or a digit. */
+/** Handles the shortcuts: Ctrl or Command with K, J, comma or a digit. */
 function useShortcuts(shortcuts: Shortcuts): void {
   const latest = useRef(shortcuts);
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** The page of the main window. */
+/** Mounts the React app in the main window. */
 import { QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';

@@ -1,7 +1,6 @@
-/** What is seen until the window knows what to show; index.html has the same, for the time before any script runs. */
+/** The splash screen, shown until the app state has loaded. index.html has a copy that is visible before any script runs. */
 import { Mark } from './mark.tsx';
 
-/** The mark and the name. */
 export function Starting() {
   return (
     <div className="starting">

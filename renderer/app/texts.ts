@@ -1,7 +1,4 @@
-/**
- * The catalogues of texts: one file for each area and language, found by their place, so that an area adds a file and no
- * more. Keys are flat. English is complete; what another language lacks is shown in English.
- */
+/** Loads the UI texts from `texts/<language>/<area>.json`. Keys are not nested. A missing translation falls back to English. */
 import i18next, { type TFunction } from 'i18next';
 import { initReactI18next, useTranslation } from 'react-i18next';
 import type { Said } from '../../electron/language.ts';
@@ -24,7 +21,7 @@ await i18next.use(initReactI18next).init({
   fallbackLng: 'en',
   defaultNS: 'app',
   keySeparator: false,
-  // Nothing here becomes HTML: what a value could do is turn the words around it.
+  // Texts never become HTML, so values need no HTML escaping. Right-to-left values are isolated, or they would reorder the sentence.
   interpolation: { escapeValue: true, escape: isolated },
 });
 
@@ -34,30 +31,28 @@ i18next.services.formatter?.add(
   (amount: string, language = 'en') => `${amount} ${resources[language]?.ui?.[amount === '1' ? 'coin' : 'coins']}`,
 );
 
-/** Changes the language of everything shown. */
 export async function changeLanguage(language: Language): Promise<void> {
   document.documentElement.lang = language;
   if (i18next.language !== language) await i18next.changeLanguage(language);
 }
 
-/** The texts of one area. */
+/** Returns the translation function for one area. */
 export function useTexts(area: string): TFunction {
   return useTranslation(area).t as TFunction;
 }
 
-/** The language that is shown. */
 export function useLanguage(): Language {
   const { i18n } = useTranslation();
   return i18n.language === 'de' ? 'de' : 'en';
 }
 
-/** Says what core and the shell have to say in the language that is shown. */
+/** Returns a function that translates messages from core and the main process into the current language. */
 export function useSaid(): (said: Said) => string {
   const language = useLanguage();
   return (said) => inLanguage(said, language);
 }
 
-/** Whether an area has a text for `key`, be it one for all counts or one for each. */
+/** Returns whether an area has a text for `key`, with or without plural forms. */
 export function hasText(area: string, key: string): boolean {
   return i18next.exists(key, { ns: area }) || i18next.exists(key, { ns: area, count: 1 });
 }

@@ -1,7 +1,6 @@
-/** The theme: the user's, or the system's while the user has no wish. */
+/** Applies the light or dark theme. With the setting `system`, it follows the operating system. */
 import { useEffect } from 'react';
 
-/** Sets the theme of the page. */
 export function useTheme(wish: 'system' | 'light' | 'dark'): void {
   useEffect(() => {
     const system = matchMedia('(prefers-color-scheme: dark)');

@@ -1,4 +1,4 @@
-/** The bar at the top: whose window it is, on which network, what runs, and the lock. */
+/** The title bar: profile switcher, search, network status, running tasks and lock button. */
 import { ChevronsUpDown, ListTodo, Lock, Plus, Search, ServerCog } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
@@ -17,7 +17,6 @@ export interface TitleBarProps {
   readonly tasksOpen: boolean;
 }
 
-/** The title bar. */
 export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
   const t = useTexts('app');
   const { platform } = useApp();
@@ -103,7 +102,7 @@ function NetworkState() {
   const t = useTexts('app');
   const profile = useTrader();
   const [, navigate] = useLocation();
-  // Nobody tells a window that validators fail.
+  // Poll, because no event reports failed validators.
   const status = useCall('network.status', {}, { everyMs: 10_000 });
   const standing = standingOf(status.data);
   const unknown = status.error === null ? 'asking' : 'unknown';
@@ -116,7 +115,7 @@ function NetworkState() {
         onPress={() => navigate('/settings/network')}
       >
         <span className={classNames(styles.light, standing !== null && styles[standing])} />
-        {/* The space is for the ear: what is seen must be a part of what is said. */}
+        {/* The space keeps the two labels apart. The visible text must be part of the accessible name. */}
         <span className={styles.networkName}>{profile?.networkName}</span>{' '}
         {(standing === 'offline' || standing === 'halted') && <span className={styles.faint}>{t(`network.${standing}-short`)}</span>}
       </AriaButton>
@@ -124,7 +123,7 @@ function NetworkState() {
   );
 }
 
-/** How the network stands: `halted` answers and makes no blocks. Null while nobody has said. */
+/** Returns null while the status is unknown. `halted` means that the network responds but produces no blocks. */
 function standingOf(status: NetworkStatusView | undefined): 'online' | 'halted' | 'offline' | null {
   if (status === undefined) return null;
   if (!status.online) return 'offline';

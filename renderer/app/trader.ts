@@ -1,4 +1,7 @@
-/** Who uses the window: a trader or the operator. The path decides, so a link to an operator's screen also changes the rail. */
+/**
+ * Tracks whether the window is in trader mode or operator mode. The route decides, so a link to an operator's screen also switches the
+ * mode.
+ */
 import { createContext, useContext, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ProfileView } from '../../electron/views.ts';
@@ -9,19 +12,19 @@ import { useApp, useProfile } from './state.tsx';
 
 export const TraderState = createContext<ProfileView | null>(null);
 
-/** The active profile, or null while the window is the operator's. */
+/** Returns the active profile, or null in operator mode. */
 export function useTrader(): ProfileView | null {
   return useContext(TraderState);
 }
 
-/** The value of {@link TraderState} at a path. Settings are everybody's and change nothing. */
+/** Computes the value of {@link TraderState} for a route. Opening the settings keeps the current mode. */
 export function useTraderAt(path: string): ProfileView | null {
   const profile = useProfile();
   const [wasOperating, setOperating] = useState(false);
   const group = screenOf(path)?.group ?? 'bottom';
   const isOperating = group === 'bottom' ? wasOperating : group === 'operate';
   if (isOperating !== wasOperating) setOperating(isOperating);
-  // Without a profile the window can only be the operator's. The first profile opens with its Home.
+  // Without a profile, the window is in operator mode. Go to Home once the first profile is created.
   const [, navigate] = useLocation();
   const before = useRef(profile);
   useEffect(() => {
@@ -31,7 +34,7 @@ export function useTraderAt(path: string): ProfileView | null {
   return isOperating ? null : profile;
 }
 
-/** Names of the networks that this computer runs, or runs a validator for. */
+/** Returns the names of the networks that this computer hosts or runs a validator for. */
 export function useOperated(): readonly string[] {
   const { networks } = useApp();
   const validators = useCall('validator.list', {});

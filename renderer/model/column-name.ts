@@ -1,7 +1,7 @@
-/** A column's title with its unit, as people read it. */
+/** Formats a column's title with its unit. */
 import { unitForPeople } from '../../core/dataset/import/units.ts';
 
-/** Many files have the unit in the title already. */
+/** Appends the unit, unless the title already ends with it. */
 export function columnName({ title, unit }: { readonly title: string; readonly unit: string }): string {
   const shown = unitForPeople(unit);
   return shown === '' || [`(${shown})`, `[${shown}]`].some((ending) => title.endsWith(ending)) ? title : `${title} (${shown})`;

@@ -1,7 +1,7 @@
-/** Figures as people read them: exact decimals, times and durations in a language. Pure: nothing here passes through binary floating point. */
+/** Formats decimals, times and durations for a language. Decimals are never converted to floating point, so they stay exact. */
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 
-/** A decimal text, such as `-1234.50`, with the language's marks. Every digit stays. */
+/** Formats a decimal string such as `-1234.50` with the language's separators, without rounding. */
 export function localDecimal(text: string, language: string): string {
   const match = /^(-?)(\d+)(?:\.(\d+))?$/.exec(text);
   if (match === null) return text;
@@ -10,17 +10,17 @@ export function localDecimal(text: string, language: string): string {
   return `${minus === '' ? '' : '−'}${grouped}${fraction === undefined ? '' : `${decimalMark(language)}${fraction}`}`;
 }
 
-/** A whole number with the language's grouping. */
+/** Formats an integer with the language's thousands separators. */
 export function localInteger(value: number | bigint, language: string): string {
   return new Intl.NumberFormat(language, { maximumFractionDigits: 0 }).format(value);
 }
 
-/** The sign between the whole and the fractional part. */
+/** Returns the language's decimal separator. */
 export function decimalMark(language: string): string {
   return new Intl.NumberFormat(language).formatToParts(1.5).find(({ type }) => type === 'decimal')?.value ?? '.';
 }
 
-/** A point in time, written in ISO 8601, as date and time in UTC with all that it says; the text itself where it is none, or finer than a second. */
+/** Formats an ISO 8601 timestamp in UTC. Returns the input unchanged if it is invalid or has a fraction of a second. */
 export function utcTime(iso: string, language: string): string {
   const read = parseTimestamp(iso.trim(), { format: 'calendar', zoneOffsetMinutes: 0 }, '.');
   if (read === null || read.error.digits !== 0n || read.integer % 1000n !== 0n) return iso;
@@ -29,7 +29,7 @@ export function utcTime(iso: string, language: string): string {
   return `${new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, { dateStyle: 'medium', timeStyle, timeZone: 'UTC' }).format(milliseconds)} UTC`;
 }
 
-/** The day of a time in ISO 8601; the text itself if it is no time. */
+/** Formats the UTC date of an ISO 8601 timestamp. Returns invalid input unchanged. */
 export function utcDay(iso: string, language: string): string {
   const at = Date.parse(iso);
   return Number.isNaN(at)
@@ -45,7 +45,7 @@ const units = [
   ['millisecond', 1],
 ] as const;
 
-/** A length of time in its two largest units, such as "2 days 3 hours". */
+/** Formats a duration in its two largest units, such as "2 days 3 hours". */
 export function localDuration(milliseconds: number, language: string): string {
   const start = units.findIndex(([, size]) => milliseconds >= size);
   const first = start < 0 ? units.length - 1 : start;

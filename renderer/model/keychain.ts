@@ -1,4 +1,4 @@
-/** Names of the systems' keychains, as their users know them. */
+/** The display names of system keychains. */
 const names: Readonly<Record<string, string>> = {
   keychain: 'macOS Keychain',
   dpapi: 'Windows',
@@ -8,7 +8,7 @@ const names: Readonly<Record<string, string>> = {
   kwallet6: 'KWallet',
 };
 
-/** What a user calls the keychain that Electron names `backend`. */
+/** Returns the display name for one of Electron's keychain backends. */
 export function keychainName(backend: string): string {
   return names[backend] ?? backend;
 }

@@ -1,7 +1,7 @@
-/** Keywords as people type them. Pure. */
+/** Parses the keywords that a user types. */
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 
-/** The keywords in a text that separates them by commas or new lines: each once, as datasets and requirements spell them. */
+/** Splits a text at commas, semicolons and line breaks. Returns the normalized keywords without duplicates. */
 export function keywordsOf(text: string): string[] {
   const words = text.split(/[,;\n]/).map(normalizeKeyword);
   return [...new Set(words.filter((word) => word !== ''))];

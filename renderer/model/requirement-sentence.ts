@@ -1,20 +1,20 @@
-/** A requirement as a sentence a person reads: "every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". Pure: no page is needed. */
+/** Formats a request's conditions as a sentence: "Every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". */
 
 import { unitForPeople } from '../../core/dataset/import/units.ts';
 import type { RequirementWordsView } from '../../electron/views.ts';
 import { columnName } from './column-name.ts';
 import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';
 
-/** Looks up a text: i18next's `t` of any area, or a stand-in. Keys name their catalogue. */
+/** Looks up a UI text. Keys include their namespace, so any i18next `t` function works. */
 export type Translate = (key: string, values?: Record<string, string | number>) => string;
 
-/** Words of a clause: those of the language, or (`slot`) what the author chose. */
+/** A fragment of a clause. `slot` is true for a value that the buyer chose, and false for fixed wording. */
 export interface SentencePiece {
   readonly text: string;
   readonly slot: boolean;
 }
 
-/** One clause, as text and cut where the author's choices begin and end. */
+/** One clause, both as plain text and split into fragments. */
 export interface SentencePart {
   readonly text: string;
   readonly pieces: readonly SentencePiece[];
@@ -25,10 +25,11 @@ export type Claim = Slot['claims'][number];
 type Say = (key: string, values: Record<string, string>, count?: number) => SentencePart;
 
 const catalogue = 'open-requirements:sentence';
-// Marks for the translated text, from the private use area: no text that a window gets has its characters (core/base/visible-text.ts).
+// These characters delimit values in a translated text. They are from Unicode's private use area, which never occurs in text sent to
+// the window (core/base/visible-text.ts).
 const open = '\ue000';
 const close = '\ue001';
-/** Claims that are said together: the lower fact, the upper fact, and the key of their clause. */
+/** Pairs of claims that share one clause. Each row has the fact with the lower bound, the fact with the upper bound, and the text key. */
 const ranges = [
   ['least', 'greatest', 'range'],
   ['meanDown', 'meanUp', 'mean'],
@@ -36,7 +37,7 @@ const ranges = [
   ['earliest', 'latest', 'times'],
 ] as const;
 
-/** The clauses of a requirement in the order of its words. `language` decides how numbers and times are written. */
+/** Returns the clauses that describe a request. `language` sets the format of numbers and times. */
 export function requirementSentence(
   { slots, keywords }: RequirementWordsView,
   translate: Translate,
@@ -66,7 +67,7 @@ export function requirementSentence(
   return parts;
 }
 
-/** Claims that every column of numbers has to meet alike, such as the number of rows: they are said once. */
+/** Returns the claims about row count and completeness that all numeric columns share. The sentence states these only once. */
 function commonClaims(slots: readonly Slot[]): ReadonlyMap<string, Claim> {
   const numbers = slots.filter(({ kind }) => kind === 'number');
   const common = (numbers[0]?.claims ?? []).filter(
@@ -81,7 +82,7 @@ function claimKey(claim: Claim): string {
   return `${claim.fact} ${'atMost' in claim ? 'most' : 'least'} ${boundOf(claim)}`;
 }
 
-/** The bound of a claim as its author wrote it. */
+/** Returns the unformatted bound of a claim. */
 export function boundOf(claim: Claim): string {
   return 'atMost' in claim ? claim.atMost : claim.atLeast;
 }
@@ -120,7 +121,7 @@ function slotClauses(
   return parts.length > 0 ? parts : [say('any', { column })];
 }
 
-/** A figure of a fact as people read it; `text` is the claim's own bound unless given. */
+/** Formats `text` as a count, percentage, time or measurement, depending on the claim's fact. The default is the claim's bound. */
 export function figureText(claim: Claim, unit: string, language: string, text = boundOf(claim)): string {
   const { fact } = claim;
   if (fact === 'mostFrequent' || !/\d/.test(text)) return text;
@@ -133,14 +134,14 @@ export function figureText(claim: Claim, unit: string, language: string, text = 
   return unit === '' ? localDecimal(text, language) : `${localDecimal(text, language)} ${unit}`;
 }
 
-/** The clauses as one sentence with a capital at its beginning and a full stop. */
+/** Joins the clauses into one sentence with a capital letter and a full stop. */
 export function sentenceText(parts: readonly SentencePart[], language = 'en'): string {
   return sentencePieces(parts, language)
     .map(({ text }) => text)
     .join('');
 }
 
-/** The pieces of {@link sentenceText}, to be shown with the author's choices set off. */
+/** Like {@link sentenceText}, but returns fragments, so that the caller can highlight the buyer's values. */
 export function sentencePieces(parts: readonly SentencePart[], language = 'en'): readonly SentencePiece[] {
   const pieces = parts.flatMap((part, index) => (index === 0 ? part.pieces : [{ text: ', ', slot: false }, ...part.pieces]));
   const [first, ...rest] = pieces;

@@ -1,7 +1,4 @@
-/**
- * The secret window's way to main. What is typed here goes through it once, and is kept nowhere: no store, no log, no
- * cache of queries.
- */
+/** The IPC client of the secret window. Input goes straight to the main process. This file never stores, logs or caches it. */
 import { z } from 'zod';
 import { secretContract } from '../../electron/ipc-contract.ts';
 import { english, type Said } from '../../electron/language.ts';
@@ -13,7 +10,7 @@ declare global {
   }
 }
 
-// The page's policy allows no code made from text, which zod would try for speed.
+// The content security policy forbids `eval`, which zod would use for speed.
 z.config({ jitless: true });
 
 const answer = z.union([
@@ -30,12 +27,15 @@ async function ask(channel: keyof typeof secretContract, value: unknown): Promis
 
 type Opening = z.infer<(typeof secretContract)['secret.purpose']['response']>;
 
-/** What this window is for, and the language that its user wishes. */
+/** Returns the purpose of this window and the user's language setting. */
 export async function opening(): Promise<Opening> {
   return secretContract['secret.purpose'].response.parse(await ask('secret.purpose', {}));
 }
 
-/** Hands over what was typed, or null to close. The answer is what is wrong with it; null when the window closes. */
+/**
+ * Submits the user's input, or cancels if `text` is null. Returns the reason if the input is rejected, or null if the window will
+ * close.
+ */
 export async function give(text: string | null): Promise<Said | null> {
   return secretContract['secret.give'].response.parse(await ask('secret.give', { text })).problem;
 }

@@ -1,4 +1,4 @@
-/** A phrase to type from paper, word by word; pasting all of it fills the grid. */
+/** The form for entering a recovery phrase word by word. Pasting the whole phrase fills all fields. */
 import { type ClipboardEvent, type KeyboardEvent, useRef, useState } from 'react';
 import { wordsOf } from '../../core/base/typed-text.ts';
 import { useTexts } from '../app/texts.ts';
@@ -8,7 +8,7 @@ import styles from './secret.module.css';
 
 const count = 24;
 
-/** The grid; `area` says whether it is to restore, or a rehearsal. */
+/** `area` selects the texts: `enter` for restoring a profile, `rehearse` for practising. */
 export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
   const t = useTexts('secret');
   const giving = useGiving();
@@ -51,7 +51,7 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
     >
       <ol ref={grid} className={styles.words}>
         {words.map((word, place) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: a field is its place.
+          // biome-ignore lint/suspicious/noArrayIndexKey: the fields never change their order.
           <li key={place} className={classNames(styles.word, styles.entry)}>
             <span aria-hidden="true" className={styles.place}>
               {place + 1}
@@ -60,7 +60,7 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
               aria-label={t('confirm.word', { place: place + 1 })}
               className={styles.input}
               value={word}
-              // biome-ignore lint/a11y/noAutofocus: the window is open for nothing but this.
+              // biome-ignore lint/a11y/noAutofocus: entering the phrase is the window's only purpose.
               autoFocus={place === 0}
               autoComplete="off"
               autoCapitalize="none"

@@ -1,4 +1,4 @@
-/** The frame of every question: why it is asked, the content, and the two ways out. */
+/** The shared layout of the secret window's forms: title, explanation, fields, error and buttons. */
 import { type ReactNode, type SubmitEvent, useState } from 'react';
 import type { Said } from '../../electron/language.ts';
 import { Mark } from '../app/mark.tsx';
@@ -7,7 +7,6 @@ import { Button } from '../ui/button.tsx';
 import { give } from './bridge.ts';
 import styles from './secret.module.css';
 
-/** What a question does with what was typed. */
 export interface Giving {
   readonly busy: boolean;
   readonly problem: string | null;
@@ -15,7 +14,7 @@ export interface Giving {
   readonly clear: () => void;
 }
 
-/** Hands over what was typed, and says what was wrong with it. */
+/** Submits input to the main process, and holds the error message if the input is rejected. */
 export function useGiving(): Giving {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Said | null>(null);
@@ -42,14 +41,13 @@ export interface FrameProps {
   readonly isDisabled?: boolean;
   readonly problem?: string | null;
   readonly onDone: () => void;
-  /** A step back instead of closing. */
+  /** Replaces the cancel button with a back button. */
   readonly back?: { readonly label: string; readonly onPress: () => void } | undefined;
-  /** True when there is nothing to cancel. */
+  /** Hides the cancel button. */
   readonly onlyDone?: boolean;
   readonly children: ReactNode;
 }
 
-/** The frame. */
 export function Frame({
   title,
   lead,

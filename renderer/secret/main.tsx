@@ -1,4 +1,4 @@
-/** The secret window: one question about a phrase or a passphrase, then its process ends. */
+/** The entry point of the secret window. It shows one prompt for a recovery phrase or passphrase, and then its process exits. */
 import '../app/base.css';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';

@@ -1,4 +1,4 @@
-/** A new passphrase, typed twice, with a word on how long it would last against guessing. */
+/** The form for a new passphrase, with a confirmation field and a strength meter. */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
 import { classNames } from '../ui/class-names.ts';
@@ -7,7 +7,6 @@ import { Frame, useGiving } from './frame.tsx';
 import styles from './secret.module.css';
 import { strengthOf } from './strength.ts';
 
-/** The question for it. */
 export function NewPassphrase({ area }: { readonly area: 'passphrase.needed' | 'passphrase.wanted' | 'backup.new' }) {
   const t = useTexts('secret');
   const [text, setText] = useState('');

@@ -1,11 +1,10 @@
-/** What the secret window asks, by its purpose. */
+/** Selects the form that matches the purpose of the secret window. */
 import type { SecretPurpose } from '../../electron/ipc-contract.ts';
 import { EnterPhrase } from './enter-phrase.tsx';
 import { NewPassphrase } from './new-passphrase.tsx';
 import { NewPhrase, ShowPhrase } from './show-phrase.tsx';
 import { Unlock } from './unlock.tsx';
 
-/** The question. */
 export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
   switch (purpose.kind) {
     case 'new-phrase':

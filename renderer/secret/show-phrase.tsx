@@ -1,4 +1,4 @@
-/** A phrase to write down; a new one is asked back by three of its words. */
+/** Shows a recovery phrase for the user to write down. */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
 import { TextField } from '../ui/fields.tsx';
@@ -12,8 +12,7 @@ function Words({ phrase }: { readonly phrase: string }) {
     <>
       <ol className={styles.words} aria-label={t('phrase')}>
         {phrase.split(' ').map((word, place) => (
-          // A phrase may hold a word twice; its place is what tells them apart.
-          // biome-ignore lint/suspicious/noArrayIndexKey: the words never change places.
+          // biome-ignore lint/suspicious/noArrayIndexKey: words may repeat, and their order never changes.
           <li key={place} className={styles.word}>
             <span className={styles.place}>{place + 1}</span>
             {word}
@@ -25,7 +24,7 @@ function Words({ phrase }: { readonly phrase: string }) {
   );
 }
 
-/** Shows the phrase, and no more. */
+/** Shows an existing phrase without asking the user to confirm it. */
 export function ShowPhrase({ phrase }: { readonly phrase: string }) {
   const t = useTexts('secret');
   return (

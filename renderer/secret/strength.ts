@@ -1,13 +1,13 @@
 /**
- * A hint at the strength of a passphrase. It knows lengths and kinds of characters, no dictionary: a hint for who types,
- * not a rule. What is refused is decided where it is sealed.
+ * Estimates a passphrase's strength from its length and character classes, without a dictionary. The estimate is only a hint. The code
+ * that encrypts with the passphrase decides whether to accept it.
  */
 
-/** 1 is weak, 4 is strong. */
+/** Returns a score from 1 (weak) to 4 (strong). */
 export function strengthOf(text: string): 1 | 2 | 3 | 4 {
   const kinds = [/\p{Ll}/u, /\p{Lu}/u, /\p{N}/u, /[^\p{L}\p{N}]/u].filter((kind) => kind.test(text)).length;
   const alphabet = [0, 26, 40, 60, 80][kinds] ?? 26;
-  // Repeated characters add little: the number of different ones bounds what the length is worth.
+  // Repeated characters add little strength, so cap the length at twice the number of distinct characters.
   const worth = Math.min(text.length, new Set(text).size * 2);
   const bits = worth * Math.log2(Math.max(2, alphabet));
   if (bits < 50) return 1;

@@ -1,10 +1,9 @@
-/** A passphrase that exists: the lock's, or a backup's. */
+/** Asks for the passphrase that unlocks the app or opens a backup. */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
 import { TextField } from '../ui/fields.tsx';
 import { Frame, useGiving } from './frame.tsx';
 
-/** The question for it. */
 export function Unlock({ area, wrong }: { readonly area: 'unlock' | 'backup.open'; readonly wrong: boolean }) {
   const t = useTexts('secret');
   const [text, setText] = useState('');

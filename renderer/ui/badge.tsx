@@ -1,4 +1,4 @@
-/** Small labels: a property, or the state of a thing in the words of the catalogue. */
+/** Badges: small labels for a property or a state. */
 import type { ReactNode } from 'react';
 import { hasText, useTexts } from '../app/texts.ts';
 import styles from './badge.module.css';
@@ -6,7 +6,6 @@ import { classNames } from './class-names.ts';
 
 export type Tone = 'neutral' | 'accent' | 'success' | 'warning' | 'danger';
 
-/** A small label. */
 export function Badge({
   children,
   tone = 'neutral',
@@ -24,7 +23,7 @@ export function Badge({
   );
 }
 
-/** States that ask nothing of anybody have no colour. */
+/** States that are not listed here get the neutral colour. */
 const tones: Readonly<Record<string, Tone>> = {
   ready: 'success',
   verified: 'success',
@@ -51,7 +50,7 @@ const tones: Readonly<Record<string, Tone>> = {
   mute: 'danger',
 };
 
-/** The state of a dataset, an offer, a service or anything else that has one. */
+/** Shows a state, such as that of a dataset, offer or service, with its translated name and its colour. */
 export function StateBadge({ state, tone }: { readonly state: string; readonly tone?: Tone }) {
   const t = useTexts('states');
   return (

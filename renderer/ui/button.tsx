@@ -1,4 +1,4 @@
-/** Buttons: with words, with an icon alone, and links that look like one. */
+/** Text buttons, icon buttons, and links styled as buttons. */
 import { LoaderCircle } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { Button as AriaButton } from 'react-aria-components';
@@ -14,7 +14,7 @@ export interface ButtonProps {
   readonly kind?: ButtonKind;
   readonly size?: 'normal' | 'small';
   readonly icon?: ReactNode;
-  /** Shows that the press is being worked on, and takes no other. */
+  /** Shows a spinner and ignores further presses. */
   readonly busy?: boolean;
   readonly isDisabled?: boolean;
   readonly autoFocus?: boolean;
@@ -24,7 +24,6 @@ export interface ButtonProps {
   readonly onPress?: () => void;
 }
 
-/** A button with words. */
 export function Button({
   children,
   kind = 'secondary',
@@ -56,7 +55,7 @@ export function Button({
 }
 
 export interface IconButtonProps {
-  /** Its name, which the tooltip shows too. */
+  /** The accessible name, also shown as the tooltip. */
   readonly label: string;
   readonly icon: ReactNode;
   readonly isDisabled?: boolean;
@@ -65,7 +64,6 @@ export interface IconButtonProps {
   readonly onPress?: () => void;
 }
 
-/** A button that is an icon alone. */
 export function IconButton({ label, icon, isDisabled = false, size = 'normal', pressed, onPress }: IconButtonProps) {
   return (
     <Tooltip text={label}>
@@ -91,7 +89,7 @@ export interface LinkButtonProps {
   readonly iconAfter?: ReactNode;
 }
 
-/** A link to another screen in the shape of a button. */
+/** A link to another screen, styled as a button. */
 export function LinkButton({ to, children, kind = 'secondary', size = 'normal', icon, iconAfter }: LinkButtonProps) {
   return (
     <Link to={to} className={classNames(styles.button, styles[kind], styles.link, size === 'small' && styles.small)}>

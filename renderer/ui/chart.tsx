@@ -1,4 +1,4 @@
-/** A series over time or rows: one line, or the band between the least and the greatest value of each bucket. Drawn by uPlot in the theme's colours. */
+/** Charts a series by time or row with uPlot. It draws one line, or a band between the minimum and maximum of each bucket. */
 
 import { ZoomIn, ZoomOut } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
@@ -14,26 +14,26 @@ import styles from './chart.module.css';
 
 export interface ChartProps {
   readonly label: string;
-  /** What the picture shows, in words, for who does not see it. */
+  /** Describes the chart for screen readers. */
   readonly description: string;
   readonly axis: 'time' | 'row';
-  /** Milliseconds, or row numbers. */
+  /** The x values: Unix milliseconds or row numbers. */
   readonly at: readonly number[];
-  /** Left out where each place has one value. */
+  /** Omit it to draw `maximum` as a single line. */
   readonly minimum?: readonly (number | null)[];
   readonly maximum: readonly (number | null)[];
   readonly unit?: string;
-  /** A part that was drawn over, or nulls for the whole again. */
+  /** Called with the range that the user zoomed to, or with nulls when the zoom is reset. */
   readonly onRange?: (from: number | null, to: number | null) => void;
-  /** The values that a request asked for, which are shaded. An open end is null. */
+  /** The value range that a request requires, shown as a shaded area. Null means unbounded. */
   readonly asked?: readonly [number | null, number | null] | undefined;
 }
 
 type Range = readonly [from: number, to: number];
-/** Room for the values under the pointer, which take two lines in a narrow chart. */
+/** The height reserved for the legend, which takes two lines in a narrow chart. */
 const LEGEND_HEIGHT = 48;
 
-/** The chart; as wide as its parent. It remembers the steps of zooming until its label changes. */
+/** The chart is as wide as its parent. Changing `label` resets the zoom history. */
 export function Chart(props: ChartProps) {
   return <ZoomableChart key={props.label} {...props} unit={unitForPeople(props.unit ?? '')} />;
 }
@@ -89,7 +89,7 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
   );
 }
 
-/** Draws into the element that gets the returned ref, and follows its size and the theme. */
+/** Draws the chart into the element that gets the returned ref. Redraws when the element's size or the theme changes. */
 function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
   const t = useTexts('ui');
   const locale = localeOf[useLanguage()];
@@ -108,7 +108,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       t(axis === 'time' ? 'chart.time' : 'table.row'),
       ...(minimum === undefined ? [label] : [t('chart.maximum'), t('chart.minimum')]),
     ];
-    // A value between gaps is no line: it is seen as a point.
+    // A value between two gaps draws no line, so sparse series also show points.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
     const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight - LEGEND_HEIGHT) });
     const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();
@@ -149,7 +149,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
 
 interface Appearance {
   readonly isTime: boolean;
-  /** Of the axis, then of each line. */
+  /** The name of the x axis, followed by the name of each line. */
   readonly names: readonly string[];
   readonly unit: string;
   readonly locale: string;
@@ -191,7 +191,7 @@ function appearance({
   };
 }
 
-/** The axis includes an end of the asked range, unless that would flatten the line. */
+/** Returns the range of the y axis. It includes the request's bounds, unless they are so far away that the line would look flat. */
 function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {
   if (least === null || greatest === null) return [null, null];
   const reach = 2 * (greatest - least);

@@ -1,4 +1,4 @@
-/** A list in columns of which only the visible rows are drawn, each as high as its content. Arrow keys go through it, Enter opens. */
+/** A virtualized table with variable row heights. Arrow keys move between rows, and Enter opens a row. */
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { classNames } from './class-names.ts';
@@ -9,10 +9,10 @@ export interface DataColumn<Row> {
   readonly id: string;
   readonly header: string;
   readonly cell: (row: Row) => ReactNode;
-  /** A track of a CSS grid: `2fr`, `8rem`. */
+  /** A CSS grid track size, such as `2fr` or `8rem`. */
   readonly width?: string;
   readonly align?: 'start' | 'end';
-  /** Left out where the list is narrow: beside a detail, or at twice the size of text. */
+  /** Hides the column when the table is narrow, such as beside a detail pane or at 200% zoom. */
   readonly secondary?: boolean;
 }
 export interface DataTableProps<Row> {
@@ -22,17 +22,17 @@ export interface DataTableProps<Row> {
   readonly rowKey: (row: Row) => string;
   readonly onOpen?: (row: Row) => void;
   readonly selected?: string | null;
-  /** What is shown instead when there are no rows. */
+  /** Replaces the table if there are no rows. */
   readonly empty?: ReactNode;
   readonly density?: 'normal' | 'compact';
-  /** False for a list of which the columns explain themselves; a screen reader hears the headers all the same. */
+  /** If false, the header is hidden visually but stays available to screen readers. */
   readonly showHeader?: boolean;
 }
 
 const rowHeights = { normal: 44, compact: 32 };
 const track = (width: string | undefined) => (width === undefined || width.endsWith('fr') ? `minmax(0, ${width ?? '1fr'})` : width);
 
-/** The list; it fills its parent. */
+/** The table fills its parent. */
 export function DataTable<Row>({
   label,
   columns,
@@ -88,7 +88,7 @@ export function DataTable<Row>({
   const tracks = (shown: readonly DataColumn<Row>[]) => shown.map(({ width }) => track(width)).join(' ');
   const template = { '--tracks': tracks(columns), '--tracks-narrow': tracks(columns.filter(({ secondary }) => secondary !== true)) };
   return (
-    // biome-ignore lint/a11y/useSemanticElements: rows that are drawn when they are visible have no place in a <table>.
+    // biome-ignore lint/a11y/useSemanticElements: a <table> cannot lay out virtualized rows.
     <div
       role="grid"
       aria-label={label}
@@ -100,14 +100,14 @@ export function DataTable<Row>({
       tabIndex={-1}
     >
       <Head columns={columns} isHidden={!showHeader} />
-      {/* biome-ignore lint/a11y/useSemanticElements: see the grid. */}
+      {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
       <div role="rowgroup" className={styles.body} style={{ height: virtual.getTotalSize() }}>
         {virtual.getVirtualItems().map((item) => {
           const row = rows[item.index];
           if (row === undefined) return null;
           const key = rowKey(row);
           return (
-            // biome-ignore lint/a11y/useSemanticElements lint/a11y/useKeyWithClickEvents: see the grid, which hears the keys of all rows.
+            // biome-ignore lint/a11y/useSemanticElements lint/a11y/useKeyWithClickEvents: the virtualized grid handles the keys.
             <div
               key={key}
               role="row"
@@ -127,7 +127,7 @@ export function DataTable<Row>({
               }}
             >
               {columns.map((column) => (
-                // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid; the row takes the focus.
+                // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: virtualized grid whose rows take the focus.
                 <div key={column.id} role="gridcell" className={cellClass(column)}>
                   {column.cell(row)}
                 </div>
@@ -140,7 +140,7 @@ export function DataTable<Row>({
   );
 }
 
-/** A cell with a title, and a quieter line below it. Both wrap. */
+/** A cell with a title and a muted subtitle. Both wrap. */
 export function TitleCell({ title, children }: { readonly title: ReactNode; readonly children?: ReactNode }) {
   return (
     <span className={styles.titleCell}>
@@ -151,12 +151,12 @@ export function TitleCell({ title, children }: { readonly title: ReactNode; read
 
 function Head<Row>({ columns, isHidden }: { readonly columns: readonly DataColumn<Row>[]; readonly isHidden: boolean }) {
   return (
-    // biome-ignore lint/a11y/useSemanticElements: see the grid.
+    // biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid.
     <div role="rowgroup" className={classNames(styles.head, isHidden && styles.hidden)}>
-      {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid; a header row is not interactive. */}
+      {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the grid's header row is not interactive. */}
       <div role="row" aria-rowindex={1} className={classNames(styles.headRow, styles.tracks)}>
         {columns.map((column) => (
-          // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid.
+          // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
           <div key={column.id} role="columnheader" className={cellClass(column)}>
             {column.header}
           </div>

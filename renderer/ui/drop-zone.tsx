@@ -1,4 +1,4 @@
-/** A place to drop a file on, or to choose one from. */
+/** A drop target for files, with a button that opens the file dialog. */
 import { FileUp } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { DropZone as AriaDropZone } from 'react-aria-components';
@@ -15,14 +15,14 @@ export interface DropZoneProps {
   readonly title: string;
   readonly detail?: ReactNode;
   readonly kind: 'data' | 'network' | 'validator' | 'backup';
-  /** Data may be several files, also in folders; everything else is one. */
+  /** Receives several files only if `kind` is `data`, which also accepts folders. */
   readonly onFile: (file: FileView, ...others: readonly FileView[]) => void;
   readonly compact?: boolean;
-  /** Another way to a file, beside the button. */
+  /** An extra control beside the button. */
   readonly extra?: ReactNode;
 }
 
-/** The zone; what goes wrong with a file it says itself. */
+/** Shows its own error panel if a file is rejected. */
 export function DropZone({ title, detail, kind, onFile, compact = false, extra }: DropZoneProps) {
   const t = useTexts('ui');
   const [error, setError] = useState<Error | null>(null);

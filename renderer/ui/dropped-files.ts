@@ -1,21 +1,24 @@
-/** What was dropped on the window, as files that main knows. Folders are searched for files with data. */
+/** Registers dropped files with the main process. Dropped folders are searched for data files. */
 import { type DirectoryDropItem, type DropItem, isDirectoryDropItem, isFileDropItem } from 'react-aria-components';
 import { isNamedAsData } from '../../core/dataset/import/file-names.ts';
 import { say } from '../../electron/language.ts';
 import type { FileView } from '../../electron/views.ts';
 import { CallError, dropFile } from '../api/client.ts';
 
-/** More than this are hardly dropped on purpose. */
+/** Dropping more files than this is probably a mistake. */
 const FILES_MAX = 500;
 
-/** The one file of `items`. Errors: CallError `FILE_NOT_ONE`, and those of main. */
+/** Registers a single dropped file. Throws the CallError `FILE_NOT_ONE`, or an error from the main process. */
 export async function droppedFile(items: readonly DropItem[]): Promise<readonly [FileView]> {
   const [item] = items;
   if (items.length === 1 && item !== undefined && isFileDropItem(item)) return [await dropFile(await item.getFile())];
   throw refusal('FILE_NOT_ONE', 'This is a folder, or several files.', 'Drop one file from a folder of this computer.');
 }
 
-/** All files of `items`, by their names. Errors: CallError `FILE_NO_DATA`, `FILES_TOO_MANY`, and those of main. */
+/**
+ * Registers all dropped files, sorted by name. Throws the CallError `FILE_NO_DATA` or `FILES_TOO_MANY`, or an error from the main
+ * process.
+ */
 export async function droppedDataFiles(items: readonly DropItem[]): Promise<readonly [FileView, ...FileView[]]> {
   const files: File[] = [];
   for (const item of items) {
@@ -31,7 +34,7 @@ export async function droppedDataFiles(items: readonly DropItem[]): Promise<read
   return views;
 }
 
-/** Up to `most` files, without empty ones, hidden ones and those of other kinds. */
+/** Returns up to `most` data files from a folder and its subfolders. Skips empty and hidden files. */
 async function dataFilesIn(folder: DirectoryDropItem, most: number): Promise<File[]> {
   const files: File[] = [];
   for await (const entry of folder.getEntries()) {

@@ -1,4 +1,4 @@
-/** How a screen says that it waits, that something failed, that there is nothing yet, or how far it has come. */
+/** Components for errors, notices, empty states, loading and progress. */
 import type { UseQueryResult } from '@tanstack/react-query';
 import { Check, CircleAlert, CircleCheck, Copy, Info, LoaderCircle, TriangleAlert, X } from 'lucide-react';
 import type { ReactNode } from 'react';
@@ -18,14 +18,14 @@ export interface ErrorPanelProps {
   readonly compact?: boolean;
 }
 
-/** What happened, what it means for the data, what to do; and the code for whoever helps. Nothing when there is no error. */
+/** Shows an error with its consequence, remedy and code. Renders nothing if there is no error. */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
   const inWords = useSaid();
   if (error === null || error === undefined) return null;
   const view = error instanceof Error ? errorViewOf(error) : error;
   const { code, what, consequence, remedy, data } = view;
-  // For whoever helps, who may speak another language.
+  // The copied report is in English, because support staff may not speak the user's language.
   const report = { code, what: english(what), consequence: english(consequence), remedy: english(remedy), data };
   const copy = () => call('app.copy', { text: JSON.stringify(report, null, 2).slice(0, 4096) });
   return (
@@ -57,7 +57,7 @@ export interface NoticeProps {
 }
 const noticeIcons = { info: <Info />, warning: <TriangleAlert />, danger: <CircleAlert />, success: <CircleCheck /> };
 
-/** A remark within a screen. */
+/** An inline message with an icon and an optional action. */
 export function Notice({ kind = 'info', title, action, children }: NoticeProps) {
   return (
     <div className={classNames(styles.panel, styles[kind])}>
@@ -78,7 +78,7 @@ export interface EmptyStateProps {
   readonly action?: ReactNode;
 }
 
-/** What a list shows before there is anything in it, with the one next step. */
+/** The placeholder for an empty list. `action` suggests the next step. */
 export function EmptyState({ icon, title, text, action }: EmptyStateProps) {
   return (
     <div className={styles.empty}>
@@ -90,7 +90,7 @@ export function EmptyState({ icon, title, text, action }: EmptyStateProps) {
   );
 }
 
-/** Grey lines where text is about to be. */
+/** Grey placeholder lines, shown while content loads. */
 export function Skeleton({ lines = 3 }: { readonly lines?: number }) {
   const t = useTexts('ui');
   return (
@@ -108,7 +108,7 @@ export interface QueryProps<T> {
   readonly children: (data: T) => ReactNode;
 }
 
-/** The content of an answer, or that it is awaited, or why there is none. */
+/** Renders a query's data. Without data, it shows the error or a loading skeleton. */
 export function Query<T>({ result, skeleton, children }: QueryProps<T>) {
   if (result.data !== undefined) return <>{children(result.data)}</>;
   if (result.error !== null) {
@@ -123,13 +123,12 @@ export function Query<T>({ result, skeleton, children }: QueryProps<T>) {
 
 export interface ProgressBarProps {
   readonly label: string;
-  /** 0 to 1, or null when nobody can say. */
+  /** A fraction from 0 to 1, or null if the progress is unknown. */
   readonly value: number | null;
   readonly detail?: string | undefined;
   readonly hideLabel?: boolean;
 }
 
-/** How far something has come. */
 export function ProgressBar({ label, value, detail, hideLabel = false }: ProgressBarProps) {
   return (
     <AriaProgressBar
@@ -168,7 +167,7 @@ export interface ProgressStep {
   readonly detail?: ReactNode;
 }
 
-/** Several steps, with where it stands. */
+/** Lists steps, each with an icon for its state. */
 export function ProgressList({ label, steps }: { readonly label: string; readonly steps: readonly ProgressStep[] }) {
   const t = useTexts('ui');
   return (
@@ -188,7 +187,7 @@ export function ProgressList({ label, steps }: { readonly label: string; readonl
   );
 }
 
-/** The parts of a form that goes over several pages. */
+/** Shows the steps of a multi-page form and highlights the current step. */
 export function Stepper({
   label,
   steps,
@@ -215,13 +214,13 @@ export function Stepper({
   );
 }
 
-/** The words for a step of a task; a step without words is shown as it is called. */
+/** Returns a function that translates the id of a task step. An id without a translation is returned unchanged. */
 export function useStepText(): (step: string) => string {
   const t = useTexts('steps');
   return (step) => (hasText('steps', step) ? t(step) : step);
 }
 
-/** All that there is to see of a running task: stage, progress, the way to end it, and its error. */
+/** Shows a running task's step, progress and cancel button. If the task fails, it shows the error instead. */
 export function TaskProgress<Name extends ChannelName>({ task, title }: { readonly task: Task<Name>; readonly title?: string }) {
   const t = useTexts('ui');
   const stepText = useStepText();

@@ -1,4 +1,4 @@
-/** What a user fills in: text, numbers, one of several, yes or no. */
+/** Form fields: text, number, dropdown, checkbox, switch, radio cards and search. */
 import { Check, ChevronDown, Minus, Plus, Search, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import {
@@ -28,9 +28,9 @@ import styles from './fields.module.css';
 
 interface FieldProps {
   readonly label: string;
-  /** A sentence below, always there. */
+  /** A help text that is always shown below the field. */
   readonly help?: ReactNode;
-  /** What is wrong with the value; its presence marks the field. */
+  /** A validation message. If set, the field is marked as invalid. */
   readonly problem?: string | null;
   readonly isRequired?: boolean;
   readonly isDisabled?: boolean;
@@ -59,7 +59,7 @@ export interface TextFieldProps extends FieldProps {
   readonly onChange: (value: string) => void;
   readonly placeholder?: string;
   readonly multiline?: boolean;
-  /** A unit behind the text. */
+  /** A unit shown after the input. */
   readonly suffix?: string;
   readonly mono?: boolean;
   readonly autoFocus?: boolean;
@@ -68,7 +68,6 @@ export interface TextFieldProps extends FieldProps {
   readonly onBlur?: () => void;
 }
 
-/** Text on one line or several. */
 export function TextField({
   label,
   value,
@@ -129,7 +128,6 @@ export interface NumberFieldProps extends FieldProps {
   readonly suffix?: string;
 }
 
-/** A number, with steps. */
 export function NumberField({
   label,
   value,
@@ -187,7 +185,6 @@ export interface SelectProps extends FieldProps {
   readonly placeholder?: string;
 }
 
-/** One of a few. */
 export function Select({
   label,
   value,
@@ -252,7 +249,6 @@ export interface ToggleProps {
   readonly isDisabled?: boolean;
 }
 
-/** Yes or no, as a part of a form. */
 export function Checkbox({ children, isSelected, onChange, help, isDisabled = false }: ToggleProps) {
   return (
     <AriaCheckbox className={styles.toggle ?? ''} isSelected={isSelected} onChange={onChange} isDisabled={isDisabled}>
@@ -265,7 +261,6 @@ export function Checkbox({ children, isSelected, onChange, help, isDisabled = fa
   );
 }
 
-/** On or off, at once. */
 export function Switch({ children, isSelected, onChange, help, isDisabled = false }: ToggleProps) {
   return (
     <AriaSwitch className={classNames(styles.toggle, styles.switchRow)} isSelected={isSelected} onChange={onChange} isDisabled={isDisabled}>
@@ -296,7 +291,7 @@ export interface RadioCardsProps<Id extends string = string> {
   readonly hideLabel?: boolean;
 }
 
-/** One of a few that need an explanation each. */
+/** A radio group in which each option is a card with an explanation. */
 export function RadioCards<Id extends string>({ label, value, onChange, options, columns = 1, hideLabel = false }: RadioCardsProps<Id>) {
   return (
     <RadioGroup
@@ -330,7 +325,6 @@ export interface SearchFieldProps {
   readonly autoFocus?: boolean;
 }
 
-/** Text that a list is searched for. */
 export function SearchField({ label, value, onChange, placeholder, autoFocus = false }: SearchFieldProps) {
   const t = useTexts('ui');
   return (
@@ -346,7 +340,7 @@ export function SearchField({ label, value, onChange, placeholder, autoFocus = f
   );
 }
 
-/** Whether every word of a query occurs in one of the texts. */
+/** Returns whether every word of the query occurs in one of the texts, ignoring case. */
 export function matches(query: string, ...texts: readonly (string | null | undefined)[]): boolean {
   const all = texts.join('\n').toLocaleLowerCase();
   return query

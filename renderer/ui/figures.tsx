@@ -1,4 +1,4 @@
-/** A row of key figures, each under its name. */
+/** A row of key figures, each below its label. */
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { classNames } from './class-names.ts';
@@ -6,13 +6,13 @@ import styles from './figures.module.css';
 
 export interface Figure {
   readonly label: string;
-  /** Null while it is not known. */
+  /** Null if the value is unknown. A dash is then shown. */
   readonly value: ReactNode;
-  /** The screen that explains it. */
+  /** The route that the figure links to. */
   readonly to?: string;
 }
 
-/** The figures. `small` ones have no frame. */
+/** With `small`, the figures have no border. */
 export function Figures({
   label,
   items,

@@ -1,20 +1,20 @@
-/** How numbers, amounts, times and hashes are written for readers. */
+/** Formats numbers, amounts, times and hashes for display. */
 import { formatCoins as coinsOf } from '../../core/base/coins.ts';
 import { localeOf } from '../../electron/language.ts';
 import type { Language } from '../../electron/views.ts';
 import { localDecimal } from '../model/figures.ts';
 
-/** Wei as coins in decimal, without trailing zeros. */
+/** Formats an amount in wei as coins, without trailing zeros. */
 export function formatCoins(amount: string, language: Language = 'en'): string {
   return localDecimal(coinsOf(BigInt(amount)), localeOf[language]);
 }
 
-/** A whole number with its groups. */
+/** Formats an integer with thousands separators. */
 export function formatCount(value: number | bigint, language: Language = 'en'): string {
   return new Intl.NumberFormat(localeOf[language]).format(value);
 }
 
-/** A size in the largest unit that keeps it readable. */
+/** Formats a size in the largest unit that fits, such as "1.5 MB". */
 export function formatBytes(value: number, language: Language = 'en'): string {
   const units = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'];
   let size = value;
@@ -31,7 +31,7 @@ export function formatBytes(value: number, language: Language = 'en'): string {
   }).format(size);
 }
 
-/** A moment in local time; `full` adds seconds and the zone. */
+/** Formats a time in the local time zone. `full` adds the weekday, the seconds and the zone. */
 export function formatTime(milliseconds: number, language: Language = 'en', full = false): string {
   return new Intl.DateTimeFormat(
     localeOf[language],
@@ -41,7 +41,7 @@ export function formatTime(milliseconds: number, language: Language = 'en', full
   ).format(milliseconds);
 }
 
-/** How far away a moment is, in words. */
+/** Formats a time relative to `nowMs`, such as "3 hours ago". */
 export function formatDistance(milliseconds: number, nowMs: number, language: Language = 'en'): string {
   const seconds = (milliseconds - nowMs) / 1000;
   const format = new Intl.RelativeTimeFormat(localeOf[language], { numeric: 'auto' });
@@ -52,7 +52,7 @@ export function formatDistance(milliseconds: number, nowMs: number, language: La
   return format.format(Math.trunc(seconds / 86400), 'day');
 }
 
-/** The two ends of a long hash, address or id. */
+/** Shortens a long hash, address or id to its first and last characters. */
 export function shortHex(text: string): string {
   return text.length > 16 ? `${text.slice(0, 8)}…${text.slice(-4)}` : text;
 }

@@ -1,6 +1,6 @@
-/** Where the keys of a grid lead. */
+/** Keyboard navigation for tables. */
 
-/** The row that a key leads to, or undefined for other keys. It may lie beyond the ends. */
+/** Returns the row that a navigation key moves to, or undefined for other keys. The caller must clamp the result. */
 export function rowOfKey(key: string, current: number, page: number, last: number): number | undefined {
   const rows: Readonly<Record<string, number>> = {
     ArrowDown: current + 1,

@@ -1,4 +1,4 @@
-/** The parts that screens are built of. */
+/** Exports the shared UI components. */
 export { VisuallyHidden } from 'react-aria-components';
 export * from './badge.tsx';
 export * from './button.tsx';

@@ -1,4 +1,4 @@
-/** How screens are laid out: pages, headers, cards, a list with its detail beside it, and text in its few sizes. */
+/** Layout components: pages, headers, cards, split views, stacks, rows and text. */
 import { ArrowLeft, X } from 'lucide-react';
 import { type ReactNode, useId } from 'react';
 import { Link } from 'wouter';
@@ -30,7 +30,6 @@ export interface PageHeaderProps {
   readonly back?: { readonly to: string; readonly label: string };
 }
 
-/** The title of a screen, what it is for, and what can be done there. */
 export function PageHeader({ title, lead, badge, actions, back }: PageHeaderProps) {
   return (
     <header className={styles.pageHeader}>
@@ -60,7 +59,6 @@ export interface CardProps {
   readonly padded?: boolean;
 }
 
-/** A group on a surface of its own. */
 export function Card({ children, title, actions, padded = true }: CardProps) {
   const id = useId();
   return (
@@ -109,13 +107,13 @@ export function Section({ children, title, lead, actions }: SectionProps) {
 export interface SplitViewProps {
   readonly list: ReactNode;
   readonly detail: ReactNode | null;
-  /** What the detail is, for a screen reader. */
+  /** The accessible name of the detail pane. */
   readonly detailLabel: string;
-  /** Called when Escape is pressed within the detail. */
+  /** Called when the user presses Escape in the detail pane. */
   readonly onClose: () => void;
 }
 
-/** A list, and beside it what was opened from it; where there is no room for both, the detail alone. */
+/** Shows a list with a detail pane beside it. In a narrow window, the detail pane replaces the list. */
 export function SplitView({ list, detail, detailLabel, onClose }: SplitViewProps) {
   const open = detail !== null && detail !== undefined && detail !== false;
   return (
@@ -138,7 +136,7 @@ export function SplitView({ list, detail, detailLabel, onClose }: SplitViewProps
   );
 }
 
-/** The left side of a SplitView: a header that stays, and a list below it. */
+/** The left side of a SplitView: a fixed header above a list. */
 export function ListPane({ header, children }: { readonly header: ReactNode; readonly children: ReactNode }) {
   return (
     <div className={styles.pane}>
@@ -155,7 +153,7 @@ export interface DetailPaneProps {
   readonly actions?: ReactNode;
   readonly onClose: () => void;
   readonly children: ReactNode;
-  /** True when the content scrolls by itself, such as a table. */
+  /** Set it if the content has its own scrollbar, as a table does. */
   readonly fills?: boolean;
 }
 
@@ -184,7 +182,7 @@ export function DetailPane({ title, badge, lead, actions, onClose, children, fil
 
 type Gap = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 8;
 
-/** Things below each other. */
+/** Arranges its children vertically. */
 export function Stack({ children, gap = 4 }: { readonly children: ReactNode; readonly gap?: Gap }) {
   return <div className={classNames(styles.stack, styles[`gap${gap}`])}>{children}</div>;
 }
@@ -197,7 +195,7 @@ export interface RowProps {
   readonly wrap?: boolean;
 }
 
-/** Things beside each other. */
+/** Arranges its children horizontally. */
 export function Row({ children, gap = 2, align = 'center', justify = 'start', wrap = false }: RowProps) {
   return (
     <div
@@ -217,7 +215,6 @@ export interface TextProps {
   readonly as?: 'p' | 'span' | 'h2' | 'h3' | 'div';
 }
 
-/** Text in one of its sizes. */
 export function Text({ children, size = 'body', tone = 'normal', strong = false, mono = false, as: Element = 'p' }: TextProps) {
   return (
     <Element className={classNames(styles[`text-${size}`], styles[`tone-${tone}`], strong && styles.strong, mono && styles.mono)}>
@@ -232,7 +229,7 @@ export interface KeyValue {
   readonly help?: string;
 }
 
-/** Properties with their values. */
+/** A list of labelled values. */
 export function KeyValueList({ items, columns = 1 }: { readonly items: readonly KeyValue[]; readonly columns?: 1 | 2 }) {
   return (
     <dl className={classNames(styles.keyValues, columns === 2 && styles.twoColumns)}>
@@ -249,12 +246,12 @@ export function KeyValueList({ items, columns = 1 }: { readonly items: readonly 
   );
 }
 
-/** A sentence that reads as a whole while its parts change. */
+/** A sentence with highlighted values. Wrap each value in a Slot. */
 export function Sentence({ children }: { readonly children: ReactNode }) {
   return <p className={styles.sentence}>{children}</p>;
 }
 
-/** A changing part of a Sentence. */
+/** A highlighted value in a Sentence. */
 export function Slot({ children }: { readonly children: ReactNode }) {
   return <strong className={styles.slot}>{children}</strong>;
 }

@@ -1,4 +1,4 @@
-/** The header of a list: its title, what can be begun there, and the search with a choice of what is listed. */
+/** The header of a ListPane: a title, an action, a search field and an optional filter. */
 import type { ReactNode } from 'react';
 import { SearchField, Select, type SelectOption } from './fields.tsx';
 import { Text } from './layout.tsx';
@@ -7,7 +7,7 @@ import styles from './list-header.module.css';
 export interface ListHeaderProps<Filter extends string> {
   readonly title: string;
   readonly lead?: string;
-  /** Beside the title. */
+  /** A control shown beside the title. */
   readonly action?: ReactNode;
   readonly search: { readonly label: string; readonly value: string; readonly onChange: (value: string) => void };
   readonly filter?: {
@@ -18,7 +18,6 @@ export interface ListHeaderProps<Filter extends string> {
   };
 }
 
-/** The header; it goes into a ListPane. */
 export function ListHeader<Filter extends string = never>({ title, lead, action, search, filter }: ListHeaderProps<Filter>) {
   return (
     <>

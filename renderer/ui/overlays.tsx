@@ -1,4 +1,4 @@
-/** What lies over the screen for a while: dialogs, menus, and remarks that go away by themselves. */
+/** Dialogs, menus and toasts. */
 import { CircleAlert, CircleCheck, Ellipsis, Info, X } from 'lucide-react';
 import { type ReactNode, useEffect, useState, useSyncExternalStore } from 'react';
 import {
@@ -29,11 +29,10 @@ export interface DialogProps {
   readonly size?: 'small' | 'medium' | 'large';
   readonly footer?: ReactNode;
   readonly children?: ReactNode;
-  /** False for what must not be closed by a click beside it. */
+  /** If false, a click outside the dialog does not close it. */
   readonly isDismissable?: boolean;
 }
 
-/** A task of its own over the screen. */
 export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, children, isDismissable = true }: DialogProps) {
   const t = useTexts('ui');
   return (
@@ -69,13 +68,13 @@ export interface ConfirmDialogProps {
   readonly onClose: () => void;
   readonly title: string;
   readonly confirmLabel: string;
-  /** Closes the dialog when it has succeeded; an error stays in it. */
+  /** The dialog closes if this function succeeds, and shows the error otherwise. */
   readonly onConfirm: () => unknown;
   readonly danger?: boolean;
   readonly children: ReactNode;
 }
 
-/** A question before something that is not taken back easily. */
+/** Asks the user to confirm an action that is hard to undo. */
 export function ConfirmDialog({ isOpen, onClose, title, confirmLabel, onConfirm, danger = false, children }: ConfirmDialogProps) {
   const t = useTexts('ui');
   const [busy, setBusy] = useState(false);
@@ -130,11 +129,10 @@ export interface MenuEntry {
 export interface MenuProps {
   readonly label: string;
   readonly items: readonly MenuEntry[];
-  /** A button; without one, three dots. */
+  /** The button that opens the menu. The default shows three dots. */
   readonly trigger?: ReactNode;
 }
 
-/** Actions that are not needed all the time. */
 export function Menu({ label, items, trigger }: MenuProps) {
   return (
     <MenuTrigger>
@@ -171,7 +169,7 @@ export interface ToastContent {
   readonly text: Said;
   readonly kind?: 'info' | 'success' | 'danger';
   readonly action?: { readonly label: string; readonly to: string };
-  /** Stays until it is dismissed, as what failed does: for what must not be missed. */
+  /** Keeps the toast until the user dismisses it. This is the default for the kind `danger`. */
   readonly stays?: boolean;
 }
 interface ShownToast extends ToastContent {
@@ -187,18 +185,17 @@ function setToasts(next: readonly ShownToast[]): void {
 }
 const withoutToast = (id: number) => setToasts(toasts.filter((shown) => shown.id !== id));
 
-/** Says something that needs no answer. */
+/** Shows a toast. Only the four newest toasts are kept. */
 export function toast(content: ToastContent): void {
   lastToast += 1;
   setToasts([...toasts.slice(-3), { ...content, id: lastToast }]);
 }
 
-/** Says that something failed which has no place on the screen. */
+/** Shows an error as a toast. Use it if the screen has no error panel for the action. */
 export function toastError(error: unknown): void {
   toast({ text: errorViewOf(error).what, kind: 'danger' });
 }
 
-/** Removes all toasts. */
 export function clearToasts(): void {
   setToasts([]);
 }
@@ -236,7 +233,7 @@ function ToastRow({ content }: { readonly content: ShownToast }) {
   );
 }
 
-/** The place where toasts appear; once a window. */
+/** Displays the toasts. Render it once per window. */
 export function ToastRegion() {
   const t = useTexts('ui');
   const shown = useSyncExternalStore(

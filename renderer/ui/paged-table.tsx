@@ -1,6 +1,6 @@
 /**
- * A table of any number of rows that come in pages. A browser's scroll area ends at some tens of millions of pixels, so
- * beyond that the scroll position stands for a share of the rows; a wheel or a key still moves by rows.
+ * A virtualized table that loads its rows in pages. Browsers limit the height of a scroll area, so the scroll position maps
+ * proportionally to a row. The mouse wheel and the keyboard still move by whole rows.
  */
 import { type CSSProperties, type KeyboardEvent, type UIEvent, useEffect, useMemo, useRef, useState, type WheelEvent } from 'react';
 import { useLanguage, useTexts } from '../app/texts.ts';
@@ -20,7 +20,7 @@ export interface PagedTableProps {
   readonly headers: readonly PagedHeader[];
   readonly totalRows: number;
   readonly loadPage: (offset: number, count: number) => Promise<readonly (readonly string[])[]>;
-  /** Which table it is; another key forgets the pages. */
+  /** Identifies the table. Changing it discards the loaded pages. */
   readonly tableKey: string;
   readonly rowNumbers?: boolean;
 }
@@ -33,7 +33,7 @@ const areaMax = 8_000_000;
 const charactersMin = 6;
 const charactersMax = 40;
 
-/** The table; it fills its parent. */
+/** The table fills its parent. */
 export function PagedTable(props: PagedTableProps) {
   return <Pages key={props.tableKey} {...props} />;
 }
@@ -82,7 +82,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
     if (next !== first) setFirst(next);
   };
   const onWheel = (event: WheelEvent) => {
-    // Where a pixel of the scroll area is more than one of the table, the browser's own step would skip rows.
+    // If the scroll area is shorter than the table, native wheel scrolling would skip rows.
     if (area < areaMax || Math.abs(event.deltaX) > Math.abs(event.deltaY)) return;
     go(first + Math.sign(event.deltaY) * Math.max(1, Math.round(Math.abs(event.deltaY) / rowHeight)));
   };
@@ -95,12 +95,12 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
 
   const ofNumbers = rowNumbers ? [Math.max(t('table.row').length, formatCount(totalRows, language).length)] : [];
   const { template, atLeast } = gridOf(headers, longest, ofNumbers);
-  // The drawn rows hang at the place of the first visible one, wherever the scroll position stands.
+  // Position the rendered rows so that row `first` is at the top of the viewport.
   const hang = (lastFirst === 0 ? 0 : (first / lastFirst) * travel) - (first - drawnFirst) * rowHeight;
   return (
     <div className={styles.paged}>
       <ErrorPanel error={error} compact onRetry={() => setFirst((row) => Math.max(0, row - 1))} />
-      {/* biome-ignore lint/a11y/useSemanticElements: rows that are drawn when they are visible have no place in a <table>. */}
+      {/* biome-ignore lint/a11y/useSemanticElements: a <table> cannot lay out virtualized rows. */}
       <div
         role="grid"
         aria-label={label}
@@ -113,18 +113,18 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
         onWheel={onWheel}
         onKeyDown={onKeyDown}
       >
-        {/* biome-ignore lint/a11y/useSemanticElements: see the grid. */}
+        {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
         <div role="rowgroup" className={styles.head} style={{ minWidth: atLeast }}>
-          {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid. */}
+          {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid. */}
           <div role="row" aria-rowindex={1} className={styles.headRow} style={template}>
             {rowNumbers && (
-              // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid.
+              // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
               <div role="columnheader" className={classNames(styles.cell, styles.end)}>
                 {t('table.row')}
               </div>
             )}
             {headers.map((header) => (
-              // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid.
+              // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
               <div key={header.label} role="columnheader" className={classNames(styles.cell, header.align === 'end' && styles.end)}>
                 {header.label}
                 {header.detail !== undefined && header.detail !== '' && <span className={styles.detail}> {header.detail}</span>}
@@ -132,7 +132,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
             ))}
           </div>
         </div>
-        {/* biome-ignore lint/a11y/useSemanticElements: see the grid. */}
+        {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
         <div role="rowgroup" className={styles.body} style={{ height: area - rowHeight }}>
           {Array.from({ length: Math.max(0, drawnEnd - drawnFirst) }, (_, offset) => drawnFirst + offset).map((index) => {
             const row = rowAt(index);
@@ -145,7 +145,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
   );
 }
 
-/** The columns' widths, by the characters of their headers and longest values. */
+/** Computes each column's width from the length of its header and of its longest value. */
 function gridOf(headers: readonly PagedHeader[], longest: readonly number[] | null, ofNumbers: readonly number[]) {
   const characters = headers.map(({ label: name, detail = '' }, column) =>
     Math.min(charactersMax, Math.max(charactersMin, name.length + detail.length + 1, longest?.[column] ?? 0)),
@@ -155,12 +155,12 @@ function gridOf(headers: readonly PagedHeader[], longest: readonly number[] | nu
     gridTemplateColumns: [...ofNumbers.map(width), ...characters.map((count) => `minmax(${width(count)}, ${count}fr)`)].join(' '),
   };
   const all = [...ofNumbers, ...characters];
-  // Every row is a grid of its own: of one width, all have the same columns.
+  // Each row is a separate CSS grid. A shared minimum width keeps their columns aligned.
   const atLeast = `calc(${all.reduce((sum, count) => sum + count, 0)} * var(--character) + ${all.length - 1} * var(--column-gap) + 2 * var(--row-padding))`;
   return { template, atLeast };
 }
 
-/** One row; a place for it while its page is fetched. */
+/** Renders one row, or placeholders while its page is loading. */
 function PagedRow({
   index,
   row,
@@ -176,16 +176,16 @@ function PagedRow({
 }) {
   const language = useLanguage();
   return (
-    // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid, which takes the focus.
+    // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the virtualized grid takes the focus.
     <div role="row" aria-rowindex={index + 2} className={styles.row} style={style}>
       {rowNumbers && (
-        // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid.
+        // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
         <div role="rowheader" className={classNames(styles.cell, styles.end, styles.rowNumber)}>
           {formatCount(index + 1, language)}
         </div>
       )}
       {headers.map((header, column) => (
-        // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: see the grid.
+        // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
         <div key={header.label} role="gridcell" className={classNames(styles.cell, styles.figure, header.align === 'end' && styles.end)}>
           {row === undefined ? <span className={styles.waiting} /> : row[column]}
         </div>
@@ -194,13 +194,13 @@ function PagedRow({
   );
 }
 
-/** The pages that the rows to be drawn are in, fetched when the table has come to rest. */
+/** Loads and caches the pages that contain the rendered rows. */
 function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, drawnFirst: number, drawnEnd: number) {
   const pages = useRef(new Map<number, readonly (readonly string[])[]>());
   const asked = useRef(new Set<number>());
   const [, redraw] = useState(0);
   const [error, setError] = useState<Error | null>(null);
-  /** Characters of each column's longest value in the page that came first; later pages do not move the columns. */
+  /** The length of each column's longest value. Only the first loaded page counts, so column widths stay stable. */
   const [longest, setLongest] = useState<readonly number[] | null>(null);
   const wanted = useMemo(() => {
     const numbers: number[] = [];
@@ -208,7 +208,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
     return numbers;
   }, [drawnFirst, drawnEnd]);
   useEffect(() => {
-    // A short rest, so that dragging the scroll bar through a million rows asks for the pages at which it stops.
+    // Debounce, so that dragging the scrollbar loads only the pages where it stops.
     const timer = setTimeout(() => {
       for (const page of wanted) {
         if (pages.current.has(page) || asked.current.has(page)) continue;
@@ -236,7 +236,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
   return { rowAt, longest, error };
 }
 
-/** Characters of the longest value of each column. */
+/** Returns the length of the longest value in each column. */
 function longestOf(rows: readonly (readonly string[])[]): number[] {
   return (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
 }

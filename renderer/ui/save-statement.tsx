@@ -1,4 +1,4 @@
-/** The button that saves a statement of money, as CSV or as a page to print. */
+/** The button that saves a financial statement as CSV or as printable HTML. */
 import { Download, Printer, Sheet } from 'lucide-react';
 import type { StatementView } from '../../electron/views.ts';
 import { useAction } from '../api/client.ts';
@@ -6,7 +6,6 @@ import { useLanguage, useTexts } from '../app/texts.ts';
 import { Button, type ButtonKind } from './button.tsx';
 import { Menu, toast, toastError } from './overlays.tsx';
 
-/** The button with its menu of formats. */
 export function SaveStatement({
   statement,
   kind = 'secondary',

@@ -1,4 +1,4 @@
-/** A chart as small as a word, for a table that has the figures beside it: the band between the least and the greatest value of each part. */
+/** A tiny chart for a table cell. It draws the band between the minimum and maximum of each bucket. */
 import styles from './sparkline.module.css';
 
 const WIDTH = 64;
@@ -6,7 +6,7 @@ const HEIGHT = 20;
 
 type Range = readonly [least: number, greatest: number] | null;
 
-/** Shows a gap where a part has no value. Screen readers leave it out. */
+/** A null range leaves a gap. The chart is hidden from screen readers, because the table also shows the figures. */
 export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
   return (
     <svg aria-hidden="true" className={styles.sparkline} viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none">
@@ -15,7 +15,7 @@ export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
   );
 }
 
-/** Goes along the greatest values of each run without a gap, and back along the least ones. */
+/** Returns the SVG path. For each stretch without gaps, it runs forward along the maxima and back along the minima. */
 function outlineOf(ranges: readonly Range[]): string {
   const known = ranges.filter((range) => range !== null);
   const lowest = Math.min(...known.map(([least]) => least));
@@ -27,7 +27,7 @@ function outlineOf(ranges: readonly Range[]): string {
   let back: string[] = [];
   for (const [part, range] of [...ranges, null].entries()) {
     if (range !== null) {
-      // Each part has a width, so that one alone is seen.
+      // Give each bucket a width, so that a single bucket between gaps is visible.
       const ends = [part * step, (part + 1) * step].map((place) => place.toFixed(1));
       way.push(...ends.map((end) => `${end} ${height(range[1])}`));
       back.unshift(...ends.toReversed().map((end) => `${end} ${height(range[0])}`));

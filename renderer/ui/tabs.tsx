@@ -1,4 +1,4 @@
-/** Views of one thing, one at a time. */
+/** A row of tabs with the content of the selected tab. */
 import type { ReactNode } from 'react';
 import { Tabs as AriaTabs, Tab, TabList, TabPanel } from 'react-aria-components';
 import { classNames } from './class-names.ts';
@@ -9,7 +9,7 @@ export interface TabContent {
   readonly label: string;
   readonly count?: number;
   readonly content: ReactNode;
-  /** True when the content scrolls by itself, such as a table. */
+  /** Set it if the content has its own scrollbar, as a table does. */
   readonly fills?: boolean;
 }
 export interface TabsProps {
@@ -19,7 +19,6 @@ export interface TabsProps {
   readonly tabs: readonly TabContent[];
 }
 
-/** A row of tabs and the selected one's content. */
 export function Tabs({ label, selected, onSelect, tabs }: TabsProps) {
   return (
     <AriaTabs className={styles.tabs ?? ''} selectedKey={selected} onSelectionChange={(key) => onSelect(String(key))}>

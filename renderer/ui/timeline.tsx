@@ -1,4 +1,4 @@
-/** What happened, the newest first or as it is given, along a line. */
+/** A vertical timeline. It shows its items in the given order. */
 import type { ReactNode } from 'react';
 import type { Tone } from './badge.tsx';
 import { classNames } from './class-names.ts';
@@ -16,7 +16,6 @@ export interface TimelineItem {
   readonly action?: ReactNode;
 }
 
-/** Items along a line. */
 export function Timeline({ label, items }: { readonly label: string; readonly items: readonly TimelineItem[] }) {
   return (
     <ol aria-label={label} className={styles.timeline}>

@@ -1,9 +1,9 @@
-/** A word or two beside what the pointer or the focus is on. */
+/** Tooltips, shown on hover and on keyboard focus. */
 import type { ReactNode } from 'react';
 import { Tooltip as AriaTooltip, Focusable, TooltipTrigger } from 'react-aria-components';
 import styles from './tooltip.module.css';
 
-/** Says `text` about its child, which must be able to take the focus. */
+/** Adds a tooltip to its child, which must be focusable. */
 export function Tooltip({ text, children }: { readonly text: ReactNode; readonly children: ReactNode }) {
   return (
     <TooltipTrigger delay={500} closeDelay={0}>
@@ -15,7 +15,7 @@ export function Tooltip({ text, children }: { readonly text: ReactNode; readonly
   );
 }
 
-/** The same for text that is no control: it takes the focus by itself, so that a keyboard reaches what it says. */
+/** Adds a tooltip to plain text. It makes the text focusable, so that keyboard users can open the tooltip. */
 export function TextTooltip({ text, children }: { readonly text: ReactNode; readonly children: ReactNode }) {
   return (
     <Tooltip text={text}>

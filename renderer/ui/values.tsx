@@ -1,4 +1,4 @@
-/** Values as readers know them: amounts, times, sizes, counts, hashes, people. */
+/** Components that display amounts, times, sizes, counts, hashes and people. */
 
 import { toSvg } from 'jdenticon';
 import { Check, Copy } from 'lucide-react';
@@ -23,7 +23,7 @@ export function Amount({ wei, sign = false }: { readonly wei: string; readonly s
   );
 }
 
-/** The present, in steps that suffice for what is shown. */
+/** Returns the current time in Unix milliseconds, updated every `stepMs`. */
 export function useNow(stepMs = 10_000): number {
   const [now, setNow] = useState(() => Date.now());
   useEffect(() => {
@@ -36,11 +36,11 @@ export function useNow(stepMs = 10_000): number {
 export interface TimeProps {
   readonly seconds?: number;
   readonly ms?: number;
-  /** "3 hours ago" instead of the date, for what has happened. */
+  /** Shows "3 hours ago" instead of the date. Use it only for past times. */
   readonly relative?: boolean;
 }
 
-/** A moment in local time, with its zone when asked. */
+/** Shows a time in the local time zone. The tooltip adds the seconds and the zone. */
 export function Time({ seconds, ms, relative = false }: TimeProps) {
   const language = useLanguage();
   const now = useNow(30_000);
@@ -48,14 +48,14 @@ export function Time({ seconds, ms, relative = false }: TimeProps) {
   return (
     <TextTooltip text={formatTime(at, language, true)}>
       <time dateTime={new Date(at).toISOString()} className={styles.number}>
-        {/* What happened since the clock was last looked at is now, not to come. */}
+        {/* `now` can be 30 seconds old. Clamp the time, so that a recent event does not appear to be in the future. */}
         {relative ? formatDistance(Math.min(at, now), now, language) : formatTime(at, language)}
       </time>
     </TextTooltip>
   );
 }
 
-/** How long there is until a moment; marked when it is near or over. */
+/** Shows the time left until a deadline. It is highlighted during the last hour and after the deadline. */
 export function Due({ seconds }: { readonly seconds: number }) {
   const language = useLanguage();
   const t = useTexts('ui');
@@ -75,27 +75,25 @@ export function Due({ seconds }: { readonly seconds: number }) {
   );
 }
 
-/** The size of a file. */
 export function Bytes({ value }: { readonly value: number }) {
   return <span className={styles.number}>{formatBytes(value, useLanguage())}</span>;
 }
 
-/** A number of things. */
 export function Count({ value }: { readonly value: number }) {
   return <span className={styles.number}>{formatCount(value, useLanguage())}</span>;
 }
 
 export interface CopyableProps {
   readonly text: string;
-  /** What it is, for the tooltip: "Address". */
+  /** Tells screen readers what the button copies, such as "Address". */
   readonly label?: string;
-  /** False shows all of it. */
+  /** If false, the full text is shown. */
   readonly short?: boolean;
-  /** What is shown instead of the two ends of the text. */
+  /** Content to show instead of the text. */
   readonly children?: ReactNode;
 }
 
-/** A hash or an id: short to see, whole in the clipboard. */
+/** Shows a shortened hash or id. A click copies the full text. */
 export function Copyable({ text, label, short = true, children }: CopyableProps) {
   const t = useTexts('ui');
   const [copied, setCopied] = useState(false);
@@ -119,7 +117,7 @@ export function Copyable({ text, label, short = true, children }: CopyableProps)
   );
 }
 
-/** A picture that is the same for the same value, and differs for others. */
+/** Draws an icon derived from `value`. The same value always gives the same icon. */
 export function Identicon({ value, size = 20 }: { readonly value: string; readonly size?: 20 | 32 | 48 }) {
   const svg = useMemo(
     () =>
@@ -130,11 +128,11 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
       }),
     [value, size],
   );
-  // biome-ignore lint/security/noDangerouslySetInnerHtml: the picture is drawn here from a hash; no text of anybody is in it.
+  // biome-ignore lint/security/noDangerouslySetInnerHtml: the SVG is generated from a hash and contains no user text.
   return <span aria-hidden="true" className={styles.identicon} dangerouslySetInnerHTML={{ __html: svg }} />;
 }
 
-/** Gives a pseudonym the name that it has on this machine, or its role and a short code: "Owner 46AF". */
+/** Returns a function that gives a pseudonym's local name. The fallback is its role and a short code, such as "Owner 46AF". */
 export function usePersonName(): (address: string, side?: RoleName) => string {
   const t = useTexts('ui');
   const people = useCall('person.list', {});
@@ -145,7 +143,7 @@ export function usePersonName(): (address: string, side?: RoleName) => string {
   };
 }
 
-/** A pseudonym with its picture. Unless it is `plain`, a press copies its address. */
+/** Shows a pseudonym's name and identicon. Unless `plain` is set, a click copies its address. */
 export function PersonName({
   address,
   side,

@@ -1,7 +1,7 @@
-/** What the chain recorded, as entries of a timeline: in groups that people think in, runs of the same proof step as one, searchable. */
+/** Turns chain events into searchable timeline entries. Consecutive proof events of one offer become a single entry. */
 import type { ActivityView } from '../../../electron/views.ts';
 
-/** What an event is about; also the choices of the filter. */
+/** The categories of events. The filter offers the same list. */
 export const activityKinds = ['requirement', 'offer', 'trade', 'data', 'money', 'identity'] as const;
 export type ActivityKind = (typeof activityKinds)[number];
 
@@ -36,22 +36,21 @@ const kindOf: Readonly<Record<string, ActivityKind>> = {
   Revoked: 'identity',
 };
 
-/** One entry: an event, or several of one kind that followed each other for the same offer. */
+/** A single event, or consecutive proof events of one offer. */
 export interface ActivityEntry {
   readonly key: string;
   readonly kind: ActivityKind;
-  /** The newest of its events. */
   readonly newest: ActivityView;
-  /** All of them, the newest first. */
+  /** Sorted newest first. */
   readonly events: readonly ActivityView[];
 }
 
-/** The kind of an event; one that this version does not know counts with the trades. */
+/** Returns the category of an event. Unknown events count as `trade`. */
 export function activityKind(event: string): ActivityKind {
   return kindOf[event] ?? 'trade';
 }
 
-/** Entries, the newest first. `activity` may come in any order. */
+/** Returns the entries, newest first. `activity` need not be sorted. */
 export function activityEntries(activity: readonly ActivityView[]): ActivityEntry[] {
   const newestFirst = activity
     .map((event, index) => ({ event, index }))
@@ -60,7 +59,7 @@ export function activityEntries(activity: readonly ActivityView[]): ActivityEntr
   const entries: { key: string; kind: ActivityKind; newest: ActivityView; events: ActivityView[] }[] = [];
   for (const event of newestFirst) {
     const last = entries.at(-1);
-    // A proof arrives in as many events as the data has segments: one line says it.
+    // A proof emits one event per data segment. Merge these events into one entry.
     if (event.event === 'SegmentProved' && last?.newest.event === 'SegmentProved' && last.newest.offerId === event.offerId)
       last.events.push(event);
     else
@@ -74,19 +73,19 @@ export function activityEntries(activity: readonly ActivityView[]): ActivityEntr
   return entries;
 }
 
-/** Everything of an entry that a search looks through; `names` are the texts that the screen shows for it. */
+/** Returns the searchable text of an entry. `names` are the labels that the screen shows for the entry. */
 export function activityText(entry: ActivityEntry, names: readonly string[]): string {
   const { newest } = entry;
   return [newest.event, newest.transactionHash, String(newest.blockNumber), ...Object.values(newest.fields), ...names].join(' ');
 }
 
-/** The account that a field names, in the one spelling by which people are known; events spell addresses with capitals as a checksum. */
+/** Returns the address in an event field, or null if it holds none. Events use checksum case, but people are looked up in lower case. */
 export function accountIn(name: string, value: string | undefined): string | null {
   const account = value?.toLowerCase() ?? '';
   return accountFields.has(name) && /^0x[0-9a-f]{40}$/.test(account) ? account : null;
 }
 
-/** Fields of events that hold an amount in wei, an account, or a time in Unix seconds. */
+/** The event fields that hold an amount in wei. */
 export const weiFields: ReadonlySet<string> = new Set(['price', 'amount', 'escrow', 'bond', 'forfeitedBond', 'returned']);
 const accountFields: ReadonlySet<string> = new Set([
   'publisher',

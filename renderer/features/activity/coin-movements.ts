@@ -1,16 +1,16 @@
-/** Which coins of a profile a trade has moved, by the market's rules (docs/trade.md, "States"). */
+/** Computes how each step of a trade moves a profile's coins. The rules are in docs/trade.md, "States". */
 import { saleStates } from '../../../core/sharing/trade/market.ts';
 import type { ActivityView, OfferView } from '../../../electron/views.ts';
 
 type Trade = Pick<OfferView, 'side' | 'price' | 'deposit' | 'chainState'>;
 type Step = Pick<ActivityView, 'event' | 'fields'>;
 interface Movement {
-  /** Key of a text: `moved.<how>`. */
+  /** Selects the UI text `moved.<how>`. */
   readonly how: 'locked' | 'paid' | 'returned' | 'compensated' | 'deposited' | 'earned' | 'forfeited';
   readonly wei: bigint;
 }
 
-/** The name of an event, with the outcome if it ends an offer: `Ended.paid`. */
+/** Returns the event's name. If the event ends an offer, the outcome is appended, as in `Ended.paid`. */
 export function stepName({ event, fields }: Step): string {
   return event === 'Ended' ? `Ended.${saleStates[Number(fields.state)]}` : event;
 }
@@ -36,7 +36,7 @@ export function coinMovement(step: Step, trade: Omit<Trade, 'chainState'>): Move
   return movements[stepName(step)]?.[trade.side];
 }
 
-/** What a buyer has locked in running sales, and what it has paid. */
+/** Returns how much a buyer has locked in unfinished sales and how much the buyer has paid, in wei. */
 export function spending(trades: readonly Trade[]): { readonly locked: bigint; readonly spent: bigint } {
   const sum = (...states: Trade['chainState'][]) =>
     trades

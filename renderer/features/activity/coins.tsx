@@ -1,4 +1,4 @@
-/** A profile's coins at a glance, and what one step of a trade did to them. */
+/** Shows a profile's balance, and describes how each event changed it. */
 import type { ActivityView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -12,7 +12,7 @@ export function Coins() {
   const { data: identity } = useCall('identity.get', {});
   const { data: offers } = useCall('offer.list', {});
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
-  // Without the network the states of offers are not known either.
+  // An unknown balance means that the network is offline. The states of offers are then unknown too.
   const bought = balance === undefined || offers === undefined ? undefined : spending(offers);
   const figures = identity?.roles.includes('consumer') ? { balance, locked: bought?.locked, spent: bought?.spent } : { balance };
   const items = Object.entries(figures).map(([name, wei]) => ({
@@ -22,7 +22,7 @@ export function Coins() {
   return <Figures label={t('kind.money')} items={items} />;
 }
 
-/** What an event is about, and its effect on the profile's coins in a sentence. Either may be empty. */
+/** Returns a function that describes an event's subject and its effect on the balance. Either text may be empty. */
 export function useEventWords(): (event: ActivityView) => readonly [subject: string, effect: string] {
   const t = useTexts('activity');
   const language = useLanguage();

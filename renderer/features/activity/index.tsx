@@ -50,10 +50,9 @@ const icons: Record<ActivityKind, ReactNode> = {
   money: <Banknote />,
   identity: <IdCard />,
 };
-/** Entries drawn at a time; the rest on request. */
+/** The number of entries shown at first, and added each time the user asks for more. */
 const PAGE = 100;
 
-/** The screen. */
 export default function Activity() {
   const t = useTexts('activity');
   const activity = useCall('activity.list', {});

@@ -1,4 +1,7 @@
-/** One block of an own network: its header, its transactions, and why it is final, checked with nothing but the genesis document. */
+/**
+ * Shows one block of a network hosted here: header, transactions and finality certificate. Checking the certificate trusts only the
+ * genesis document.
+ */
 import { ChevronLeft, ChevronRight, ShieldCheck } from 'lucide-react';
 import type { BlockDetailView, BlockProofView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -25,7 +28,6 @@ import { ShortTable } from '../network/short-table.tsx';
 
 type Transaction = BlockDetailView['transactions'][number];
 
-/** The page. */
 export function BlockPage({ networkId, number }: { readonly networkId: string; readonly number: number }) {
   const t = useTexts('network');
   const block = useCall('ownNetwork.block', { networkId, number });
@@ -140,7 +142,7 @@ function TransactionEntry({
   );
 }
 
-/** What a transaction does, as far as our contracts tell. */
+/** Returns a function that describes a transaction. Calls to known contracts get a specific description. */
 function useCallWords(): (call: Pick<Transaction, 'kind' | 'contract' | 'method'>) => string {
   const t = useTexts('network');
   return ({ kind, contract, method }) => {

@@ -1,4 +1,4 @@
-/** The newest blocks of an own network, and older ones on request. */
+/** Lists the blocks of a network hosted here, page by page, newest first. */
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { BlockView } from '../../../electron/views.ts';
@@ -7,7 +7,6 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Copyable, Count, DataTable, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
-/** One page of blocks, with the way to the older and back to the newest. */
 export function Blocks({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
   const [, navigate] = useLocation();

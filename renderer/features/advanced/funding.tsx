@@ -1,4 +1,4 @@
-/** Coins for an address: the operator of a network of one's own gives who joins something to begin with. */
+/** The form with which the operator sends coins to any address. */
 
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
@@ -8,7 +8,6 @@ import { Button, formatCoins, Row, Stack, TaskProgress, Text, TextField, toast }
 import styles from '../network/network.module.css';
 import { decimalMarkOf, readCoins } from '../requirements/decimal-input.ts';
 
-/** The form. */
 export function Funding({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
   const language = useLanguage();

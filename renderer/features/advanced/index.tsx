@@ -1,4 +1,4 @@
-/** What an operator rarely needs: blocks, pace, services with their logs, coins for any address, more validators and networks. */
+/** The operator's advanced screen: blocks, throughput, services and logs, funding, and new validators and networks. */
 
 import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
@@ -14,7 +14,6 @@ import { Logs } from './logs.tsx';
 import { Pace } from './pace.tsx';
 import { Services } from './services.tsx';
 
-/** The screen. */
 export default function Advanced() {
   const t = useTexts('network');
   const { network, choice } = useOwnNetwork();

@@ -1,4 +1,4 @@
-/** Running a validator in a network that exists: those that this installation runs, and a new one. */
+/** Lists the validators that this computer has set up to join existing networks, with a form to add another. */
 import { FileDown, Play, Server, Square, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import type { JoinedValidatorView } from '../../../electron/views.ts';
@@ -27,7 +27,6 @@ import {
 import { NetworkFile } from '../first-start/network-file.tsx';
 import styles from '../network/network.module.css';
 
-/** The list, and the form for another one. */
 export function JoinedValidators() {
   const t = useTexts('network');
   const validators = useCall('validator.list', {}, { everyMs: 3_000 });

@@ -1,4 +1,4 @@
-/** What the services of an own network wrote, the newest last; and a copy of it to pass on. */
+/** Shows the service logs of a network hosted here, oldest line first, and saves them to a file. */
 import { FileDown } from 'lucide-react';
 import { useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -7,17 +7,16 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Query, Row, Section, Select, Stack, Text, Time, toast } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
-/** Lines that are shown: the last ones. */
+/** Only this many of the latest lines are shown. */
 const linesMax = 500;
 
-/** The section. */
 export function Logs({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
   const [chosen, setChosen] = useState('all');
   const services = useCall('app.services', {});
   const logs = useCall('app.logs', { service: null }, { everyMs: 5_000 });
   const saving = useAction('ownNetwork.saveLogs');
-  // What a service wrote stays to be read when it has been stopped.
+  // Include stopped services that have log lines, so that their logs stay readable.
   const ids = [...new Set([...(services.data ?? []).map(({ id }) => id), ...(logs.data ?? []).map(({ service }) => service)])]
     .filter((id) => id.includes(networkId))
     .toSorted();
@@ -74,7 +73,7 @@ function Lines({ lines }: { readonly lines: ResponseOf<'app.logs'> }) {
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard.
     <section className={styles.log} aria-label={t('logLines')} tabIndex={0}>
       {lines.map((line, place) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: lines of a log are added, and never move.
+        // biome-ignore lint/suspicious/noArrayIndexKey: log lines have no id and no state.
         <div key={place} className={styles.logLine}>
           <Time ms={line.atMs} /> <span className={styles.logService}>{line.service}</span> {line.text}
         </div>

@@ -1,4 +1,4 @@
-/** How fast blocks of an own network became final: transactions a second, and how long they took, over time. */
+/** Charts the throughput and transaction latency of a network hosted here. */
 import { Gauge } from 'lucide-react';
 import { useState } from 'react';
 import type { PaceView } from '../../../electron/views.ts';
@@ -8,7 +8,6 @@ import { Chart, EmptyState, formatCount, KeyValueList, Notice, Query, Row, Selec
 
 const spans = [10, 60, 1440] as const;
 
-/** The view. */
 export function Pace({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
   const [minutes, setMinutes] = useState<number>(spans[0]);

@@ -1,4 +1,4 @@
-/** The processes of a network, each with its state and a restart. */
+/** Lists the services of a network, each with its state and a restart button. */
 
 import { RotateCw } from 'lucide-react';
 import type { ServiceView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** An owner lists a dataset in the catalogue, changes the entry, or takes it back. */
+/** Lets an owner add a dataset to the catalogue, edit the entry or remove it. */
 import { useState } from 'react';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { DatasetView, ListingView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** What buyers learn of a dataset before a sale: its terms of use, and its entry in the catalogue. */
+/** The tab in which an owner sets a dataset's terms of use and catalogue entry. */
 import type { DatasetView } from '../../../electron/views.ts';
 import { Stack } from '../../ui/index.ts';
 import { DatasetListing } from './dataset-listing.tsx';

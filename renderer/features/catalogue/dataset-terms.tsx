@@ -1,4 +1,4 @@
-/** An owner chooses the terms of use of a dataset: none, a standard licence, or an own text. */
+/** Lets an owner choose a dataset's terms of use: none, a standard licence or a custom text. */
 import { useState } from 'react';
 import { type Licence, licenceNames, licences } from '../../../core/base/licences.ts';
 import type { TermsOfUseView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** A dialog with room for a form or a long text, and one button that decides. */
+/** A confirmation dialog that is large enough for a form or a long text. */
 
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
@@ -8,7 +8,7 @@ import { Button, Dialog, ErrorPanel, Stack } from '../../ui/index.ts';
 interface DecisionProps {
   readonly title: string;
   readonly confirmLabel: string;
-  /** Null while something is missing. The dialog closes if this succeeds, and shows the error otherwise. */
+  /** Null disables the confirm button. The dialog closes if the function succeeds, and shows the error otherwise. */
   readonly onConfirm: (() => unknown) | null;
   readonly onClose: () => void;
   readonly children: ReactNode;

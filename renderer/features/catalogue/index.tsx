@@ -1,4 +1,4 @@
-/** The catalogue: datasets that owners have listed, and the way from one of them to a request. */
+/** The catalogue screen. Buyers browse the datasets that owners have listed, and can start a request from an entry. */
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
@@ -30,7 +30,7 @@ import { listedKey } from '../requirements/draft-sources.ts';
 import { ListingFacts, Period } from './listing-facts.tsx';
 import { PastTrades } from './past-trades.tsx';
 
-/** Storage nodes announce no changes. */
+/** The catalogue is polled, because storage nodes do not announce changes. */
 const REFRESH_MS = 60_000;
 const COLUMNS_SHOWN = 6;
 

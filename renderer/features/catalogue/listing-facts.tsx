@@ -1,4 +1,4 @@
-/** Everything that an entry of the catalogue says of its dataset. */
+/** Shows the columns, period, row count, keywords and terms of use of a catalogue entry. */
 
 import type { Extent } from '../../../core/dataset/table/extent.ts';
 import { localeOf } from '../../../electron/language.ts';

@@ -1,4 +1,4 @@
-/** How earlier sales under an owner's pseudonym have ended. */
+/** Shows the outcomes of earlier sales under an owner's pseudonym. */
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Text } from '../../ui/index.ts';

@@ -1,4 +1,4 @@
-/** Terms of use as a buyer reads them: their name, and their text. */
+/** Shows the name and the text of terms of use. */
 import { useState } from 'react';
 import type { TermsOfUseView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -11,7 +11,7 @@ export function useTermsName(): (terms: TermsOfUseView) => string {
   return (terms) => (terms === null ? t('terms.none') : (terms.licence ?? t('terms.owners')));
 }
 
-/** The whole text. A standard licence also gets a summary. */
+/** Shows the full text. A standard licence also gets a summary. */
 export function TermsText({ terms: { hash, licence } }: { readonly terms: NonNullable<TermsOfUseView> }) {
   const t = useTexts('catalogue');
   return (
@@ -29,7 +29,7 @@ export function TermsText({ terms: { hash, licence } }: { readonly terms: NonNul
   );
 }
 
-/** The name, with a button that opens the text. */
+/** Shows the name of the terms, with a button that opens their text. */
 export function TermsName({ terms }: { readonly terms: TermsOfUseView }) {
   const t = useTexts('catalogue');
   const name = useTermsName()(terms);

@@ -1,4 +1,4 @@
-/** What cells and columns hold, as a sign and a word: colour alone tells nobody who does not see it. */
+/** Labels the type of a cell or column with an icon and a word, because colour alone is not accessible. */
 import { CalendarClock, CircleSlash, Hash, TriangleAlert, Type } from 'lucide-react';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -8,7 +8,6 @@ export type CellKind = InspectionView['preview']['first'][number]['cells'][numbe
 
 export const kindIcons = { time: <CalendarClock />, number: <Hash />, text: <Type />, missing: <CircleSlash />, odd: <TriangleAlert /> };
 
-/** The sign and the word in the colour of the kind. */
 export function KindLabel({ kind }: { readonly kind: CellKind }) {
   const t = useTexts('datasets');
   return (

@@ -1,4 +1,4 @@
-/** The columns of a file: what each holds, whether it is recorded, and its unit. */
+/** The table in the import form where the user selects columns and sets their types and units. */
 import { memo, startTransition, useEffect, useState } from 'react';
 import { type InspectionView, unitLengthMax } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -8,18 +8,17 @@ import { KindLabel } from './cell-kinds.tsx';
 import styles from './column-table.module.css';
 import { WideTable } from './parts.tsx';
 
-/** What the user decides about a column. */
 export interface ColumnChoice {
   readonly isRecorded: boolean;
-  /** Null: that of the file. */
+  /** Null keeps the unit found in the file. */
   readonly unit: string | null;
 }
 export type OnKind = (column: string, kind: 'number' | 'text') => void;
 type FoundColumn = InspectionView['columns'][number];
 
-/** Columns drawn at first: a file may have thousands. */
+/** The number of columns listed at first. A file may have thousands. */
 const shownAtFirst = 40;
-/** Columns that are drawn at a time, after the form around them, so that the window answers meanwhile. */
+/** Columns are rendered in batches of this size to keep the window responsive. */
 const drawnAtOnce = 5;
 
 export const ColumnTable = memo(function ColumnTable({

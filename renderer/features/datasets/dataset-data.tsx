@@ -1,4 +1,4 @@
-/** The rows of a dataset. Only those in sight are loaded. */
+/** Shows the rows of a dataset. Rows are loaded as they scroll into view. */
 import { useCallback, useMemo } from 'react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DatasetView, TablePlace } from '../../../electron/views.ts';
@@ -7,7 +7,6 @@ import { useTexts } from '../../app/texts.ts';
 import { PagedTable } from '../../ui/index.ts';
 import styles from './dataset-data.module.css';
 
-/** The tab. */
 export function DatasetData({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const { datasetId, columns, rows } = dataset;

@@ -1,4 +1,4 @@
-/** One dataset: where it stands, the next action, and what is known of it in tabs. */
+/** The detail pane of a dataset: its status, the next action and the tabs. */
 import { Lock, Pause, Play, Search, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -28,7 +28,6 @@ import { datasetSteps, goesOnByItself, nextAction } from './dataset-progress.ts'
 import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
 
-/** The detail beside the list. */
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
@@ -124,7 +123,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   );
 }
 
-/** What holds the dataset up: calmly where it passes by itself. */
+/** Shows why recording has stopped. A temporary problem (`passes`) appears as a warning instead of an error. */
 function Obstacle({
   error,
   obstacle,
@@ -143,7 +142,7 @@ function Obstacle({
   );
 }
 
-/** The way to the chain. A step is done only when it is final there. */
+/** Shows the progress of recording a dataset on the chain. */
 function Progress({
   dataset,
   publish,
@@ -169,7 +168,7 @@ function Progress({
         <ProgressList
           label={t('progress')}
           steps={steps.map(({ id, state, waitsFor }) => {
-            // What lies further on says nothing yet; only the step at hand tells who is waited for.
+            // Only the current step shows what it is waiting for.
             const text = id === current ? detail(state, waitsFor) : undefined;
             return { id, state, label: t(`step.${id}`), ...(text === undefined ? {} : { detail: text }) };
           })}

@@ -8,7 +8,6 @@ import styles from './dataset-facts.module.css';
 import { DatasetTimeline } from './dataset-timeline.tsx';
 import { WideTable } from './parts.tsx';
 
-/** The tab. */
 export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const language = useLanguage();

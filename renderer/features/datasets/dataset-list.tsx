@@ -30,7 +30,7 @@ import { forDataset, matchingRequests } from '../open-requirements/matching.ts';
 import { DatasetDetail } from './dataset-detail.tsx';
 import styles from './dataset-list.module.css';
 
-/** All datasets with the selected one beside them. */
+/** Shows all datasets, with the details of the selected dataset beside the list. */
 export function DatasetList({
   selected,
   onFiles,
@@ -145,7 +145,7 @@ function DatasetTable({
   );
 }
 
-/** The screen as a target for a file; what cannot be taken is said in place of being ignored. */
+/** Makes the whole screen a drop target for files. Shows an error if a drop is rejected. */
 function DropAnywhere({
   label,
   onFiles,

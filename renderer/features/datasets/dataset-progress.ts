@@ -1,11 +1,11 @@
-/** How far a dataset has come on its way to the chain, and what the user can do next. Pure. */
+/** Computes the progress of recording a dataset, and the user's next action. */
 import { passingErrors } from '../../../core/sharing/service-ports.ts';
 import { type DatasetView, datasetStateName } from '../../../electron/views.ts';
 
-/** The states of a dataset in their order. */
+/** The states that a dataset passes through, in order. */
 export const datasetStates = datasetStateName.options;
 
-/** Who the step towards each state waits for. */
+/** The party that must act for a dataset to reach each state. */
 export const stepWaitsFor = {
   imported: 'me',
   committed: 'me',
@@ -15,7 +15,6 @@ export const stepWaitsFor = {
   ready: 'pkg',
 } as const satisfies Record<DatasetView['state'], string>;
 
-/** A step towards a state, as a list of progress shows it. */
 export interface DatasetStep {
   readonly id: DatasetView['state'];
   readonly state: 'done' | 'running' | 'waiting' | 'failed';
@@ -24,12 +23,12 @@ export interface DatasetStep {
 
 type Progressing = Pick<DatasetView, 'state' | 'publishing' | 'obstacle'>;
 
-/** Whether a dataset that is held up goes on by itself when the network is back. */
+/** Returns whether recording continues without the user, at the latest when the network is back. */
 export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publishing' | 'obstacle'>): boolean {
   return publishing && (obstacle === null || passingErrors.includes(obstacle.code));
 }
 
-/** All steps. A step that an obstacle holds up waits while the dataset goes on by itself, and has failed otherwise. */
+/** Returns all steps with their states. A blocked step is `waiting` if it will resume automatically, and `failed` otherwise. */
 export function datasetSteps({ state, publishing, obstacle }: Progressing): readonly DatasetStep[] {
   const reached = datasetStates.indexOf(state);
   return datasetStates.map((id, index): DatasetStep => {
@@ -41,7 +40,7 @@ export function datasetSteps({ state, publishing, obstacle }: Progressing): read
   });
 }
 
-/** What the header of a dataset offers: to begin, to go on after a pause or an obstacle, or to find who wants it. */
+/** Returns the action of the dataset's primary button, or null while recording is in progress. */
 export function nextAction({ state, publishing, obstacle }: Progressing): 'publish' | 'continue' | 'offer' | null {
   if (state === 'ready') return 'offer';
   if (publishing && obstacle === null) return null;

@@ -1,4 +1,4 @@
-/** What a dataset opens with: the chart of one column, its statistics, and the gaps between its readings. */
+/** The overview tab of a dataset: the chart of one column, its statistics, and the gaps between readings. */
 
 import { useMemo, useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -16,7 +16,7 @@ import { brokenAt } from './series-gaps.ts';
 type Statistics = ResponseOf<'table.statistics'>;
 const buckets = 600;
 
-/** The readings of the first column of numbers, or of the one that the user chooses. */
+/** Shows the first numeric column until the user chooses another. */
 export function DatasetReadings({ dataset: { datasetId, columns } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const numbers = columns.filter(({ type }) => type === 'number');

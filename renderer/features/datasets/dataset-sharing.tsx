@@ -1,4 +1,4 @@
-/** With whom a dataset is shared: the offers that were made of it. */
+/** Lists the offers that the owner has made for a dataset. */
 import { Handshake } from 'lucide-react';
 import { useLocation } from 'wouter';
 import type { DatasetView, OfferView } from '../../../electron/views.ts';
@@ -7,7 +7,6 @@ import { useTexts } from '../../app/texts.ts';
 import { Amount, DataTable, EmptyState, LinkButton, PersonName, Query, StateBadge } from '../../ui/index.ts';
 import styles from './dataset-data.module.css';
 
-/** The tab. */
 export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const [, navigate] = useLocation();

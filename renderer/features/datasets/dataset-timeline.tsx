@@ -1,4 +1,4 @@
-/** What happened to a dataset on chain. */
+/** Shows the chain events of a dataset. */
 import { History } from 'lucide-react';
 import type { DatasetView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -6,7 +6,6 @@ import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Query } from '../../ui/index.ts';
 import { ActivityTimeline } from '../grants/activity-timeline.tsx';
 
-/** The tab. */
 export function DatasetTimeline({ dataset: { datasetId } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const activity = useCall('dataset.activity', { datasetId });

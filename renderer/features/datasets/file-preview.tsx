@@ -1,4 +1,4 @@
-/** Rows of a file as they stand there, with what each cell counts as: the first ones, and those that caused trouble. */
+/** Previews the first rows of a file and the rows with problems. Each cell shows its original text and its detected type. */
 import { VisuallyHidden } from 'react-aria-components';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

@@ -1,4 +1,4 @@
-/** What was decided about a file, what it leaves open, and the zone of times that name none. */
+/** Shows how a file was parsed. The user can resolve ambiguities and choose a time zone for timestamps that have none. */
 
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
@@ -7,7 +7,7 @@ import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './how-it-was-read.module.css';
 import { type Answering, Chosen, ImportOptions } from './import-options.tsx';
 
-/** The zone of this computer, and then all others: fixed ones, and those with summer time by their names. */
+/** UTC and this computer's time zone come first, then fixed offsets, then all named zones. */
 const zones = [
   ...new Set([
     ...['UTC', new Intl.DateTimeFormat().resolvedOptions().timeZone],
@@ -16,12 +16,12 @@ const zones = [
   ]),
 ];
 
-/** As core takes it. */
+/** Formats a UTC offset as core expects it, such as `+02:00`. */
 function fixedZone(hours: number): string {
   return hours === 0 ? 'UTC' : `${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
 }
 
-/** A question about the file, with the choice that is taken now. */
+/** A question about how to parse the file. `chosen` is the index of the selected choice. */
 export type OpenQuestion = InspectionView['questions'][number] & { readonly id: string; readonly chosen: number };
 
 export function HowItWasRead({

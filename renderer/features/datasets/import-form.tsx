@@ -1,4 +1,4 @@
-/** One page about a file: its rows, its columns, and its name; then the import. */
+/** The import form: a preview of the file, the choice of columns, the dataset's name and the import button. */
 import { Eye, EyeOff } from 'lucide-react';
 import { useCallback, useState } from 'react';
 import type { ReadingAnswers } from '../../../core/dataset/import/answers.ts';
@@ -13,7 +13,7 @@ import { FilePreview } from './file-preview.tsx';
 import styles from './import-form.module.css';
 import { KeepAsPreset, newPresetName } from './presets.tsx';
 
-/** What stays on this machine, and what everybody will see. */
+/** Explains which information stays on this computer and which becomes public. */
 function WhoSeesWhat() {
   const t = useTexts('datasets');
   return (
@@ -42,15 +42,14 @@ function WhoSeesWhat() {
   );
 }
 
-/** What the user has said of a file so far. */
+/** The user's import settings for a file. */
 export interface KnownOfFile {
   readonly answers: ReadingAnswers;
-  /** The one that the file is read by. */
+  /** The preset applied to this file. */
   readonly preset: Preset | undefined;
   readonly presets: readonly Preset[];
 }
 
-/** The form. */
 export function ImportForm({
   inspection,
   known: { answers, preset, presets },
@@ -61,9 +60,9 @@ export function ImportForm({
 }: {
   readonly inspection: InspectionView;
   readonly known: KnownOfFile;
-  /** Tokens of files that are read as one with the first. */
+  /** The tokens of further files to import into the same dataset. */
   readonly more: readonly string[];
-  /** Whether the inspection is not that of the answers. */
+  /** True if `inspection` does not reflect the current import settings. */
   readonly isStale: boolean;
   readonly onKind: OnKind;
   readonly onDone: (dataset: DatasetView) => void;
@@ -90,7 +89,7 @@ export function ImportForm({
         ...{ file: file.token, more: [...more], name: name.trim(), columns: recorded, answers, pseudonymIndex: Number(pseudonym) },
         ...(keptAs === null ? {} : { preset: presetOf(keptAs.trim(), inspection, choices, answers) }),
       })
-      .then(onDone, () => undefined); // shown from the task's error
+      .then(onDone, () => undefined); // TaskProgress shows the error
 
   return (
     <Stack gap={8}>
@@ -148,7 +147,10 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
   }));
 }
 
-/** The choices by the names of columns. Units of the file are left out, and columns if all are recorded: another file may have others. */
+/**
+ * Builds a preset from the user's choices. It stores only units that the user changed, and lists columns only if some are excluded.
+ * Later files then keep their own units and extra columns.
+ */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
   const units = columns.flatMap(({ name: column, unit }, place) => {
     const chosen = choices[place]?.unit?.trim() ?? unit;

@@ -6,7 +6,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Select, type SelectOption, Stack, TextField } from '../../ui/index.ts';
 import styles from './how-it-was-read.module.css';
 
-/** Undefined takes an answer back: what the program finds counts. */
+/** A change to the import options. Setting an option to undefined restores automatic detection. */
 export type Changed = { readonly [Name in keyof ReadingAnswers]?: ReadingAnswers[Name] | undefined };
 
 export interface Answering {
@@ -21,7 +21,7 @@ const none = 'none';
 const delimiters = { comma: ',', semicolon: ';', tab: '\t', bar: '|', spaces: ' ' };
 const columnId = (place: number) => `(column ${place + 1})`;
 
-/** `layout` is null for a file that could not be read. `asked`: answers that a question has a field for. */
+/** `layout` is null if the file could not be read. `asked` lists options to hide, because the screen already asks a question about them. */
 export function ImportOptions({
   layout,
   asked,
@@ -68,7 +68,7 @@ export function ImportOptions({
   );
 }
 
-/** An answer out of a few. An option stands for its id unless it has a value. */
+/** A dropdown for one import option. Selecting an item stores its `value`, or its `id` if it has no value. */
 export function Chosen({
   name,
   options,
@@ -94,7 +94,7 @@ export function Chosen({
   );
 }
 
-/** An answer that counts when the user presses Enter or leaves the field. */
+/** A text field for one import option. The value applies when the user presses Enter or leaves the field. */
 function Typed({
   name,
   parse = String,
@@ -133,7 +133,7 @@ function Typed({
   );
 }
 
-/** Columns that belong together, such as a date and a time of day: a field for each, and one for another. */
+/** Selects columns that belong together, such as a date and a time of day. An extra dropdown adds another column. */
 function Columns({
   name,
   found,
@@ -142,7 +142,7 @@ function Columns({
   onChange,
 }: Answering & { readonly name: 'time' | 'sensor'; readonly found: readonly number[]; readonly options: readonly SelectOption[] }) {
   const t = useTexts('datasets');
-  // A preset from the command line calls columns by their names or numbers.
+  // A preset from the command line refers to columns by name or by number.
   const idOf = (told: string) => (options.find(({ label }) => label === told) ?? options[Number(told) - 1])?.id ?? told;
   const chosen = answers[name]?.map(idOf) ?? found.map(columnId);
   return (

@@ -1,4 +1,4 @@
-/** Importing files, as one dataset or one after another: choose them, see how each is read, decide about its columns, import. */
+/** The import screen. Several files can be imported as one dataset, or one by one as separate datasets. */
 
 import type { TFunction } from 'i18next';
 import { Sparkles } from 'lucide-react';
@@ -10,7 +10,10 @@ import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Qu
 import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
-/** `requestId`: the requirement that the files are prepared for. They outlive this screen, so that a look elsewhere loses nothing. */
+/**
+ * `requestId` is the request that the files are imported for, if any. The parent holds `batch`, so the chosen files survive a visit to
+ * the dataset list.
+ */
 export function ImportScreen({
   batch,
   onBatch,
@@ -64,7 +67,7 @@ export function ImportScreen({
                       (found) => onBatch(batchOf([found])),
                       () => undefined,
                     )
-                  } // shown below
+                  } // the panel below shows the error
                 >
                   {t('import.sample')}
                 </Button>
@@ -80,7 +83,7 @@ export function ImportScreen({
   );
 }
 
-/** What is imported now, and what follows. */
+/** Returns the page's title and introduction for the current files. */
 function wordsOf(batch: Batch | null, t: TFunction): { readonly title: string; readonly lead: string } {
   if (batch === null) return { title: t('import.title'), lead: t('import.lead') };
   const { files, isTogether } = batch;

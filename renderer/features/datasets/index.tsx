@@ -1,4 +1,4 @@
-/** The owner's datasets: the list with one beside it, the import of files, and the folder whose files are imported by themselves. */
+/** Routes to the owner's dataset screens: the list with its detail pane, the import and the watched folder. */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { DatasetList } from './dataset-list.tsx';
@@ -18,7 +18,7 @@ export default function Datasets() {
   if (importing) {
     return (
       <ImportScreen
-        // Another requirement is another import.
+        // Reset the screen's state when the request changes.
         key={prepared?.requestId ?? ''}
         batch={batch}
         onBatch={setBatch}

@@ -1,4 +1,4 @@
-/** Reads a file, or several as one, asks what it leaves open, and shows the form for its import. */
+/** Inspects the files of one dataset, lets the user resolve ambiguities, and shows the import form. */
 
 import { startTransition, useEffect, useRef, useState } from 'react';
 import { placeAnswers, type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
@@ -16,7 +16,7 @@ import { PresetNotice } from './presets.tsx';
 export interface Batch {
   readonly files: readonly [FileView, ...FileView[]];
   readonly isTogether: boolean;
-  /** Whether one of them was imported. */
+  /** True once a file of the batch has been imported or skipped. */
   readonly hasBegun: boolean;
 }
 
@@ -24,12 +24,12 @@ export function batchOf([first, ...others]: readonly FileView[]): Batch | null {
   return first === undefined ? null : { files: [first, ...others], isTogether: others.length > 0, hasBegun: false };
 }
 
-/** What is left to import. */
+/** Returns the files that remain after the current import, or null if none remain. */
 export function afterFirst({ files: [, next, ...others], isTogether }: Batch): Batch | null {
   return next === undefined || isTogether ? null : { files: [next, ...others], isTogether, hasBegun: true };
 }
 
-/** What the file is read by. */
+/** The user's input on how to parse the file. */
 interface Said {
   readonly preset?: Preset;
   readonly questions: readonly OpenQuestion[];
@@ -38,7 +38,7 @@ interface Said {
 
 const nothingSaid: Said = { questions: [] };
 
-/** What the preset and the fields say. */
+/** Returns the preset's options, overridden by the user's changes. */
 function chosenIn({ preset, changed }: Said): ReadingAnswers {
   return Object.fromEntries(Object.entries({ ...preset?.answers, ...changed }).filter(([, value]) => value !== undefined));
 }
@@ -47,7 +47,7 @@ function answersOf(said: Said): ReadingAnswers {
   return said.questions.reduce((answers, { choices, chosen }) => withAnswer(answers, choices[chosen]?.answer ?? {}), chosenIn(said));
 }
 
-/** A table in another place has other columns and questions, so what was said of these is forgotten. */
+/** Applies a change of options. If it selects another part of the file, earlier choices about columns do not apply and are reset. */
 function withChange(said: Said, change: Changed): Said {
   const moved = placeAnswers.findIndex((name) => name in change);
   const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'kinds'];
@@ -56,7 +56,7 @@ function withChange(said: Said, change: Changed): Said {
   return { ...said, questions: moved < 0 ? said.questions : [], changed: { ...said.changed, ...forgotten, ...change } };
 }
 
-/** A question that was answered is not asked again, but stays, so that the answer can be changed. */
+/** Appends the inspection's new questions. Answered questions stay in the list, so that the user can change the answers. */
 function withNewQuestions(known: readonly OpenQuestion[], { questions }: InspectionView): readonly OpenQuestion[] {
   const found = questions.map((question) => ({
     ...question,
@@ -66,7 +66,7 @@ function withNewQuestions(known: readonly OpenQuestion[], { questions }: Inspect
   return [...known, ...found.filter(({ id }) => known.every((each) => each.id !== id))];
 }
 
-/** Reads the files at once, and again when something is said of them. */
+/** Inspects the files on mount, and again each time the import options change. */
 function useReading(file: string, more: string[], hasBegun: boolean) {
   const inspect = useTask('file.inspect');
   const [inspection, setInspection] = useState<InspectionView | null>(null);
@@ -78,22 +78,22 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
     try {
       const found = await inspect.run({ file, more, answers: answersOf(next) });
       if (newest.current !== next) return;
-      // A file that follows another one is read like that without a question.
+      // Later files of a batch use a matching preset without asking.
       const preset = hasBegun && next === nothingSaid ? presetFor(await call('preset.list', {}), found.header) : undefined;
       if (preset !== undefined) return await read({ preset, questions: [] });
-      // A form with many columns is drawn in pieces, between which the window answers.
+      // A transition keeps the window responsive while a form with many columns renders.
       startTransition(() => {
         setInspection(found);
         setSaid({ ...next, questions: withNewQuestions(next.questions, found) });
       });
     } catch {
-      // Shown from the task's error.
+      // InspectedFile shows `inspect.error`.
     }
   };
   const latest = useRef(read);
   const begun = useRef(false);
   useEffect(() => {
-    // Once, also where effects run twice.
+    // Read only once, although React's strict mode runs effects twice.
     if (begun.current) return;
     begun.current = true;
     void latest.current(nothingSaid);

@@ -1,4 +1,4 @@
-/** Reading a file like an earlier one with the same columns: the offer to do so, and keeping the choices for the next file. */
+/** Suggests, saves and lists import presets. A preset reuses the import settings of an earlier file with the same columns. */
 import { useState } from 'react';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { useAction, useCall } from '../../api/client.ts';
@@ -6,7 +6,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './watched-folder.module.css';
 
-/** What a preset is called unless the user says otherwise: like the file, without the number or date that the next one has, too. */
+/** Suggests a preset name: the file name without its extension and any trailing number or date. */
 export function newPresetName(file: string, header: readonly string[], known: readonly Preset[]): string {
   const stem = file.replace(/\.[^.]+$/, '').replace(/[\s\d._-]+$/, '') || file;
   const isFree = (name: string) => known.every((preset) => preset.name !== name || preset.header.join('\n') === header.join('\n'));
@@ -16,7 +16,7 @@ export function newPresetName(file: string, header: readonly string[], known: re
   }
 }
 
-/** Says that there is a preset for the file, or that it is used. */
+/** Offers a matching preset, or says that the preset is in use. */
 export function PresetNotice({
   preset: { name },
   isUsed,
@@ -52,7 +52,7 @@ export function PresetNotice({
   );
 }
 
-/** Whether the choices are kept, and under which name; null if they are not. */
+/** Lets the user save the import settings as a preset. `name` is null if the user declines. */
 export function KeepAsPreset({ name, onChange }: { readonly name: string | null; readonly onChange: (name: string | null) => void }) {
   const t = useTexts('datasets');
   const [typed, setTyped] = useState(name ?? '');
@@ -80,7 +80,7 @@ export function KeepAsPreset({ name, onChange }: { readonly name: string | null;
   );
 }
 
-/** All presets, to remove those that are wanted no more. */
+/** Lists all presets, each with a remove button. */
 export function PresetList() {
   const t = useTexts('datasets');
   const presets = useCall('preset.list', {});

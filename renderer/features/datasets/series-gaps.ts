@@ -1,9 +1,9 @@
-/** A chart's line must not bridge a gap: that would show readings that were never taken. Pure. */
+/** Breaks a chart's line at gaps in the data. A continuous line would suggest readings that were never taken. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 
 type Series = ResponseOf<'table.series'>;
 
-/** The series with an empty point in the middle of each gap. */
+/** Returns the series with a null point in the middle of each gap. */
 export function brokenAt(series: Series, gaps: readonly { readonly from: number; readonly to: number }[]): Series {
   const [at, minimum, maximum] = [[...series.at], [...series.minimum], [...series.maximum]];
   for (const { from, to } of gaps) {

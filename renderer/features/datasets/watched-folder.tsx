@@ -1,4 +1,4 @@
-/** The folder whose new files become datasets, what became of them, and the presets by which they are imported. */
+/** The screen of the watched folder, whose new files are imported automatically. It lists each file's status and the import presets. */
 import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';
 import type { WatchedFolderView } from '../../../electron/views.ts';

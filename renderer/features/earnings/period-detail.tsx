@@ -18,14 +18,13 @@ import {
 import { useRequestTitle } from '../requirements/request-words.ts';
 import { totalOf } from './money.ts';
 
-/** "March 2026" for `2026-03`, "Year 2026" for `2026`. */
+/** Returns a function that formats `2026-03` as "March 2026" and `2026` as "Year 2026". */
 export function usePeriodName(): (period: string) => string {
   const t = useTexts('earnings');
   const months = new Intl.DateTimeFormat(useLanguage(), { month: 'long', year: 'numeric', timeZone: 'UTC' });
   return (period) => (period.includes('-') ? months.format(new Date(period)) : t('year', { year: period }));
 }
 
-/** The detail beside the list. */
 export function PeriodDetail({
   period,
   sales,
@@ -54,7 +53,7 @@ export function PeriodDetail({
       offer.datasetName ?? '',
       titleOf(offer.words),
       nameOf(offer.consumer, 'consumer'),
-      // The sign keeps a spreadsheet from rounding the number.
+      // The `#` keeps a spreadsheet from rounding the id as a number.
       `#${offer.offerId.slice(0, 12)}`,
       { wei: offer.price },
     ]),

@@ -1,6 +1,6 @@
 /**
- * The first start, and every later profile: try it with sample data, run a network here, join one, or come back with a
- * backup or a phrase. The keys get their keeper first, because everything after it is sealed.
+ * The setup screen for the first start and for each further profile. The user can try the sample, run a network, join a network or
+ * restore a profile. Key protection is set up first, because later steps store encrypted data.
  */
 import { ArchiveRestore, ArrowLeft, FlaskConical, type LucideIcon, Network, Waypoints } from 'lucide-react';
 import { useEffect, useState } from 'react';
@@ -27,7 +27,7 @@ const ways: readonly { readonly id: Way; readonly icon: LucideIcon }[] = [
   { id: 'restore', icon: ArchiveRestore },
 ];
 
-/** The choice of a way in, and the way itself. `onWay` hears when one is taken, and when it is left or at its end. */
+/** Calls `onWay(true)` when the user picks a setup option, and `onWay(false)` when the user goes back or finishes. */
 export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boolean) => void }) {
   const t = useTexts('first-start');
   const app = useApp();
@@ -37,7 +37,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   useEffect(() => {
     if (invitation !== null) setWay('join');
   }, [invitation]);
-  // Left while it makes a network, a way would be begun a second time, and make another beside it.
+  // Back is disabled while an action runs. Otherwise the user could start the setup again and create a second network.
   const isActing = useIsActing();
   const isTaken = way !== null;
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
@@ -49,7 +49,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   const finish = () => finishAt();
   const isFirst = app.profiles.length === 0 && app.networks.length === 0;
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: while a network is made nothing in it takes the focus, and the keyboard must scroll it
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll the page even when it has no focusable control
     <section className={styles.page} aria-label={t(isFirst ? 'welcome' : 'another')} tabIndex={0}>
       <div className={styles.column}>
         {way === null ? (

@@ -1,9 +1,8 @@
-/** "Join a network": its file, and then who takes part. */
+/** "Join a network": asks for the network file, then creates a profile. */
 import { useState } from 'react';
 import { NetworkFile } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
 
-/** The file and the profile. */
 export function JoinNetwork({ onDone }: { readonly onDone: () => void }) {
   const [token, setToken] = useState<string | null>(null);
   if (token === null) return <NetworkFile onAccept={setToken} />;

@@ -1,4 +1,4 @@
-/** Who keeps the key that seals everything: the system's keychain, a passphrase, or both; and why. */
+/** Asks how to protect the key that encrypts the stored data: with the system keychain, a passphrase or both. */
 import { KeyRound, LockKeyhole } from 'lucide-react';
 import { useState } from 'react';
 import { useAction } from '../../api/client.ts';
@@ -8,7 +8,7 @@ import { keychainName } from '../../model/keychain.ts';
 import { Button, Card, ErrorPanel, Notice, RadioCards, Stack, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
-/** The choice; with it made, the application is unlocked and the page goes on. */
+/** Confirming the choice unlocks the app, and setup continues. */
 export function KeepKeys() {
   const t = useTexts('first-start');
   const { keychain } = useApp();

@@ -1,4 +1,4 @@
-/** A network's file: chosen, its signature checked, and what it says shown before anybody relies on it. */
+/** Lets the user choose a network file, and shows its contents and verified signer before the user accepts it. */
 
 import { useState } from 'react';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
@@ -13,7 +13,6 @@ export interface NetworkFileProps {
   readonly onAccept: (token: string) => void;
 }
 
-/** The choice and the look at it. */
 export function NetworkFile({ onAccept }: NetworkFileProps) {
   const t = useTexts('first-start');
   const [file, setFile] = useState<FileView | null>(null);
@@ -81,7 +80,7 @@ function Contents({ file, onAccept, onOther }: NetworkFileProps & { readonly fil
   );
 }
 
-/** Whether the file is signed by another than the link that invited to this network has said. */
+/** Returns whether the file's signer differs from the signer in the invitation link. */
 function isOther(invitation: InvitationView | null, { signer }: { readonly signer: string }): boolean {
   return invitation !== null && invitation.signer !== signer;
 }

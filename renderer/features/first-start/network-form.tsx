@@ -1,4 +1,4 @@
-/** What a new network is to be: its name, who uses it, and under "More options" its storage nodes and certificate. */
+/** The form for a new network: its name, who can use it, its storage nodes and its TLS certificate. */
 
 import { Laptop, Users } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
@@ -30,7 +30,7 @@ export interface NetworkDraft {
   readonly host: string;
   readonly proxies: number;
   readonly threshold: number;
-  /** Null if the network makes its own authority. */
+  /** Null if the network creates its own certificate authority. */
   readonly tls: { readonly certificate?: FileView; readonly privateKey?: FileView } | null;
 }
 
@@ -39,7 +39,7 @@ interface DraftProps {
   readonly onChange: (change: Partial<NetworkDraft>) => void;
 }
 
-/** The request, or the name of the field that is not ready. */
+/** Returns the request that creates the network, or the name of the first invalid field. */
 function planOf({ name, users, host, proxies, threshold, tls }: NetworkDraft): RequestOf<'ownNetwork.create'> | keyof NetworkDraft {
   if (name.trim() === '') return 'name';
   if (!(2 * threshold - 1 <= proxies)) return 'threshold';
@@ -52,7 +52,6 @@ function planOf({ name, users, host, proxies, threshold, tls }: NetworkDraft): R
     : 'tls';
 }
 
-/** The form. */
 export function NetworkForm({
   draft,
   onChange,

@@ -1,4 +1,4 @@
-/** Who takes part: the name on this machine, what the operator of the PKG is told, and the roles. */
+/** The form for a new profile: its local name, the real name and contact details for the operator, and its roles. */
 import { Database, FileSearch } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
@@ -15,7 +15,6 @@ export interface ProfileFormProps {
   readonly onDone: () => void;
 }
 
-/** The form, and the progress of what it starts. */
 export function ProfileForm({ network, restore, onDone }: ProfileFormProps) {
   const t = useTexts('first-start');
   const task = useTask('profile.create');

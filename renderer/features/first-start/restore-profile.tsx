@@ -1,4 +1,4 @@
-/** "Restore": all of a profile from its backup, or its history from the phrase, the chain and the proxies. */
+/** Restores a profile from a backup or a recovery phrase. With the phrase, the history is rebuilt from the chain and the storage nodes. */
 import { Archive, ScrollText } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
@@ -9,7 +9,6 @@ import { NetworkFile } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
 import { TaskSteps } from './task-steps.tsx';
 
-/** The choice of what there is, and the way back. */
 export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
   const t = useTexts('first-start');
   const [from, setFrom] = useState<'backup' | 'phrase'>('backup');

@@ -1,4 +1,4 @@
-/** "Run a network here": its name and size, what is being made, and then the first profile on it. */
+/** "Run a network here": creates a network, shows the progress, then offers to create the first profile. */
 
 import { useState } from 'react';
 import { useTask } from '../../api/client.ts';
@@ -9,7 +9,6 @@ import { type NetworkDraft, NetworkForm } from './network-form.tsx';
 import { ProfileForm } from './profile-form.tsx';
 import { networkSteps, TaskSteps } from './task-steps.tsx';
 
-/** The network, and who takes part in it. */
 export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void }) {
   const t = useTexts('first-start');
   const task = useTask('ownNetwork.create');

@@ -1,4 +1,4 @@
-/** The steps of a task as they come: done ones, the running one, and those that are known to follow. */
+/** Shows the finished, running and upcoming steps of a setup task. */
 import { useEffect, useState } from 'react';
 import type { ChannelName } from '../../../electron/ipc-contract.ts';
 import { type Task, useRunning } from '../../api/client.ts';
@@ -9,11 +9,10 @@ import { Button, Card, ProgressBar, ProgressList, Row, Stack, useStepText } from
 export interface TaskStepsProps<Name extends ChannelName> {
   readonly task: Task<Name>;
   readonly title: string;
-  /** Steps in their order, as far as they are known before. */
+  /** The steps that are known in advance, in order. */
   readonly expected: readonly string[];
 }
 
-/** The list, while the task runs. */
 export function TaskSteps<Name extends ChannelName>({ task, title, expected }: TaskStepsProps<Name>) {
   const t = useTexts('first-start');
   const stepText = useStepText();
@@ -60,5 +59,5 @@ export const networkSteps = [
 ] as const;
 /** Steps of setting up a profile. */
 export const profileSteps = ['join', 'phrase', 'apply'] as const;
-/** The same on a network of this machine, whose operator approves at once. */
+/** Steps of setting up a profile on a network hosted here, where the application is approved automatically. */
 export const ownProfileSteps = [...profileSteps, 'approve', 'enrol', 'fund'] as const;

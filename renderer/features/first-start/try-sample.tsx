@@ -1,11 +1,10 @@
-/** "Try with sample data": one press, and a list of what is being set up. */
+/** "Try with sample data": sets up a network, profiles and a dataset with one click. */
 import { useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, ErrorPanel, Stack, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 import { networkSteps, ownProfileSteps, TaskSteps } from './task-steps.tsx';
 
-/** The sample. */
 export function TrySample({ onDone }: { readonly onDone: () => void }) {
   const t = useTexts('first-start');
   const task = useTask('profile.trySample');

@@ -1,4 +1,4 @@
-/** Events of the chain as a timeline, newest first. What is listed is final; nothing else is called done. */
+/** Shows finalized chain events as a timeline, newest first. */
 import type { ActivityView } from '../../../electron/views.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';
@@ -15,7 +15,7 @@ const tones: Readonly<Record<string, 'success' | 'danger' | 'warning'>> = {
   DeliveryMissing: 'warning',
 };
 
-/** The timeline. Blocks, hashes and `ids` are under its details. */
+/** Block numbers, transaction hashes and `ids` appear under "Details". */
 export function ActivityTimeline({
   label,
   entries,

@@ -1,4 +1,4 @@
-/** One offer of the owner: how far the trade is, whose turn it is, its money and limits, and the steps that are possible. */
+/** The detail pane of an owner's offer: progress, whose turn it is, price, deposit and available actions. */
 import { Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -31,7 +31,6 @@ import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { canContinue, isDangerous, isMyTurn, isOver, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
-/** The detail beside the list. */
 export function GrantDetail({ offerId }: { readonly offerId: string }) {
   const t = useTexts('grants');
   const [, navigate] = useLocation();
@@ -126,7 +125,7 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
   return myTurn ? 'warning' : 'info';
 }
 
-/** Steps outside the straight path. Each asks first, and dangerous ones are in a menu. */
+/** Shows extra actions, such as revoking the offer. Each needs confirmation, and destructive actions are in a menu. */
 function Steps({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('grants');
   const task = useTask('offer.step');

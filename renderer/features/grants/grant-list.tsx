@@ -1,4 +1,4 @@
-/** The list of the owner's offers, those that wait for the user first. */
+/** Lists the owner's offers. Offers that need the user's action come first. */
 import { KeyRound, SearchX } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -28,7 +28,6 @@ import { isMyTurn, isOver, listedOffers, type OfferFilter } from './offer-turn.t
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const satisfies readonly OfferFilter[];
 
-/** The list and the detail. */
 export function GrantList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('grants');
   const [, navigate] = useLocation();

@@ -1,4 +1,4 @@
-/** The owner's offers and grants: what was promised to whom, what it waits for, and how to take it back. */
+/** The screen of the owner's offers. */
 import { useRoute } from 'wouter';
 import { GrantList } from './grant-list.tsx';
 

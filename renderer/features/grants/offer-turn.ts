@@ -1,20 +1,19 @@
-/** Whose turn an offer is, how far the trade has come, and what each possible step would do. As its owner sees it. Pure. */
+/** Computes an offer's status for its owner: whose turn it is, the stage of the sale, and the texts for available actions. */
 import { offerOutcomes } from '../../../core/sharing/chain-reader.ts';
 import { marketOutcomes } from '../../../core/sharing/trade/market.ts';
 import type { OfferView } from '../../../electron/views.ts';
 
-/** The straight path of a sale, for a list of progress. */
+/** The stages of a successful sale, in order. */
 export const tradeStages = ['offered', 'sold', 'paid'] as const;
 export type TradeStage = (typeof tradeStages)[number];
 
-/** A stage as it is shown. */
 export interface StageView {
   readonly id: TradeStage;
   readonly state: 'done' | 'running' | 'waiting' | 'failed';
 }
 
 type ChainState = OfferView['chainState'];
-/** The last stage that a state has reached; -1 before the first. */
+/** For each state, the index of the last completed stage in `tradeStages`, or -1 if there is none. */
 const reachedBy: Record<ChainState, number> = {
   none: -1,
   open: 0,
@@ -35,12 +34,12 @@ const reachedBy: Record<ChainState, number> = {
 };
 const ended: ReadonlySet<ChainState> = new Set([...offerOutcomes, ...marketOutcomes]);
 
-/** Whether the trade is over. While the chain is away, what this computer saw last counts. */
+/** Returns whether the trade has ended. While the chain is unreachable, the locally stored state decides. */
 export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
   return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
 }
 
-/** The stages. A trade that ended early shows the first stage that it will not reach as failed. */
+/** Returns the state of each stage. If the trade ended early, the first unfinished stage is `failed`. */
 export function stagesOf(offer: Pick<OfferView, 'chainState'>): readonly StageView[] {
   const reached = reachedBy[offer.chainState];
   const endedEarly = isOver(offer) && offer.chainState !== 'paid';
@@ -51,7 +50,7 @@ export function stagesOf(offer: Pick<OfferView, 'chainState'>): readonly StageVi
   });
 }
 
-/** The key of the sentence that says whose turn it is, under `turn.` in the catalogue. */
+/** Returns the key of the UI text `turn.<key>`, which says whose turn it is. */
 export function turnKey({ chainState, waitsFor, workState, possibleSteps }: OfferView): string {
   if (chainState === 'granted' && workState === 'grant-recorded') return 'granted.delivering-shares';
   if (chainState === 'granted' && waitsFor !== 'consumer' && possibleSteps.includes('post')) return 'granted.asked-to-post';
@@ -61,14 +60,14 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps }: Offe
   return chainState;
 }
 
-/** Whether this installation has something to do for the offer, other than the steps that end it. */
+/** Returns whether this computer has unfinished work on the offer that the user can resume. */
 export function canContinue({ workState, chainState, waitsFor }: OfferView): boolean {
   if (workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;
   return waitsFor === 'me' || waitsFor === 'owner' || waitsFor === 'proxies' || chainState === 'none';
 }
 
-/** What a step does, under `step.` in the catalogue: revoking has other consequences in each phase. */
+/** Returns the key of the UI text `step.<key>`. Revoking has several texts, because its consequences depend on the offer's state. */
 export function stepKey(step: OfferView['possibleSteps'][number], { chainState }: Pick<OfferView, 'chainState'>): string {
   if (step !== 'revoke') return step;
   if (chainState === 'accepted' || chainState === 'granted') return 'revoke.promised';
@@ -76,15 +75,14 @@ export function stepKey(step: OfferView['possibleSteps'][number], { chainState }
   return 'revoke.offer';
 }
 
-/** Whether a step takes something away that does not come back, so that it is asked about in red. */
+/** Returns whether a step is destructive. Its confirm button is then red. */
 export function isDangerous(step: OfferView['possibleSteps'][number]): boolean {
   return step === 'revoke';
 }
 
-/** Which offers a list shows. */
 export type OfferFilter = 'running' | 'my-turn' | 'ended' | 'all';
 
-/** The owner's offers under a filter, those that wait for the user first, then the ones that are due sooner. */
+/** Filters the owner's offers. Offers that need the user's action come first and ended offers last. Each group is sorted by deadline. */
 export function listedOffers(offers: readonly OfferView[], filter: OfferFilter): readonly OfferView[] {
   const turn = (offer: OfferView) => (isMyTurn(offer) ? 0 : isOver(offer) ? 2 : 1);
   return offers
@@ -99,7 +97,7 @@ export function listedOffers(offers: readonly OfferView[], filter: OfferFilter):
     );
 }
 
-/** Whether the owner is waited for, or can take something that is due. */
+/** Returns whether the owner must act, or can collect money that is due. */
 export function isMyTurn(offer: OfferView): boolean {
   if (isOver(offer)) return false;
   if (offer.waitsFor === 'me' || offer.waitsFor === 'owner') return true;

@@ -1,4 +1,4 @@
-/** "Your first trade": the checklist on Home, and the line that keeps its next step in sight on other screens. */
+/** "Your first trade": the checklist on Home, and the banner that shows the next step on other screens. */
 import { Check, X } from 'lucide-react';
 import { createContext, type ReactNode, useContext, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -12,7 +12,7 @@ import { useUnderWay } from './under-way.ts';
 
 const StartGuide = createContext<(() => void) | null>(null);
 
-/** Null while it is not known, and for the operator. */
+/** Returns the checklist's state. Returns null while loading, after an error, and in operator mode. */
 export function useFirstTrade(): FirstTrade | null {
   const trader = useTrader();
   const { world, isLoading, error } = useUnderWay();
@@ -52,7 +52,7 @@ export function Checklist({ trade }: { readonly trade: FirstTrade }) {
   );
 }
 
-/** Leads to a step, or first to the profile that takes it. */
+/** Opens the screen of a step. If the step belongs to another profile, the button switches to that profile instead. */
 function StepButton({
   step: { by, to },
   label,
@@ -79,7 +79,7 @@ function StepButton({
   );
 }
 
-/** Shows the next step above the screens, once the user has followed the checklist. */
+/** Shows the next step above the screens, once the user has pressed a button in the checklist. */
 export function Guide({ children }: { readonly children: ReactNode }) {
   const [isShown, setShown] = useState(false);
   return (

@@ -1,4 +1,4 @@
-/** The five steps of a first trade, and how far a profile has come. Nothing is stored: the steps follow from its trades. Pure. */
+/** Computes a profile's progress through the five steps of a first trade. The progress is derived from its trades and is not stored. */
 import { type ProfileView, type RoleName, sampleNetworkName } from '../../../electron/views.ts';
 import { isOver, stagesOf } from '../grants/offer-turn.ts';
 import { matchingRequests } from '../open-requirements/matching.ts';
@@ -14,7 +14,7 @@ const paths = {
 export interface FirstStep {
   readonly id: (typeof paths)[keyof typeof paths][number];
   readonly isDone: boolean;
-  /** Where it is done, and by whom. */
+  /** The route of the screen for this step. */
   readonly to: string;
   readonly by: ProfileView;
 }
@@ -26,7 +26,7 @@ export interface FirstTrade {
   readonly next: FirstStep | undefined;
 }
 
-/** The checklist as `profile` sees it. */
+/** Returns the checklist for `profile`. */
 export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   const cast = [profile, ...world.app.profiles].filter(
     ({ networkId, networkName }) => networkId !== null && networkId === profile.networkId && networkName === sampleNetworkName,

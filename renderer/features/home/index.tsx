@@ -1,4 +1,4 @@
-/** Home: the key figures, what waits for the user, what waits for others, what runs, and what happened lately. */
+/** The Home screen: key figures, items waiting for the user or for others, running tasks and recent activity. */
 
 import {
   Archive,
@@ -40,7 +40,6 @@ const icons: Record<WaitingItem['kind'], LucideIcon> = {
   outbox: Send,
 };
 
-/** The home screen. */
 export default function Home() {
   const t = useTexts('home');
   const profile = useProfile();
@@ -88,7 +87,7 @@ export default function Home() {
   );
 }
 
-/** With `leads`, the first line has the screen's primary button. */
+/** If `leads` is true, the first item gets the screen's primary button. */
 function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingItem[]; readonly isMine: boolean; readonly leads: boolean }) {
   const t = useTexts('home');
   if (items.length === 0) {

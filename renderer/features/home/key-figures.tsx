@@ -1,4 +1,4 @@
-/** The figures with which Home starts: the balance, and three for each role of the profile. */
+/** The key figures at the top of Home: the balance, and three figures for each of the profile's roles. */
 
 import type { RoleName } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -10,10 +10,10 @@ import { matchingRequests } from '../open-requirements/matching.ts';
 import { buyerTurn } from '../requirements/buyer-turn.ts';
 import { useUnderWay } from './under-way.ts';
 
-/** Fees leave a balance with 18 decimals. Home rounds it down to four. */
+/** After fees, a balance has up to 18 decimals. Home rounds it down to four. */
 const SHOWN_WEI = 10n ** 14n;
 
-/** The figures. One that is not known shows a dash, never 0. */
+/** An unknown figure appears as a dash, never as 0. */
 export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const t = useTexts('home');
   const { world, isLoading, error } = useUnderWay();
@@ -23,7 +23,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const thisMonth = (side: RoleName) =>
     payments && <Amount wei={totalOf(paidIn(monthOf(nowSeconds), payments).filter(({ offer }) => offer.side === side))} />;
   const running = (side: RoleName) => offers.filter((offer) => offer.side === side && !isOver(offer));
-  // An expired offer stays open until its owner's program settles it.
+  // Leave out expired offers. They stay open on the chain until the owner's app settles them.
   const offered = running('consumer').filter((offer) => buyerTurn(offer, nowSeconds).turn !== 'openLate');
   const balance = identity && balanceOf(identity.pseudonyms);
   const ofRole: Record<RoleName, readonly Figure[]> = {

@@ -1,4 +1,7 @@
-/** Asks for everything that the trader has under way. Home, the rail and the search share the answers. */
+/**
+ * Loads the trader's offers, datasets, requests, outbox and identity. Home, the navigation rail and the search share the cached
+ * results.
+ */
 
 import { useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
@@ -6,7 +9,7 @@ import { useTrader } from '../../app/trader.ts';
 import { useNowSeconds } from '../requirements/now.ts';
 import type { UnderWay } from './waiting.ts';
 
-/** What is known so far. It asks nothing while the window is the operator's. */
+/** Returns the data loaded so far. It makes no calls in operator mode. */
 export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: boolean; readonly error: Error | null } {
   const app = useApp();
   const trader = useTrader();

@@ -1,4 +1,4 @@
-/** What waits for the user and what waits for others, from everything that a profile has under way. Pure; texts are keys. */
+/** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView, DatasetView, IdentityView, OfferView, RequirementView } from '../../../electron/views.ts';
 import { goesOnByItself } from '../datasets/dataset-progress.ts';
@@ -10,15 +10,15 @@ import { buyerTurn } from '../requirements/buyer-turn.ts';
 export interface WaitingItem {
   readonly id: string;
   readonly kind: 'offer' | 'purchase' | 'dataset' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
-  /** Area and key of the sentence. */
+  /** Identifies the UI text to show. */
   readonly text: { readonly area: string; readonly key: string; readonly values?: Readonly<Record<string, string | number>> };
-  /** What it is about, where it has a name. */
+  /** The name of the dataset, request or network, if there is one. */
   readonly subject: string | null;
   readonly to: string;
   readonly dueAt: number | null;
 }
 
-/** Everything that is looked at; null where the answer is not there yet. */
+/** The data from which the lists are built. While loading, arrays are empty and `identity` is null. */
 export interface UnderWay {
   readonly app: AppView;
   readonly offers: readonly OfferView[];
@@ -33,7 +33,7 @@ export interface UnderWay {
 const home = (key: string, values?: Readonly<Record<string, string | number>>) =>
   values === undefined ? { area: 'home', key } : { area: 'home', key, values };
 
-/** The lines of both sides; what is due sooner comes first. */
+/** Returns both lists, each with the earliest deadline first. */
 export function waitingItems(world: UnderWay): { readonly forMe: readonly WaitingItem[]; readonly forOthers: readonly WaitingItem[] } {
   const forMe: WaitingItem[] = [];
   const forOthers: WaitingItem[] = [];
@@ -67,7 +67,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   return { forMe: forMe.toSorted(soonest), forOthers: forOthers.toSorted(soonest) };
 }
 
-/** What is not about a trade. */
+/** Adds the items other than offers: membership, datasets, requests, the outbox and backup reminders. */
 function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
   if (identity !== null && identity.state !== 'enrolled') {
     (identity.state === 'pending' ? forOthers : forMe).push({

@@ -1,4 +1,4 @@
-/** One application: who applies and for what, and the decision with what follows from it. */
+/** The detail pane of a membership application. The operator can approve, refuse or revoke it, and send coins to the member. */
 
 import { Ban } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
@@ -26,7 +26,7 @@ import { decimalMarkOf, readCoins } from '../requirements/decimal-input.ts';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { MemberState, Roles } from './roles.tsx';
 
-/** A million coins: a slip of the finger cannot empty the treasury. */
+/** Amounts are limited to a million coins, so that a typo cannot empty the treasury. */
 const weiMax = 10n ** 24n;
 
 type Outcome = 'approve' | 'refuse' | 'revoke';
@@ -37,7 +37,6 @@ interface DetailProps {
   readonly onClose: () => void;
 }
 
-/** The detail beside the list. */
 export function ApplicationDetail({ networkId, application, onClose }: DetailProps) {
   const t = useTexts('members');
   const language = useLanguage();
@@ -105,7 +104,7 @@ export function ApplicationDetail({ networkId, application, onClose }: DetailPro
   );
 }
 
-/** An amount from the treasury and the step that gives it. An approval may give none. */
+/** Asks how many coins to send from the treasury. Zero is allowed only when approving an application. */
 function CoinsForm({
   step,
   busy,

@@ -1,4 +1,4 @@
-/** The members of a network and those who applied, under their real names. */
+/** Lists a network's members and applicants under their real names. */
 
 import { UserCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -14,7 +14,6 @@ import { MemberState, Roles } from './roles.tsx';
 const stateOrder: Record<ApplicationView['state'], number> = { pending: 0, approved: 1, refused: 2, revoked: 3 };
 const filters = ['all', 'pending', 'approved', 'refused', 'revoked'] as const;
 
-/** The screen. */
 export default function Members() {
   const { network, choice } = useOwnNetwork();
   return <WhileRunning network={network}>{({ id }) => <MembersOf key={id} networkId={id} choice={choice} />}</WhileRunning>;

@@ -1,4 +1,4 @@
-/** "Invite": the network's file, a ready message, and the code that the new member compares. */
+/** The "Invite" dialog: the network file, a message to copy, and the code with which the new member verifies the file. */
 
 import { Check, Copy, FileDown, UserPlus } from 'lucide-react';
 import { useState } from 'react';
@@ -9,7 +9,6 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, LinkButton, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import styles from './members.module.css';
 
-/** The button and its dialog. */
 export function Invite({ networkId, kind }: { readonly networkId: string; readonly kind: 'primary' | 'secondary' }) {
   const t = useTexts('members');
   const [isOpen, setOpen] = useState(false);

@@ -1,4 +1,4 @@
-/** The first line of an operator's screen: whether the network works, and how many more of its parts may fail. */
+/** The status notice on the operator's screens. It says whether the network works and how many more failures it can tolerate. */
 
 import type { ReactNode } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
@@ -8,10 +8,10 @@ import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
 import { operatorHealth } from './network-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', down: 'danger' } as const;
-/** Nobody tells a window that a validator has failed. */
+/** Poll, because no event reports failed validators. */
 const often = { everyMs: 3_000 };
 
-/** The notice. `children` add to what may fail. */
+/** `children` are extra lines about fault tolerance. They are hidden while the network is down. */
 export function Health({
   network: { id: networkId, state },
   children,

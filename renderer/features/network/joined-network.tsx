@@ -1,4 +1,4 @@
-/** The network of the active profile as it can be reached from here. */
+/** Shows the status of the active profile's network, and explains any problems. */
 import type { NetworkStatusView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -7,7 +7,6 @@ import { Badge, Button, Copyable, Count, KeyValueList, Notice, Query, Row, Secti
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { type NetworkProblem, networkProblems } from './network-health.ts';
 
-/** The status, with what is wrong and what that means. */
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
   const t = useTexts('network');
   const status = useCall('network.status', {});

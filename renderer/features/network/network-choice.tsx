@@ -1,4 +1,4 @@
-/** Which of the own networks an operator's screen is about; and what it shows where there is none, or it does not run. */
+/** Tracks which locally hosted network the operator's screens show. Provides placeholders for a missing or stopped network. */
 
 import { Network, Play } from 'lucide-react';
 import { type ReactNode, useSyncExternalStore } from 'react';
@@ -16,18 +16,18 @@ function watch(watcher: () => void): () => void {
   return () => watchers.delete(watcher);
 }
 
-/** Chooses the network of all the operator's screens. Until then it is the newest. */
+/** Selects the network for all operator screens. The default is the newest network. */
 export function chooseNetwork(id: string): void {
   chosenId = id;
   for (const watcher of watchers) watcher();
 }
 
-/** Whether any of its services answer. */
+/** Returns whether the network exists and is not stopped. */
 export function isUp(network: OwnNetworkView | null): boolean {
   return network !== null && network.state !== 'stopped';
 }
 
-/** The chosen network, and the field that chooses where there are several. */
+/** Returns the selected network, and a dropdown to change it if there are several networks. */
 export function useOwnNetwork(): { readonly network: OwnNetworkView | null; readonly choice: ReactNode } {
   const t = useTexts('network');
   const { networks } = useApp();
@@ -46,7 +46,7 @@ export function useOwnNetwork(): { readonly network: OwnNetworkView | null; read
   return { network, choice };
 }
 
-/** Shows its content for a network that runs, and otherwise the one step that leads there. */
+/** Renders `children` if the network is running. Otherwise it offers to create or start the network. */
 export function WhileRunning({
   network,
   children,

@@ -1,13 +1,13 @@
-/** Whether a network can be worked with: what is reachable, whether blocks are made, how many proxies a grant needs, and whether this machine's clock is right. */
+/** Assesses a network's health from its reachable services, its block production and this computer's clock. */
 import type { NetworkStatusView, ValidatorsView } from '../../../electron/views.ts';
 
-/** The chain judges deadlines, and services refuse requests signed at another time. */
+/** A larger clock difference causes a warning. Deadlines use the chain's time, and services reject requests with a wrong timestamp. */
 export const CLOCK_TOLERANCE_SECONDS = 120;
 
-/** Key of a text (`problem.<key>`), the most serious first. */
+/** Selects the UI text `problem.<key>`. */
 export type NetworkProblem = 'offline' | 'noBlocks' | 'clockAhead' | 'clockBehind' | 'tooFewProxies' | 'someProxies' | 'pkg';
 
-/** What is wrong with a network as a profile sees it. */
+/** Returns the network problems that affect a profile, the most serious first. */
 export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
   if (!status.online) return ['offline'];
   const problems: NetworkProblem[] = status.makesBlocks === false ? ['noBlocks'] : [];
@@ -20,7 +20,10 @@ export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
   return problems;
 }
 
-/** How a network stands for its operator. `storageToSpare` is negative where new offers lack receipts: they need 2t-1. */
+/**
+ * Returns the network's health for its operator. A new offer needs receipts from `2 * threshold - 1` storage nodes. `storageToSpare` is
+ * negative if fewer nodes are reachable.
+ */
 export function operatorHealth(
   { groups, resilience }: ValidatorsView,
   storage: readonly { readonly reachable: boolean }[],

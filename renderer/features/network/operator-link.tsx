@@ -1,10 +1,9 @@
-/** Follows a path of operator-paths.ts. */
+/** Redirects `/network`, `/pkg` and `/proxy` to the operator's screens, and selects the network given in the path. */
 import { useEffect } from 'react';
 import { useLocation } from 'wouter';
 import { chooseNetwork } from './network-choice.tsx';
 import { operatorPlace } from './operator-paths.ts';
 
-/** Chooses the network and goes to the screen. */
 export function OperatorLink() {
   const [path, navigate] = useLocation();
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** Where the paths `/network`, `/pkg` and `/proxy` lead. The first can name one of several networks. */
+/** Maps the paths `/network`, `/pkg` and `/proxy` to screens. A path under `/network` can include a network id. */
 
 const fixed = new Map([
   ['/pkg', '/members'],
@@ -8,7 +8,7 @@ const fixed = new Map([
   ['/network/new', '/advanced/new'],
 ]);
 
-/** The screen of a path, and the network that the path names. */
+/** Returns the route for a path, and the network id if the path has one. */
 export function operatorPlace(path: string): { readonly to: string; readonly networkId?: string } {
   const known = fixed.get(path);
   if (known !== undefined) return { to: known };

@@ -1,4 +1,4 @@
-/** Which datasets fit a request, what the chosen one lacks, and the one step that brings it closer to an offer. */
+/** Shows which datasets fit a request, what the selected dataset lacks, and the next step towards an offer. */
 
 import { FileUp, Lock } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -33,7 +33,7 @@ interface Asked {
 /** More datasets would push the next step out of sight. */
 const SHOWN_AT_FIRST = 3;
 
-/** The datasets, the best one chosen. */
+/** Lists the datasets and preselects the best match. */
 export function Answer({ matches, ...asked }: Asked & { readonly matches: readonly MatchView[] }) {
   const t = useTexts('open-requirements');
   const ranked = rankedMatches(matches);
@@ -89,7 +89,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   const t = useTexts('open-requirements');
   const { requestId } = asked.requirement;
   const { datasetId } = match;
-  // Null until the owner has chosen columns, or confirmed the proposed ones.
+  // Null until the owner has chosen columns or confirmed the suggestion.
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
   const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
   const offer = useCall('offer.list', {}).data?.find(

@@ -1,4 +1,4 @@
-/** The trial: each condition on the user's own data, before anything leaves this machine. */
+/** Shows the result of a dry run, which checks a request's conditions against the owner's data on this computer. */
 import { Check, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
@@ -8,7 +8,10 @@ import { type Claim, figureText, type Slot } from '../../model/requirement-sente
 import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
 import styles from './dry-run.module.css';
 
-/** Each condition with what the data has. `onChoose` gets the columns for all slots when the owner changes one. */
+/**
+ * Lists each condition with the value found in the data. When the owner picks a column, `onChoose` receives the dataset column for
+ * every requested column (slot).
+ */
 export function Conditions({
   result: { slots, columns },
   words,
@@ -19,7 +22,7 @@ export function Conditions({
   readonly onChoose: (columns: (number | null)[]) => void;
 }) {
   const t = useTexts('open-requirements');
-  // Two slots never have the same column.
+  // A column can fill only one slot, so remove it from any other slot.
   const choose = (slot: number, column: number) =>
     onChoose(slots.map((tried, index) => (index === slot ? column : tried.column === column ? null : tried.column)));
   return (
@@ -42,7 +45,7 @@ export function Conditions({
   );
 }
 
-/** What is asked of one column, which column answers, and how it does. */
+/** Shows one requested column, the dataset column chosen for it, and the result of each condition. */
 function SlotRow({
   slot,
   tried: { column, fits, claims },

@@ -1,4 +1,4 @@
-/** Requirements of others: what can be met with the user's data, and the offer to do so. */
+/** The screen on which an owner browses buyers' open requests and makes offers. */
 import { useRoute } from 'wouter';
 import { RequirementList } from './requirement-list.tsx';
 

@@ -1,4 +1,4 @@
-/** The offer: what it costs, what it promises and what becomes public, said before the button. */
+/** The card for making an offer. It states the price, the deposit, the terms and which information becomes public. */
 import { ShieldCheck } from 'lucide-react';
 import { useLocation } from 'wouter';
 import type { ColumnView, RequirementView } from '../../../electron/views.ts';
@@ -8,7 +8,7 @@ import { columnName } from '../../model/column-name.ts';
 import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
 
-/** The last step, once the trial has shown that the data meets the request. `answers` are the columns that answer it. */
+/** Shown once the dry run has passed. `answers` are the dataset columns chosen for the requested columns. */
 export function MakeOffer({
   requirement: { requestId, terms },
   datasetId,
@@ -33,7 +33,7 @@ export function MakeOffer({
         toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
         navigate(`/grants/${offer.offerId}`);
       },
-      () => undefined, // shown from the task's error
+      () => undefined, // TaskProgress shows the error
     );
   const columns = new Intl.ListFormat(language, { type: 'conjunction' }).format(
     answers.map(({ name, unit }) => t('sentence.quoted', { text: columnName({ title: name, unit }) })),

@@ -1,4 +1,4 @@
-/** How open requirements stand to the user's datasets: which can be met, what an offer needs, and how they are ordered. Pure. */
+/** Ranks and filters open requests by how well the user's datasets fit them. */
 
 import { isPast } from '../../../core/sharing/terms.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -12,13 +12,12 @@ import {
 } from '../../../electron/views.ts';
 import { type AskedRange, slotRange } from '../received/asked-range.ts';
 
-/** A requirement of others with the user's datasets beside it. */
+/** A buyer's request, with the match result for each of the user's datasets. */
 export type OpenRequirement = ResponseOf<'requirement.open'>[number];
 
-/** `nearly`: the owner can do what is missing. */
+/** `nearly` means that the owner must do something first, such as record the dataset or confirm its columns. */
 export type Fit = 'fits' | 'nearly' | 'no';
 
-/** How one dataset fits. */
 export function fitOf({ verdict, ready }: MatchView): Fit {
   if (verdict === 'meets' && ready) return 'fits';
   return matchingVerdicts.includes(verdict) ? 'nearly' : 'no';
@@ -27,38 +26,36 @@ export function fitOf({ verdict, ready }: MatchView): Fit {
 const order: readonly Fit[] = ['fits', 'nearly', 'no'];
 const rankOf = ({ verdict, ready }: MatchView) => 2 * matchView.shape.verdict.options.indexOf(verdict) + (ready ? 0 : 1);
 
-/** The requests that have an offer of the user. One that ended unsold can be made again. */
+/** Returns the ids of requests for which the user has made an offer. Unsold offers do not count, because they can be made again. */
 export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<string> {
   return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));
 }
 
-/** The requests that some dataset fits or nearly fits, and that have no offer of the user. */
+/** Returns the requests that a dataset fits or nearly fits, and for which the user has made no offer yet. */
 export function matchingRequests(all: readonly OpenRequirement[], offers: readonly OfferView[]): readonly OpenRequirement[] {
   const offered = offeredRequests(offers);
   return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));
 }
 
-/** The requests as they stand to one dataset alone. */
+/** Returns the requests with only the match results of one dataset. */
 export function forDataset(all: readonly OpenRequirement[], datasetId: string): readonly OpenRequirement[] {
   return all.map(({ requirement, matches }) => ({ requirement, matches: matches.filter((match) => match.datasetId === datasetId) }));
 }
 
-/** The datasets, best first, each with its fit. */
+/** Adds the fit to each match, and sorts the best match first. */
 export function rankedMatches(matches: readonly MatchView[]): readonly (MatchView & { readonly fit: Fit })[] {
   return matches
     .map((match) => ({ ...match, fit: fitOf(match) }))
     .toSorted((left, right) => rankOf(left) - rankOf(right) || left.datasetName.localeCompare(right.datasetName));
 }
 
-/** The best fit among the user's datasets. */
 export function bestFit(matches: readonly MatchView[]): Fit {
   return rankedMatches(matches)[0]?.fit ?? 'no';
 }
 
-/** Which requirements a list shows. */
 export type RequirementFilter = 'all' | 'can-meet' | 'offered';
 
-/** The requirements under a filter: those that can be met first, then the ones that end sooner. */
+/** Filters the requests, and sorts them by best fit, then by earliest deadline. */
 export function listed(
   all: readonly OpenRequirement[],
   filter: RequirementFilter,
@@ -77,7 +74,7 @@ export function listed(
     );
 }
 
-/** Why no offer can be made for a request now, whatever the data; null when one can. */
+/** Returns why the user cannot offer any dataset for this request, or null if offers are possible. */
 export function closedBecause(
   { mine, state, terms, words }: RequirementView,
   nowSeconds: number,
@@ -88,7 +85,7 @@ export function closedBecause(
   return words === null ? 'no-words' : null;
 }
 
-/** The ranges that open requests ask of one column of a dataset, the best fit first. */
+/** Returns the value ranges that open requests require of one dataset column. The best-fitting request comes first. */
 export function rangesAsked(
   all: readonly OpenRequirement[],
   datasetId: string,

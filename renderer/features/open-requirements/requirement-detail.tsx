@@ -1,4 +1,4 @@
-/** One requirement of others: what it asks, what it pays and by when, and the way from a dataset to an offer. */
+/** The detail pane of a buyer's request as an owner sees it: conditions, price, deadline and the steps to make an offer. */
 import type { MatchView, RequirementView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -21,10 +21,9 @@ import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
 import { RequirementWords } from './requirement-words.tsx';
 
-/** The user's datasets as they stand to the request; undefined while they are being compared. */
+/** The match result for each of the user's datasets. Undefined while loading, or if the request is not in the list of open requests. */
 type Matches = readonly MatchView[] | undefined;
 
-/** The detail beside the list. */
 export function RequirementDetail({
   requestId,
   matches,
@@ -55,7 +54,7 @@ function Requirement({ requirement, matches }: { readonly requirement: Requireme
   const t = useTexts('open-requirements');
   const open = useCall('requirement.open', {});
   const { words } = requirement;
-  // Requests of version 1 are never listed.
+  // Version 1 requests are missing from `requirement.open`, so their matches never load.
   const closed =
     closedBecause(requirement, Math.floor(Date.now() / 1000)) ?? (matches === undefined && !open.isFetching ? 'no-words' : null);
   return (

@@ -1,4 +1,4 @@
-/** The list of open requirements, those that can be met first, with the selected one beside it. */
+/** Lists the open requests, best fit first, with the details of the selected request beside the list. */
 import { Inbox, SearchX } from 'lucide-react';
 import { useState } from 'react';
 import { Link, useLocation } from 'wouter';
@@ -29,7 +29,7 @@ import { useRequirementText } from './requirement-words.tsx';
 const filters = ['all', 'can-meet', 'offered'] as const satisfies readonly RequirementFilter[];
 const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;
 
-/** The list and the detail. With `datasetId` both know that dataset only. */
+/** If `datasetId` is set, requests are matched against that dataset only. */
 export function RequirementList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
   const t = useTexts('open-requirements');
   const [, navigate] = useLocation();

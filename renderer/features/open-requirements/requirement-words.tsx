@@ -1,10 +1,13 @@
-/** What a request asks for, as a sentence. */
+/** Shows a request's conditions as a sentence. */
 import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { requirementSentence, sentencePieces, sentenceText } from '../../model/requirement-sentence.ts';
 import { Sentence, Slot } from '../../ui/index.ts';
 
-/** The sentence as plain text; of a request whose words say something else than it asks, that it must be left alone. */
+/**
+ * Returns a function that formats a request's description (`words`) as plain text. If there is no valid description, the text is a
+ * warning.
+ */
 export function useRequirementText(): (words: RequirementWordsView | null) => string {
   const t = useTexts('open-requirements');
   const language = useLanguage();
@@ -17,7 +20,7 @@ export function useRequirementText(): (words: RequirementWordsView | null) => st
         );
 }
 
-/** The sentence with the author's choices set off. */
+/** Shows the sentence with the buyer's values highlighted. */
 export function RequirementWords({ words }: { readonly words: RequirementWordsView }) {
   const t = useTexts('open-requirements');
   const language = useLanguage();

@@ -6,7 +6,7 @@ import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatBytes, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 
-/** Saves the whole network to one file. Until that was done once, the screen says what could be lost. */
+/** Saves the whole network to one file. Shows a warning until the first backup exists. */
 export function Backup({
   network: { id: networkId, lastBackupAtMs },
   kind,
@@ -22,7 +22,7 @@ export function Backup({
       ({ saved, bytes }) => {
         if (saved) toast({ text: t('backupSaved', { size: formatBytes(bytes, language) }), kind: 'success' });
       },
-      () => undefined, // The error is in `saving.error`, which the progress below shows.
+      () => undefined, // TaskProgress shows the error
     );
   };
   const button = (

@@ -1,4 +1,4 @@
-/** The figures of a network. Each leads to its screen. */
+/** The key figures of a network. Each figure links to the screen with its details. */
 
 import type { ApplicationView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -12,7 +12,7 @@ interface FiguresProps {
   readonly months: readonly Month[] | undefined;
 }
 
-/** The row of figures. A dash stands for one that is not known. */
+/** An unknown figure appears as a dash. */
 export function NetworkFigures({ networkId, members, months }: FiguresProps) {
   const t = useTexts('overview');
   const validators = useCall('ownNetwork.validators', { networkId }).data?.groups.flat();

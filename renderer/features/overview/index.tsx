@@ -1,4 +1,4 @@
-/** The operator's first screen: whether the network works, what needs a decision, and its figures. */
+/** The operator's first screen: network health, key figures and pending decisions. */
 
 import { Play } from 'lucide-react';
 import type { ReactNode } from 'react';
@@ -14,7 +14,6 @@ import { Backup } from './backup.tsx';
 import { NetworkFigures } from './figures.tsx';
 import { PowerMenu } from './power-menu.tsx';
 
-/** The screen. */
 export default function Overview() {
   const t = useTexts('overview');
   const { network, choice } = useOwnNetwork();

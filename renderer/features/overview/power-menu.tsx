@@ -1,4 +1,4 @@
-/** The dangerous steps of a network: to stop it, and to remove it once it is stopped. */
+/** The menu that stops a network or removes a stopped network. Both actions need confirmation. */
 
 import { Square, Trash2 } from 'lucide-react';
 import { useState } from 'react';
@@ -8,7 +8,6 @@ import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu } from '../../ui/index.ts';
 
-/** The menu with its questions. */
 export function PowerMenu({ network: { id: networkId, state } }: { readonly network: OwnNetworkView }) {
   const t = useTexts('network');
   const { profiles } = useApp();

@@ -1,4 +1,4 @@
-/** The pseudonyms that this profile has met, with the names that the user gives them. The names stay on this machine. */
+/** Lists the pseudonyms known to this profile, and lets the user give them names. The names stay on this computer. */
 import { Check, Pencil, Users, X } from 'lucide-react';
 import { useState } from 'react';
 import { useRoute } from 'wouter';

@@ -1,14 +1,14 @@
-/** The range that a request asked of a column, in the unit of that column. */
+/** Converts the value range that a request requires to the unit of a dataset column. */
 
 import { unitInSi } from '../../../core/dataset/table/units.ts';
 import type { ColumnView, OfferView } from '../../../electron/views.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
 import { bound } from '../requirements/draft-sources.ts';
 
-/** An open end is null. */
+/** The lower and upper bound. Null means unbounded. */
 export type AskedRange = readonly [number | null, number | null];
 
-/** Undefined if the request gave this column no bounds. */
+/** Returns the range required of a column, or undefined if the request sets no bounds for it. */
 export function askedRange(
   { words, answer }: Pick<OfferView, 'words' | 'answer'>,
   { name, unit }: Pick<ColumnView, 'name' | 'unit'>,
@@ -17,7 +17,7 @@ export function askedRange(
   return slotRange(slot, unit);
 }
 
-/** The bounds of a slot in `unit`. Undefined if it has none, or measures something else. */
+/** Returns the bounds of a requested column in `unit`. Returns undefined if there are no bounds or the units are incompatible. */
 export function slotRange(slot: Slot | undefined, unit: string): AskedRange | undefined {
   if (slot?.kind !== 'number') return undefined;
   const [asked, shown] = [unitInSi(slot.unit), unitInSi(unit)];

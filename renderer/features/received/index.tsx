@@ -1,4 +1,4 @@
-/** What was bought and received: the list of files, and one of them as a table, a chart and checks against the chain. */
+/** The screen of purchased data: the list of received files, and the details of the selected file. */
 import { PackageOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
@@ -23,7 +23,7 @@ import { useRequestTitle } from '../requirements/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 
-/** The screens under /received. */
+/** Routes: `/received` and `/received/:offerId`. */
 export default function Received() {
   const t = useTexts('received');
   const [, navigate] = useLocation();

@@ -1,8 +1,8 @@
-/** What became of the price of received data. */
+/** Shows the payment status of received data. */
 import { useTexts } from '../../app/texts.ts';
 import { StateBadge } from '../../ui/index.ts';
 
-/** Whether the price is still to be released: the purchase's own state says only that the data is here. */
+/** In the state `received`, the data has arrived but the buyer has not yet released the payment. */
 export function PaymentBadge({ state }: { readonly state: string }) {
   const t = useTexts('received');
   return state === 'received' ? (

@@ -1,4 +1,4 @@
-/** A column of received data over time or rows. What is drawn over is asked for again in finer buckets, so that every zoom is exact. */
+/** Charts one column of received data by time or row. Zooming refetches the selected range at a higher resolution. */
 import { LineChart } from 'lucide-react';
 import { useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
@@ -11,10 +11,9 @@ import { Chart, EmptyState, formatCount, formatTime, Query, Select, Stack, Text 
 import { askedRange } from './asked-range.ts';
 import { seriesFacts } from './series-facts.ts';
 
-/** Enough for one bucket a pixel on common screens. */
+/** About one bucket per pixel on common screens. */
 const BUCKETS = 1200;
 
-/** The chart with the choice of its column. */
 export function ReceivedChart({ received: { columns, offerId }, place }: { readonly received: ReceivedView; readonly place: TablePlace }) {
   const { data: offer } = useCall('offer.get', { offerId });
   const t = useTexts('received');

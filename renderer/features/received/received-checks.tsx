@@ -1,4 +1,4 @@
-/** Received data beside the chain: each line is computed anew from the file here and read anew from the chain. */
+/** Verifies received data. Each check recomputes a value from the local file and compares it with the chain. */
 import { CircleCheck, CircleX, ShieldCheck } from 'lucide-react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useTask } from '../../api/client.ts';
@@ -7,7 +7,7 @@ import { Button, Copyable, EmptyState, Notice, Stack, TaskProgress } from '../..
 import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './received.module.css';
 
-/** The checks, made when asked. */
+/** The checks run only when the user presses the button. */
 export function ReceivedChecks({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const checking = useTask('received.check');

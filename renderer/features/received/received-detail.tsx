@@ -1,4 +1,4 @@
-/** One received file: its rows, its course, whether it is what the chain says, a copy as a file, and the release of the price. */
+/** The detail pane of a received file: rows, chart, checks and origin. The buyer can save the file and release the payment. */
 import { useCallback, useMemo, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
@@ -27,7 +27,6 @@ import { ReceivedChecks } from './received-checks.tsx';
 import { OriginWarnings, ReceivedOrigin } from './received-origin.tsx';
 import { useSaving } from './saving.tsx';
 
-/** The detail beside the list. */
 export function ReceivedDetail({ received, onClose }: { readonly received: ReceivedView; readonly onClose: () => void }) {
   const t = useTexts('received');
   const language = useLanguage();
@@ -64,7 +63,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
   );
 }
 
-/** The data is here and checked: what is left is to let the owner have the price. */
+/** Asks the buyer to release the payment once the data has arrived and passed its checks. */
 function Payment({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const language = useLanguage();
@@ -73,7 +72,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
   const confirming = useTask('purchase.confirm');
   const [isAsking, setAsking] = useState(false);
   const confirm = async () => {
-    // One that waits for the network is not done.
+    // The call also returns if the confirmation is still waiting for the network, so check the result.
     if (isDone('confirm', await confirming.run({ offerId }))) toast({ kind: 'success', text: t('confirmed') });
   };
   const progress = (

@@ -1,4 +1,4 @@
-/** Where received data comes from, what was proved, and what the buyer may do with it. */
+/** Shows the origin of received data, the proved conditions and the terms of use. */
 import type { ReceivedView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -8,7 +8,7 @@ import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { useConditionsText, useRequestTitle } from '../requirements/request-words.ts';
 
-/** Says where the delivery differs from the offer that the buyer saw. */
+/** Warns if the delivered data differs from the offer that the buyer saw. */
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const { data: origin } = useCall('market.origin', { offerId });

@@ -1,4 +1,4 @@
-/** Saves received data for other programs, with a note on its origin, and leads to the saved file. */
+/** Saves or exports received data with a note on its origin, and offers to show the file in its folder. */
 import { FileDown, FolderOpen } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { exportFormats } from '../../../core/dataset/table/exported.ts';
@@ -8,7 +8,7 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
 import { useConditionsText } from '../requirements/request-words.ts';
 
-/** The menu for the header, and what stands below it. */
+/** Returns the save menu for the header, and the progress or result to show below the header. */
 export function useSaving({ offerId, fileName, state }: ReceivedView): { readonly menu: ReactNode; readonly status: ReactNode } {
   const t = useTexts('received');
   const conditions = useConditionsText();

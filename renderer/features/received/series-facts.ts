@@ -1,15 +1,14 @@
-/** What a chart shows, in figures: for whoever cannot see it, and for the line below it. */
+/** Computes the extremes of a series for the chart's caption and its screen reader description. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 
 export interface SeriesFacts {
   readonly least: number | null;
   readonly greatest: number | null;
-  /** First and last place on the axis that has a value. */
+  /** `from` and `to` are the first and last x positions that have a value. */
   readonly from: number | null;
   readonly to: number | null;
 }
 
-/** The ends of a series. */
 export function seriesFacts({ at, minimum, maximum }: ResponseOf<'table.series'>): SeriesFacts {
   let least: number | null = null;
   let greatest: number | null = null;

@@ -1,4 +1,4 @@
-/** The question before buying, with the whole text of the terms of use. */
+/** The dialog that confirms a purchase. It shows the full terms of use. */
 import { useState } from 'react';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -26,9 +26,9 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   const stated = useCall('market.stated', { offerId });
   const hash = stated.data?.terms?.hash;
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
-  // The tick belongs to one text. It goes if the owner replaces the terms while this dialog is open.
+  // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces them.
   const [agreed, setAgreed] = useState<string>();
-  // The dialog covers the offer, so the buyer would miss a change. Keep the hash from when it opened.
+  // The dialog covers the offer, so the buyer would miss a change. Keep the hash that the offer had when the dialog opened.
   const [described, setDescribed] = useState<string>();
   if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
   const canBuy = described !== undefined && (hash === undefined || agreed === hash);

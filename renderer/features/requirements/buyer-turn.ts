@@ -1,7 +1,4 @@
-/**
- * What an offer means to the one who asked for the data: whether it meets the requirement, whose turn it is, and which
- * actions there are now. The screen shows this and decides nothing itself.
- */
+/** Computes an offer's status for its buyer: whether it is proved, whose turn it is, and which actions are available. */
 
 import { isPast } from '../../../core/sharing/terms.ts';
 import { turnOf } from '../../../core/sharing/trade/turn.ts';
@@ -10,7 +7,7 @@ import type { OfferView } from '../../../electron/views.ts';
 /** Everything that a buyer can do with an offer. */
 export type BuyerAction = 'buy' | 'fetch' | 'accept' | 'receive' | 'confirm' | 'refund' | 'notDelivered' | 'acknowledge';
 
-/** Key of a text (`turn.<key>`) that says where the trade stands. */
+/** Selects the UI text `turn.<key>`, which describes the status of the trade. */
 export type TurnKey =
   | 'open'
   | 'openLate'
@@ -41,26 +38,26 @@ export type TurnKey =
 
 export interface BuyerTurn {
   readonly turn: TurnKey;
-  /** Whether something waits for this user now. */
+  /** True if it is the buyer's turn. */
   readonly mine: boolean;
-  /** The one next action, and further ones that are possible. */
+  /** The primary action. `others` lists the alternatives. */
   readonly next: BuyerAction | null;
   readonly others: readonly BuyerAction[];
 }
 
-/** Whether the proofs show that the data meets the request. */
+/** Returns whether the offered data has been proved to meet the request. */
 export function isProved({ chainState }: Pick<OfferView, 'chainState'>): boolean {
   return !['none', 'proving', 'expired', 'revoked'].includes(chainState);
 }
 
-/** Where an offer stands for its buyer at a time in Unix seconds. */
+/** Returns the offer's status and the buyer's actions at the given Unix time. */
 export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   const { chainState, workState, dueAt, possibleSteps } = offer;
   const can = (step: 'refund' | 'notDelivered' | 'acknowledge'): BuyerAction[] => (possibleSteps.includes(step) ? [step] : []);
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
   switch (chainState) {
     case 'none':
-      // A purchase that has begun is on the chain: it only cannot be asked now.
+      // If a purchase has begun, the offer exists on the chain. `none` then means that the chain is unreachable.
       return waiting(workState === null ? 'proving' : 'unknown');
     case 'proving':
       return waiting('proving');
@@ -94,18 +91,21 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   }
 }
 
-/** Core says what can be done. This adds how far the purchase has come on this computer. */
+/** Combines the actions that core's `turnOf` allows with the progress of the purchase on this computer. */
 function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
   const now = Math.floor(nowSeconds);
   const { actions } = turnOf('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
-  // A purchase that was decided on goes on by itself.
+  // Once the buyer has decided to buy, the purchase continues automatically.
   if (actions.includes('buy')) return workState === null || workState === 'fetched' ? mine('open', 'buy', []) : waiting('sold');
   if (workState === 'refused') return waiting('refused');
   return received ? mine('received', 'confirm', []) : mine('sold', 'receive', []);
 }
 
-/** The offer that gets the primary button. All offers cost the same and prove the same, so among open ones the oldest leads. */
+/**
+ * Returns the offer that gets the primary button. Open offers have the same price and prove the same conditions, so the oldest is
+ * preferred.
+ */
 export function leadingOffer(offers: readonly OfferView[], soughtId: string | null, nowSeconds: number): OfferView | undefined {
   const due = offers.filter((offer) => buyerTurn(offer, nowSeconds).mine);
   return (
@@ -136,12 +136,15 @@ const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confi
   confirm: ['ended'],
 };
 
-/** Whether an action of the straight path has come to its end. One that waits, for the network or for somebody, ends without an error too. */
+/**
+ * Returns whether an action has completed. A successful call is not enough, because it also returns while waiting for the network or
+ * another party.
+ */
 export function isDone(action: keyof typeof reachedBy, { workState }: Pick<OfferView, 'workState'>): boolean {
   return reachedBy[action].includes(workState);
 }
 
-/** Actions that move or lock money, or cannot be taken back: they are asked about first. */
+/** Returns whether an action needs confirmation, because it moves or locks money or cannot be undone. */
 export function isAskedFirst(action: BuyerAction): boolean {
   return action !== 'fetch' && action !== 'receive';
 }

@@ -1,4 +1,4 @@
-/** The menu of an open request, which closes it after a question. */
+/** The menu that closes an open request after confirmation. */
 import { CircleOff } from 'lucide-react';
 import { useState } from 'react';
 import type { RequirementView } from '../../../electron/views.ts';

@@ -1,9 +1,8 @@
-/** Something that is one click away: closed at first, opened by its title. */
+/** A collapsible section that opens when the user clicks its title. */
 import { ChevronRight } from 'lucide-react';
 import type { ReactNode } from 'react';
 import styles from './disclosure.module.css';
 
-/** A title that opens and closes what it names. */
 export function Disclosure({
   title,
   children,

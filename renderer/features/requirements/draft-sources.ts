@@ -1,4 +1,4 @@
-/** A draft that starts from something: a published request, an entry of the catalogue, or an example file. */
+/** Prefills the draft of a request from a published request, a catalogue entry or an example file. */
 import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
@@ -15,7 +15,7 @@ import {
 } from './requirement-draft.ts';
 
 const DAY_SECONDS = 86_400;
-/** One slot stays free for the times. */
+/** One of a request's columns (slots) is reserved for the time column. */
 const COLUMNS_MAX = SLOTS_MAX - 1;
 
 export interface Start {
@@ -25,7 +25,7 @@ export interface Start {
   readonly isWhole: boolean;
 }
 
-/** Names an entry of the catalogue in a route. */
+/** Returns the key that identifies a catalogue entry in a route. */
 export function listedKey({ owner, datasetId }: ListedView): string {
   return `${owner}-${datasetId}`;
 }
@@ -67,7 +67,10 @@ export function startFromListing({ title, columns, moreColumns, rows, period, ke
   return { draft, source: 'catalogue', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX && moreColumns === 0 };
 }
 
-/** Bounds are rounded outwards, so the example passes. The period stays open, because the buyer has that data already. */
+/**
+ * Bounds are rounded outwards, so that the example file passes. The file's period is not copied, because the buyer already has that
+ * data.
+ */
 export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
   const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);
   const values = Math.min(rows, ...numbers.slice(0, COLUMNS_MAX).map(({ missing }) => rows - missing));
@@ -123,7 +126,7 @@ function columnOf(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
   };
 }
 
-/** The empty text if the slot has no such claim. */
+/** Returns the bound that a requested column sets for `fact`, or an empty string if it sets none. */
 export function bound(slot: Slot | undefined, fact: string, side: 'atLeast' | 'atMost'): string {
   const claim = slot?.claims.find((each) => each.fact === fact && side in each);
   return claim === undefined ? '' : boundOf(claim);
@@ -133,7 +136,7 @@ function divided(figure: string, divisor: number, mark: DecimalMark): string {
   return figure === '' ? '' : String(Number((Number(figure) / divisor).toFixed(6))).replace('.', mark);
 }
 
-/** All conditions in a form that can be compared. Every column has one value at least. */
+/** Serializes the conditions for comparison. It skips "at least one value", which every column meets. */
 function conditionsOf({ slots }: RequirementWordsView): string {
   const counts = (claim: Claim) => !(claim.fact === 'values' && 'atLeast' in claim && claim.atLeast === '1');
   return slots

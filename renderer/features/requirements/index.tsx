@@ -1,4 +1,4 @@
-/** What a buyer asks for: the list of its requirements, one of them beside it, and the builder. */
+/** Routes to the buyer's request screens: the list with its detail pane, and the form for a new request. */
 import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -7,7 +7,10 @@ import { NewRequest } from './new-request.tsx';
 import { RequirementDetail } from './requirement-detail.tsx';
 import { RequirementList } from './requirement-list.tsx';
 
-/** Routes: `/requirements`, `/requirements/new/:source?/:id?`, `/requirements/:requestId`, and `/requirements/offers/:offerId` for who knows an offer alone. */
+/**
+ * Routes: `/requirements`, `/requirements/new/:source?/:id?` and `/requirements/:requestId`.
+ * `/requirements/offers/:offerId` opens the request that an offer belongs to.
+ */
 export default function Requirements() {
   const t = useTexts('requirements');
   const [, navigate] = useLocation();

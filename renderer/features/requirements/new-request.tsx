@@ -1,4 +1,4 @@
-/** The page of a new request: empty, or filled from the request or the catalogue entry that its route names. */
+/** The page for a new request. If the route refers to a request or a catalogue entry, the form is prefilled from it. */
 import { useCall } from '../../api/client.ts';
 import { useLanguage } from '../../app/texts.ts';
 import { Query } from '../../ui/index.ts';

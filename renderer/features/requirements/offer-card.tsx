@@ -1,4 +1,4 @@
-/** An offer as its buyer sees it: whether it meets the requirement, whose turn it is, and the next step with what it means. */
+/** The card that shows an offer to its buyer: key facts, whose turn it is, and the available actions. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../electron/views.ts';
@@ -30,7 +30,7 @@ import { OfferFacts } from './offer-facts.tsx';
 
 interface OfferProps {
   readonly offer: OfferView;
-  /** Whether its next step is the next step of the whole screen. */
+  /** True if this card has the screen's primary button. */
   readonly isPrimary: boolean;
   readonly isSought: boolean;
 }
@@ -61,7 +61,8 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
             )}
           </div>
           {next !== null && (
-            // A press that began on one step must not end on the next one, which may pay.
+            // The key replaces the button when the action changes. Otherwise a press in progress could trigger the next action, which
+            // may pay.
             <Button key={next} kind={kind} isDisabled={actions.running} onPress={() => begin(next)}>
               {t(`action.${next}`)}
             </Button>
@@ -97,7 +98,7 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
   );
 }
 
-/** The actions of the straight path and the steps beside it, each with its own progress. */
+/** Runs the buyer's actions on an offer, and returns their tasks for the progress display. */
 function useBuyerActions({ offerId }: OfferView) {
   const t = useTexts('requirements');
   const purchases = {
@@ -108,7 +109,7 @@ function useBuyerActions({ offerId }: OfferView) {
     confirm: useTask('purchase.confirm'),
   };
   const [, navigate] = useLocation();
-  // An effect, so that a buyer who has gone to another screen stays there.
+  // Navigate in an effect, so that a buyer who has left this screen is not redirected.
   const hasArrived = purchases.buy.value?.received === true;
   useEffect(() => {
     if (hasArrived) navigate(`/received/${offerId}`);
@@ -117,7 +118,7 @@ function useBuyerActions({ offerId }: OfferView) {
   const [stepTaken, setStepTaken] = useState<BuyerAction>('refund');
   const perform = async (action: BuyerAction, agreement?: Agreement): Promise<void> => {
     if (action === 'buy' || action === 'fetch' || action === 'accept' || action === 'receive' || action === 'confirm') {
-      // One that waits is not done: the card shows for what.
+      // Report success only if the action has completed. Otherwise the card shows what the action is waiting for.
       if (isDone(action, await purchases[action].run({ offerId, ...agreement }))) toast({ kind: 'success', text: t(`done.${action}`) });
     } else {
       setStepTaken(action);

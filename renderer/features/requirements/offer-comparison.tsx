@@ -1,4 +1,4 @@
-/** The offers for a request, side by side. All of them prove the same conditions, so these are said once. */
+/** Shows the offers for a request side by side. All offers prove the same conditions, so the conditions appear only once. */
 import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
 import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { OfferView, RequirementWordsView } from '../../../electron/views.ts';
@@ -13,7 +13,7 @@ import { useConditionsText } from './request-words.ts';
 interface ComparisonProps {
   readonly offers: readonly OfferView[];
   readonly words: RequirementWordsView | null;
-  /** The offer that a link has led to. */
+  /** The offer to scroll to, if the user followed a link to it. */
   readonly offerId: string | null;
   readonly isOpen: boolean;
 }

@@ -1,4 +1,4 @@
-/** What tells one offer from another. Each fact is a row that lines up across the cards. */
+/** Shows the facts by which a buyer compares offers. Each fact is a row that lines up across the cards. */
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -34,7 +34,7 @@ export function OfferFacts({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-/** A coarse step may hide a small violation, so each column is named with its step. */
+/** Lists the proved columns with their precision, because coarse rounding can hide a small violation of a condition. */
 function ProvedColumns({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('requirements');
   const language = useLanguage();

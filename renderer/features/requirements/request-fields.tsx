@@ -14,7 +14,7 @@ import {
   withType,
 } from './requirement-draft.ts';
 
-/** What is said beside a field, by the field's path. */
+/** Returns the validation message for a field path such as `columns.0.low`, or null. */
 export type ProblemAt = (path: string) => string | null;
 
 interface PartProps {

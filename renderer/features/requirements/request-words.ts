@@ -1,4 +1,4 @@
-/** What a buyer's screens call a request, and what a proof for it shows. */
+/** Formats the title and the conditions of a request from its description (`words`). */
 import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useRequirementText } from '../open-requirements/requirement-words.tsx';
@@ -9,7 +9,7 @@ export function useRequestTitle(): (words: RequirementWordsView | null) => strin
   return (words) => words?.title || words?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('requirement');
 }
 
-/** The conditions in one sentence. Keywords are left out, because no proof shows them. */
+/** Returns a function that formats the conditions as one sentence. Keywords are left out, because proofs do not cover them. */
 export function useConditionsText(): (words: RequirementWordsView) => string {
   const sentence = useRequirementText();
   return (words) => sentence({ ...words, keywords: [] });

@@ -1,4 +1,4 @@
-/** The builder of a requirement: a sentence that follows what is typed, the fields, what it costs, and the publication. */
+/** The form for writing and publishing a request. It previews the conditions as a sentence and shows the cost. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
@@ -61,7 +61,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
   const reading = readDraft(draft, mark);
   const verdict = useVerdict(reading.words);
   const publication = usePublication();
-  // A field that nobody has filled in yet is only marked once it stands in the way.
+  // Empty fields are marked as invalid only after the user has tried to publish.
   const problemAt: ProblemAt = (path) => {
     const problem = reading.problems.get(path);
     return problem === undefined || (isMissing(problem, path, draft) && !wasTried) ? null : t(`problem.${problem}`);
@@ -77,7 +77,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
       <div className={styles.columns}>
         <Stack gap={6}>
           <StartFrom start={start} onStart={begin} />
-          {/* A long sentence that stayed in sight would cover the fields. */}
+          {/* Only a short sentence is sticky. A long sentence would cover the fields. */}
           <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
             <Card>
               <RequirementWords words={reading.sketch} />
@@ -116,12 +116,12 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
   );
 }
 
-/** Whether the problem is only that the field is still empty. */
+/** Returns whether the field's only problem is that it is empty. */
 function isMissing(problem: DraftProblem, path: string, draft: RequirementDraft): boolean {
   return problem === 'empty' || (problem === 'date' && draft[path as 'from' | 'to'] === '');
 }
 
-/** What the vault says about the words: whether any data at all can meet them. Asked when the typing pauses. */
+/** Asks the vault process whether any data could meet the conditions. The call waits for a pause in typing. */
 function useVerdict(words: RequirementWordsView | null): {
   problem: Said | null;
   error: Error | null;
@@ -147,7 +147,7 @@ function usePublication() {
   const task = useTask('requirement.publish');
   const publish = async (request: PublishRequest): Promise<void> => {
     const { requestId, publishedInBlock } = await task.run(request);
-    // Without the network it waits in the outbox; only what is final is said to be done.
+    // While offline, the request waits in the outbox. Report success only once it is in a block.
     if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
     navigate(`/requirements/${requestId}`);
   };

@@ -1,4 +1,4 @@
-/** One request of the buyer: its sentence, its terms, and the offers that owners made for it. */
+/** The detail pane of a buyer's own request: its conditions, its terms and the offers for it. */
 
 import { Copy, Trash2, Undo2 } from 'lucide-react';
 import { useState } from 'react';
@@ -37,7 +37,7 @@ import { OfferComparison } from './offer-comparison.tsx';
 import { useRequestTitle } from './request-words.ts';
 import { SimilarPrices } from './similar-prices.tsx';
 
-/** The detail beside the list, with an offer in sight where one is named. */
+/** If `offerId` is set, the pane scrolls to that offer. */
 export function RequirementDetail({
   requestId,
   offerId,
@@ -107,7 +107,7 @@ function Loaded({
   );
 }
 
-/** A requirement that is not on the chain yet: nothing is paid, so it can be taken on or thrown away. */
+/** Lets the buyer publish or discard a request that is not on the chain yet. */
 function Draft({
   requirement: { requestId, state },
   onDiscarded,
@@ -166,7 +166,7 @@ function Draft({
   );
 }
 
-/** Money that the market of version 1 still holds for a request that is over. */
+/** Reclaims the money that the version 1 market still holds for an expired request. */
 function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
   const t = useTexts('requirements');
   const language = useLanguage();

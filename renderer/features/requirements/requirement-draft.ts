@@ -1,6 +1,6 @@
 /**
- * A request while it is being written: every field as typed, what is wrong with it and where, and the words and terms once nothing is. What only the vault
- * can judge (whether any data can meet it) it judges by `requirement.check`.
+ * Holds the fields of the request form as typed, validates them, and converts them to a request. Whether any data could meet the
+ * conditions is checked separately, by `requirement.check`.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
 import { ucumOf } from '../../../core/dataset/import/units.ts';
@@ -15,7 +15,7 @@ import { readCoins, readNumber, readWhole } from './decimal-input.ts';
 const DAY_SECONDS = 24 * 3600;
 const ROWS_MAX = 100_000_000;
 const TEXT_LENGTH_MAX = 1024;
-/** Stands in the sketch for what is not there yet. */
+/** The placeholder for a missing or invalid value in the preview. */
 const MISSING = '…';
 
 export interface NumberColumnDraft {
@@ -36,18 +36,18 @@ export interface TextColumnDraft {
   readonly type: 'text';
   readonly name: string;
   readonly equals: string;
-  /** Of 100 rows. */
+  /** The minimum percentage of rows that must have the value `equals`. */
   readonly share: string;
 }
 export type ColumnDraft = NumberColumnDraft | TextColumnDraft;
 
-/** Everything that the builder holds. */
+/** The state of the request form. */
 export interface RequirementDraft {
   readonly title: string;
   readonly columns: readonly ColumnDraft[];
   readonly minRows: string;
   readonly timeUsed: boolean;
-  /** Days in the calendar, UTC, as YYYY-MM-DD. Each may be empty. */
+  /** `from` and `to` are UTC dates in the form YYYY-MM-DD. Either may be empty. */
   readonly from: string;
   readonly to: string;
   readonly minSpanDays: string;
@@ -60,7 +60,7 @@ export interface RequirementDraft {
   readonly pseudonymIndex: number;
 }
 
-/** Key of a text of the catalogue (`problem.<key>`), for the field that it stands at. */
+/** A field's validation error. It selects the UI text `problem.<key>`. */
 export type DraftProblem =
   | 'empty'
   | 'notNumber'
@@ -78,15 +78,15 @@ export type DraftProblem =
 
 export type PublishRequest = RequestOf<'requirement.publish'>;
 
-/** What a draft comes to. */
+/** The result of validating a draft. */
 export interface DraftReading {
-  /** By the field's path, such as `columns.0.low` or `price`. */
+  /** Validation errors by field path, such as `columns.0.low` or `price`. */
   readonly problems: ReadonlyMap<string, DraftProblem>;
-  /** For the sentence: the words with `…` where nothing, or nothing readable, stands yet. */
+  /** The request's description for the preview, with `…` for missing or invalid values. */
   readonly sketch: RequirementWordsView;
-  /** Null while something in what is asked is wrong. */
+  /** The request's description. Null while a condition or keyword is invalid. */
   readonly words: RequirementWordsView | null;
-  /** Null while anything is wrong. */
+  /** Null while any field is invalid. */
   readonly request: PublishRequest | null;
   readonly price: bigint | null;
 }
@@ -98,7 +98,6 @@ export function emptyNumberColumn(key: number): NumberColumnDraft {
   };
 }
 
-/** A draft to begin with. */
 export function emptyDraft(): RequirementDraft {
   return {
     title: '',
@@ -118,14 +117,14 @@ export function emptyDraft(): RequirementDraft {
   };
 }
 
-/** A column of the other type under the same name. */
+/** Changes a column's type. The name is kept and the conditions are reset. */
 export function withType(column: ColumnDraft, type: ColumnDraft['type']): ColumnDraft {
   if (column.type === type) return column;
   const { key, name } = column;
   return type === 'number' ? { ...emptyNumberColumn(key), name } : { key, type: 'text', name, equals: '', share: '100' };
 }
 
-/** A draft with a column that is new or has changed. */
+/** Returns the draft with `column` added, or replaced if its key exists. */
 export function withColumn(draft: RequirementDraft, column: ColumnDraft): RequirementDraft {
   const known = draft.columns.some(({ key }) => key === column.key);
   const columns = known ? draft.columns.map((other) => (other.key === column.key ? column : other)) : [...draft.columns, column];
@@ -134,7 +133,7 @@ export function withColumn(draft: RequirementDraft, column: ColumnDraft): Requir
 
 type Note = (path: string, problem: DraftProblem | undefined) => void;
 
-/** Reads a draft in the number spelling of the user's language. */
+/** Parses and validates a draft. `mark` is the decimal separator of the user's language. */
 export function readDraft(draft: RequirementDraft, mark: DecimalMark): DraftReading {
   const problems = new Map<string, DraftProblem>();
   const note: Note = (path, problem) => {
@@ -190,7 +189,7 @@ function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): Requ
   };
 }
 
-/** What is asked of numbers: bounds may be left open, but a condition on the mean needs one. */
+/** Parses the conditions of a numeric column. Bounds are optional, but a condition on the mean needs at least one bound. */
 function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
   const claims: Claim[] = [];
   const range = (low: 'low' | 'meanLow', high: 'high' | 'meanHigh', lower: string, upper: string): void => {

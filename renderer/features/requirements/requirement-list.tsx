@@ -1,4 +1,4 @@
-/** The buyer's requests: what is asked, how far it is, what it pays, and until when. */
+/** Lists the buyer's requests with their state, number of offers, price and deadline. */
 import { FileSearch, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -25,7 +25,6 @@ import { useRequestTitle } from './request-words.ts';
 
 const order: Record<RequirementView['state'], number> = { drafted: 0, proved: 0, open: 1, closed: 2 };
 
-/** The list, with search. */
 export function RequirementList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('requirements');
   const [, navigate] = useLocation();

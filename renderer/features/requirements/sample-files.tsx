@@ -1,4 +1,4 @@
-/** The buyer's own sample files, and whether each would pass the request that is being written. */
+/** Shows whether the buyer's own sample files would meet the request being written. */
 import { Plus, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** What similar requests have paid, in one sentence. */
+/** Summarizes the prices paid for similar requests in one sentence. */
 import { similarPrices } from '../../../core/sharing/trade/similar-prices.ts';
 import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';

@@ -1,4 +1,4 @@
-/** The three ways to fill the form of a request without guessing. */
+/** The buttons that prefill the request form from an example file, a published request or the catalogue. */
 import { BookOpen, Copy, FileUp } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';

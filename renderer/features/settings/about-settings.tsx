@@ -1,4 +1,4 @@
-/** What this is, in which version, whether there is a newer one, and a bundle for whoever helps. */
+/** The "About" settings: version, update check and diagnostics bundle. */
 import { LifeBuoy, RefreshCw } from 'lucide-react';
 import { useTask } from '../../api/client.ts';
 import { Mark } from '../../app/mark.tsx';
@@ -8,7 +8,6 @@ import { Button, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts
 import styles from './about-settings.module.css';
 import { Rows, SettingRow } from './rows.tsx';
 
-/** About the application. */
 export function AboutSettings() {
   const t = useTexts('settings');
   const { version, platform, updatesItself } = useApp();
@@ -18,7 +17,7 @@ export function AboutSettings() {
     update.run({}).then(
       (answer) =>
         toast({ text: answer.version === null ? t('update.none') : t('update.found', { version: answer.version }), kind: 'success' }),
-      () => undefined, // The error is in `update.error`, which the progress below shows.
+      () => undefined, // TaskProgress shows the error
     );
   };
   const save = () => {
@@ -26,7 +25,7 @@ export function AboutSettings() {
       ({ path }) => {
         if (path !== null) toast({ text: t('diagnostics.saved', { path }), kind: 'success' });
       },
-      () => undefined, // The error is in `diagnostics.error`, which the progress below shows.
+      () => undefined, // TaskProgress shows the error
     );
   };
   return (

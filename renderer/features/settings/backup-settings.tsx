@@ -1,4 +1,4 @@
-/** The backup of a profile: when the last one was made, a new one, and the way back. */
+/** The backup settings: the time of the profile's last backup, and buttons to back up and restore. */
 import { ArchiveRestore, Save } from 'lucide-react';
 import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
@@ -6,7 +6,6 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatBytes, formatTime, LinkButton, Notice, TaskProgress, toast } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
-/** The backup. */
 export function BackupSettings() {
   const t = useTexts('settings');
   const language = useLanguage();
@@ -17,7 +16,7 @@ export function BackupSettings() {
       ({ saved, bytes }) => {
         if (saved) toast({ text: t('backup.saved', { size: formatBytes(bytes, language) }), kind: 'success' });
       },
-      () => undefined, // The error is in `save.error`, which the progress below shows.
+      () => undefined, // TaskProgress shows the error
     );
   };
   return (

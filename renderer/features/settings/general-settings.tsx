@@ -1,4 +1,4 @@
-/** Appearance, language, and what the application does by itself. */
+/** The general settings: theme, language, notifications and background activity. */
 import type { SettingsView } from '../../../electron/views.ts';
 import { useAction } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
@@ -6,7 +6,6 @@ import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Select, Switch } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
-/** The general settings. */
 export function GeneralSettings() {
   const t = useTexts('settings');
   const { settings } = useApp();

@@ -1,4 +1,4 @@
-/** The identity on the network: application, enrolment, pseudonyms and their coins. */
+/** The identity settings: membership application, enrolment, pseudonyms and their balances. */
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { enrolmentBatchMax } from '../../../core/sharing/enrolment.ts';
@@ -28,7 +28,6 @@ import {
 import { balanceOf } from '../earnings/money.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
-/** The identity. */
 export function IdentitySettings() {
   const identity = useCall('identity.get', {});
   return <Query result={identity}>{(view) => <Identity view={view} />}</Query>;

@@ -1,4 +1,4 @@
-/** The settings: a list of parts, and the chosen part beside it. */
+/** The settings screen: a list of sections, with the selected section beside it. */
 import { Archive, Fingerprint, Info, LockKeyhole, type LucideIcon, Network, ServerCog, SlidersHorizontal, UserRound } from 'lucide-react';
 import type { ComponentType } from 'react';
 import { Link, useRoute } from 'wouter';
@@ -32,7 +32,6 @@ const parts: readonly Part[] = [
   { id: 'about', icon: Info, Content: AboutSettings },
 ];
 
-/** The settings. */
 export default function Settings() {
   const t = useTexts('settings');
   const profile = useTrader();

@@ -1,4 +1,4 @@
-/** The lock: when it closes, and who keeps its key. */
+/** The lock settings: auto-lock delay, keychain and passphrase. */
 import { Lock } from 'lucide-react';
 import { useState } from 'react';
 import { useAction } from '../../api/client.ts';
@@ -10,7 +10,6 @@ import { Rows, SettingRow } from './rows.tsx';
 
 const minutes = ['0', '5', '15', '30', '60', '240'];
 
-/** The lock. */
 export function LockSettings() {
   const t = useTexts('settings');
   const { settings, keychain } = useApp();

@@ -1,11 +1,10 @@
-/** The network that the profile trades on, and the way to the operator's screens. */
+/** The network settings: the status of the profile's network, and a link to the operator's screens. */
 import { operatorPath } from '../../app/routes.tsx';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { LinkButton, Row } from '../../ui/index.ts';
 import { JoinedNetwork } from '../network/joined-network.tsx';
 
-/** The part of the settings. */
 export function NetworkSettings() {
   const t = useTexts('settings');
   const profile = useProfile();

@@ -1,4 +1,4 @@
-/** The profile's name and its phrase: to look at, and to rehearse. */
+/** The profile settings. The user can rename the profile, view the recovery phrase and practise entering it. */
 import { Eye, ListChecks } from 'lucide-react';
 import { useState } from 'react';
 import { useAction } from '../../api/client.ts';
@@ -7,7 +7,6 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Notice, Row, TextField, Time, toast } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
-/** The profile. */
 export function ProfileSettings() {
   const t = useTexts('settings');
   const profile = useProfile();

@@ -1,9 +1,9 @@
-/** The lines that settings are made of: what it is, a sentence about it, and its control. */
+/** The layout of settings. Each row has a title, a help text and a control. */
 import type { ReactNode } from 'react';
 import { Card } from '../../ui/index.ts';
 import styles from './settings.module.css';
 
-/** Lines on one surface. */
+/** Groups rows in one card. */
 export function Rows({ children }: { readonly children: ReactNode }) {
   return (
     <Card padded={false}>
@@ -12,7 +12,6 @@ export function Rows({ children }: { readonly children: ReactNode }) {
   );
 }
 
-/** One line. */
 export function SettingRow({
   title,
   help,

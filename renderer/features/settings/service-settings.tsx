@@ -1,4 +1,4 @@
-/** The processes behind the window: how they are, a restart for those that failed, and what they said. */
+/** Lists the app's background services with their states, restart buttons and logs. */
 import { RotateCw } from 'lucide-react';
 import { useState } from 'react';
 import type { ServiceView } from '../../../electron/views.ts';
@@ -9,7 +9,6 @@ import { Button, ErrorPanel, IconButton, Query, Row, Section, Select, Stack, Sta
 import { Rows } from './rows.tsx';
 import styles from './settings.module.css';
 
-/** The services and their logs. */
 export function ServiceSettings() {
   const t = useTexts('settings');
   const services = useCall('app.services', {});
@@ -105,10 +104,10 @@ function Logs({ chosen, onChoose, options }: LogsProps) {
           lines.length === 0 ? (
             <Text tone="quiet">{t('logs.none')}</Text>
           ) : (
-            // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must take the focus, so that the keyboard can scroll it.
+            // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be reachable by keyboard.
             <div role="log" className={styles.log} aria-label={t('logs')} tabIndex={0}>
               {lines.map((line, place) => (
-                // biome-ignore lint/suspicious/noArrayIndexKey: lines of a log are added, and never move.
+                // biome-ignore lint/suspicious/noArrayIndexKey: log lines have no id and no state.
                 <div key={place} className={styles.logLine}>
                   <span className={styles.logQuiet}>{clock.format(line.atMs)}</span>
                   <span className={styles.logQuiet}>{line.service}</span>

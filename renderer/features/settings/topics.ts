@@ -1,4 +1,4 @@
-/** The parts of the settings, each with the texts by which the search finds it. */
+/** The sections of the settings, each with the keys of the UI texts that the search matches. */
 export const settingsTopics = {
   general: ['theme', 'language', 'notifications', 'start-networks', 'prove-locked', 'updates'],
   profile: ['profile.name', 'phrase', 'rehearse'],
@@ -10,5 +10,5 @@ export const settingsTopics = {
   about: ['update', 'diagnostics'],
 } as const;
 
-/** The parts that belong to a profile. The operator has none of them. */
+/** The sections that belong to a profile. They are hidden in operator mode. */
 export const personalParts: readonly string[] = ['profile', 'identity', 'network', 'backup'];

@@ -1,4 +1,4 @@
-/** Month by month: what each member bought, sold and is owed, and what was paid outside the network. */
+/** The monthly settlement screen: each member's purchases, sales and net amount, and the payments made outside the network. */
 
 import { Scale } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -31,7 +31,6 @@ interface NetworkProps {
   readonly choice: ReactNode;
 }
 
-/** The screen. */
 export default function Settlement() {
   const { network, choice } = useOwnNetwork();
   return <WhileRunning network={network}>{(running) => <Months key={running.id} network={running} choice={choice} />}</WhileRunning>;

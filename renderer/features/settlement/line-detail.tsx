@@ -1,4 +1,4 @@
-/** One member in one month, and the mark for what was paid outside. */
+/** The detail pane of one member's monthly settlement. The operator can mark the amount as paid outside the network. */
 
 import { Check } from 'lucide-react';
 import { useState } from 'react';
@@ -31,7 +31,6 @@ interface LineProps {
   readonly onClose: () => void;
 }
 
-/** The detail beside the list. */
 export function LineDetail({ networkId, month, line, onClose }: LineProps) {
   const t = useTexts('settlement');
   const language = useLanguage();
@@ -88,14 +87,14 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
   );
 }
 
-/** Who pays, and how much. */
+/** Says how much the member owes (negative `wei`) or is owed (positive `wei`). */
 export function Result({ wei }: { readonly wei: string }) {
   const t = useTexts('settlement');
   const amount = formatCoins(wei.replace('-', ''), useLanguage());
   return wei === '0' ? t('even') : t(wei.startsWith('-') ? 'owes' : 'isOwed', { amount });
 }
 
-/** Amber once the month is over and something is open. */
+/** The badge is amber if the month is over and an amount is still unpaid. */
 export function LineState({ line: { open }, isDue }: { readonly line: SettlementLineView; readonly isDue: boolean }) {
   const t = useTexts('settlement');
   return open === '0' ? <Badge tone="success">{t('settled')}</Badge> : <Badge tone={isDue ? 'warning' : 'neutral'}>{t('open')}</Badge>;

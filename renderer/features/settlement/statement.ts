@@ -1,4 +1,4 @@
-/** A month of the settlement, as it is named and saved. */
+/** Builds the statement for one month of the settlement. */
 import type { TFunction } from 'i18next';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { localeOf } from '../../../electron/language.ts';
@@ -8,17 +8,17 @@ export type Month = ResponseOf<'ownNetwork.settlement'>[number];
 
 const amounts = ['bought', 'sold', 'deposits', 'owed', 'paid', 'open'] as const;
 
-/** 2026-03 as "March 2026". */
+/** Formats `2026-03` as "March 2026". */
 export function monthName(month: string, language: Language): string {
   return new Intl.DateTimeFormat(localeOf[language], { month: 'long', year: 'numeric', timeZone: 'UTC' }).format(new Date(month));
 }
 
-/** The sum of one column, in wei. */
+/** Returns the sum of one column, in wei. */
 export function totalOf(lines: readonly SettlementLineView[], amount: (typeof amounts)[number]): string {
   return String(lines.reduce((sum, line) => sum + BigInt(line[amount]), 0n));
 }
 
-/** The statement of a month. `subject` is the network, or the one member that it is for. */
+/** `subject` appears in the title. It is the name of the network or of a single member. */
 export function statementOf({ month, isOver, lines }: Month, subject: string, t: TFunction): Omit<StatementView, 'language'> {
   return {
     title: t('statement.title', { month, subject: subject.slice(0, 100) }),

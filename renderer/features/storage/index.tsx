@@ -1,4 +1,4 @@
-/** What the proxies of an own network keep: ciphertexts, uploads, headers and shares of grants, and how much room there is. */
+/** Shows the storage nodes of a network hosted here: their ciphertexts, uploads, headers, grants and free space. */
 
 import { RotateCw } from 'lucide-react';
 import type { OwnNetworkView, ProxyStorageView } from '../../../electron/views.ts';
@@ -27,7 +27,6 @@ import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './storage.module.css';
 import { isNearlyFull, storageShares } from './storage-shares.ts';
 
-/** The screen. */
 export default function ProxyStorage() {
   const t = useTexts('storage');
   const { network, choice } = useOwnNetwork();
@@ -133,7 +132,7 @@ function Storage({ storage }: { readonly storage: ProxyStorageView }) {
   );
 }
 
-/** Used and free room as a bar, with its figures beside it. */
+/** Shows used and free space as a bar with a legend. */
 function Space({ storage }: { readonly storage: ProxyStorageView }) {
   const t = useTexts('storage');
   const language = useLanguage();

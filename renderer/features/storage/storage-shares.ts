@@ -1,15 +1,15 @@
-/** How the space of a proxy is divided, as shares of what is used and free together. */
+/** Computes the segments of the bar that shows a storage node's used and free space. */
 import type { ProxyStorageView } from '../../../electron/views.ts';
 
 /** One part of the bar. */
 export interface StorageShare {
   readonly part: 'ciphertexts' | 'uploads' | 'free';
   readonly bytes: number;
-  /** 0 to 1; the three add up to 1. */
+  /** A fraction from 0 to 1. The fractions of all parts add up to 1. */
   readonly share: number;
 }
 
-/** The parts in the order in which the bar shows them. */
+/** Returns the parts of the bar in display order. */
 export function storageShares({ ciphertextBytes, uploadBytes, freeBytes }: ProxyStorageView): StorageShare[] {
   const whole = ciphertextBytes + uploadBytes + freeBytes;
   const share = (bytes: number) => (whole === 0 ? 0 : bytes / whole);
@@ -20,7 +20,7 @@ export function storageShares({ ciphertextBytes, uploadBytes, freeBytes }: Proxy
   ];
 }
 
-/** Whether so little is left that uploads may soon be refused. */
+/** Returns whether free space is so low that uploads may soon be refused. */
 export function isNearlyFull(storage: ProxyStorageView): boolean {
   return storage.reachable && storage.freeBytes < 1_000_000_000;
 }

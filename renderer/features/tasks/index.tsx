@@ -1,4 +1,4 @@
-/** The tasks drawer: everything that runs, waits or ran lately, with its stage and the way to end it. */
+/** The tasks drawer. It lists running, waiting and recent tasks with their progress, and lets the user cancel them. */
 import { ListTodo, X } from 'lucide-react';
 import { Link } from 'wouter';
 import type { TaskView } from '../../../electron/views.ts';
@@ -8,13 +8,13 @@ import { hasText, useSaid, useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, ErrorPanel, IconButton, ProgressBar, Query, StateBadge, Time, useStepText } from '../../ui/index.ts';
 import styles from './tasks.module.css';
 
-/** The name of a kind of work. */
+/** Returns a function that gives the translated title for a kind of task. */
 export function useTaskTitle(): (kind: string) => string {
   const t = useTexts('tasks');
   return (kind) => (hasText('tasks', `kind.${kind}`) ? t(`kind.${kind}`) : kind);
 }
 
-/** What a task is about, by the name that its user knows it by; nothing where it has only an id. */
+/** Returns the task's subject for display. An id is replaced by the dataset's name, or by an empty string if no dataset matches. */
 function useSubject({ subject }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);
   const datasets = useCall('dataset.list', {}, { enabled: isId });
@@ -26,7 +26,6 @@ function useSubject({ subject }: TaskView): string {
   return name ?? '';
 }
 
-/** One task. */
 export function TaskRow({ task, onFollow }: { readonly task: TaskView; readonly onFollow?: () => void }) {
   const t = useTexts('tasks');
   const title = useTaskTitle();
@@ -81,7 +80,7 @@ export function TaskRow({ task, onFollow }: { readonly task: TaskView; readonly 
   );
 }
 
-/** Says that new files are imported by themselves, where that is so. */
+/** Shows a note if the profile imports files from a watched folder. */
 function WatchedFolder({ onFollow }: { readonly onFollow: () => void }) {
   const t = useTexts('tasks');
   const app = useCall('app.get', {});

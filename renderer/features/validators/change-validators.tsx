@@ -1,4 +1,4 @@
-/** One change of a network's validators: what follows from it, who comes, and its way until it is final. */
+/** The dialog that adds, replaces or removes a validator. It explains the consequences and shows progress until the change is final. */
 import { useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { JoinedValidatorView, ListedValidatorView, ValidatorsView } from '../../../electron/views.ts';
@@ -20,7 +20,6 @@ import {
 } from '../../ui/index.ts';
 import { useMemberName } from './member-name.ts';
 
-/** What the operator wants to change. */
 export type WantedChange =
   | { readonly kind: 'add'; readonly group: number }
   | { readonly kind: 'replace'; readonly key: string }
@@ -33,7 +32,6 @@ export interface ChangeValidatorsProps {
   readonly onClose: () => void;
 }
 
-/** The dialog. */
 export function ChangeValidators({ networkId, seen, change, onClose }: ChangeValidatorsProps) {
   const t = useTexts('network');
   const nameOf = useMemberName(seen.groups);
@@ -45,7 +43,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
   const [inFile, setInFile] = useState<ListedValidatorView | null>(null);
   const members = new Set(seen.groups.flat().map(({ key }) => key));
   const waiting = (validators.data ?? []).filter((validator) => validator.networkId === networkId && !members.has(validator.listed.key));
-  // One that was made for it comes first.
+  // By default, prefer a running validator that is already waiting to join.
   const chosen = wanted ?? waiting.find(({ standing }) => standing !== null)?.id ?? 'new';
   const comer = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
   const isMember = comer !== null && members.has(comer.key) && !(change.kind === 'replace' && change.key === comer.key);
@@ -56,9 +54,9 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
     if (chosen === 'file' && inFile !== null) return inFile;
     const host = (await call('ownNetwork.file', { networkId })).reach?.host ?? '127.0.0.1';
     const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
-    // If it is not taken in now, it is there for the next attempt.
+    // Select the validator, so that a retry reuses it instead of creating another.
     setWanted(made.validatorId);
-    // From the change on its group counts it: it should be able to vote.
+    // Let the validator catch up first. It counts towards its group's majority as soon as the change takes effect.
     await following.run({ validatorId: made.validatorId, height: seen.height });
     return made.listed;
   };
@@ -118,7 +116,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
 }
 
 interface ComerProps {
-  /** Those that run here, follow this network and are no members. */
+  /** Validators on this computer that follow the network but are not in a group yet. */
   readonly waiting: readonly JoinedValidatorView[];
   readonly chosen: string;
   readonly onChoose: (id: string) => void;

@@ -6,7 +6,7 @@ import { JoinedValidators } from '../advanced/joined-validators.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { Validators } from './validators.tsx';
 
-/** The screen. Without a network, it shows the validators that this computer runs for others. */
+/** If no network is hosted here, the screen shows the validators that this computer runs for other networks. */
 export default function ValidatorsScreen() {
   const t = useTexts('network');
   const { network, choice } = useOwnNetwork();

@@ -1,9 +1,9 @@
-/** What a validator of a network is called: its group, and its place there. */
+/** Builds a validator's display name from its group and its position in the group. */
 import type { ValidatorsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { shortHex } from '../../ui/index.ts';
 
-/** Names a validator by its key; one that is no member has nothing but that. */
+/** Returns a function from a validator's key to its name. A validator that is in no group is shown as its shortened key. */
 export function useMemberName(groups: ValidatorsView['groups']): (key: string) => string {
   const t = useTexts('network');
   return (key) => {

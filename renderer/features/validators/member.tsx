@@ -1,4 +1,4 @@
-/** One validator of an own network: where it stands, with whom it is connected, what is wrong, and how another takes its place. */
+/** The dialog for one validator: its status, peers and faults, with buttons to replace or remove it. */
 import { ArrowLeftRight, UserMinus } from 'lucide-react';
 import type { MemberView, ValidatorsView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
@@ -18,7 +18,6 @@ export interface MemberProps {
 
 type Peer = MemberView['peers'][number];
 
-/** The dialog. */
 export function Member({ member, seen, onChange, onClose }: MemberProps) {
   const t = useTexts('network');
   const language = useLanguage();

@@ -1,4 +1,4 @@
-/** Which validators are proven to have broken the rules, as the chain has recorded it, and what to do about them. */
+/** Lists the proofs of validator misbehaviour that are recorded on the chain. */
 import { useLocation } from 'wouter';
 import type { MisbehaviourView, ValidatorsView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -13,7 +13,7 @@ export interface MisbehaviourProps {
   readonly onReplace: (key: string) => void;
 }
 
-/** The records, the newest first; a remark for each of them that is still a member. */
+/** Shows the records, newest first, and offers to replace each accused validator that is still in a group. */
 export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps) {
   const t = useTexts('network');
   const nameOf = useMemberName(groups);

@@ -1,4 +1,7 @@
-/** The validators of an own network by group: who leads, who lags, who is not there; what the network can still bear; who broke the rules; changing them; a group's start and stop. */
+/**
+ * Shows the validators of a network hosted here by group, with their roles, lag and fault tolerance. The operator can change
+ * validators, and start or stop a group.
+ */
 
 import { Play, Square, UserPlus } from 'lucide-react';
 import { useState } from 'react';
@@ -29,7 +32,6 @@ import { ChangeValidators, type WantedChange } from './change-validators.tsx';
 import { Member } from './member.tsx';
 import { Misbehaviour } from './misbehaviour.tsx';
 
-/** The view. */
 export function Validators({ network }: { readonly network: OwnNetworkView }) {
   const networkId = network.id;
   const t = useTexts('network');
@@ -51,7 +53,7 @@ export function Validators({ network }: { readonly network: OwnNetworkView }) {
           >
             <Stack gap={6}>
               {seen.groups.map((members, group) => (
-                // biome-ignore lint/suspicious/noArrayIndexKey: a group is its number.
+                // biome-ignore lint/suspicious/noArrayIndexKey: the index identifies the group.
                 <Group key={group} {...{ networkId, group, members, seen }} service={serviceOf(group)} onChange={setChange} />
               ))}
             </Stack>
@@ -89,7 +91,7 @@ interface GroupProps {
   readonly group: number;
   readonly members: readonly MemberView[];
   readonly seen: ValidatorsView;
-  /** Its process; none while it is stopped. */
+  /** The group's process. Undefined while the group is stopped. */
   readonly service: ServiceView | undefined;
   readonly onChange: (change: WantedChange) => void;
 }
