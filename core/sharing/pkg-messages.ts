@@ -90,7 +90,6 @@ export const enrolmentsRequestSchema = z.strictObject({
     .min(1)
     .max(enrolmentBatchMax),
 });
-export type EnrolmentsRequest = z.infer<typeof enrolmentsRequestSchema>;
 
 export const enrolmentsAnswerSchema = z.strictObject({ version, enrolments: z.array(signedEnrolmentSchema).max(enrolmentBatchMax) });
 

@@ -48,7 +48,6 @@ export const grantRequestSchema = z.strictObject({
   context: hexUpTo(contextBytesMax),
   shareBox: hexUpTo(shareBoxBytesMax),
 });
-export type GrantRequest = z.infer<typeof grantRequestSchema>;
 
 /** `GET /v1/grants/:offerId`: the encoded grant and its context. */
 export const storedGrantSchema = z.strictObject({ version, grant: hexUpTo(grantBytesMax), context: hexUpTo(contextBytesMax) });

@@ -58,7 +58,7 @@ export function errorViewOf(error: unknown): ErrorView {
     code: 'window-failed',
     what: error instanceof Error ? error.message : String(error),
     consequence: 'This window could not go on with what you asked for. Nothing that is stored was changed by it.',
-    remedy: 'Try it once more. If it fails again, save a diagnostics bundle in the settings and send it to whoever helps you.',
+    remedy: 'Try it once more. If it fails again, save a diagnostics bundle in the settings and send it to your support contact.',
     data: {},
   };
 }

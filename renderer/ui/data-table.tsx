@@ -25,25 +25,13 @@ export interface DataTableProps<Row> {
   /** Replaces the table if there are no rows. */
   readonly empty?: ReactNode;
   readonly density?: 'normal' | 'compact';
-  /** If false, the header is hidden visually but stays available to screen readers. */
-  readonly showHeader?: boolean;
 }
 
 const rowHeights = { normal: 44, compact: 32 };
 const track = (width: string | undefined) => (width === undefined || width.endsWith('fr') ? `minmax(0, ${width ?? '1fr'})` : width);
 
 /** The table fills its parent. */
-export function DataTable<Row>({
-  label,
-  columns,
-  rows,
-  rowKey,
-  onOpen,
-  selected = null,
-  empty,
-  density = 'normal',
-  showHeader = true,
-}: DataTableProps<Row>) {
+export function DataTable<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empty, density = 'normal' }: DataTableProps<Row>) {
   const scroller = useRef<HTMLDivElement>(null);
   const [active, setActive] = useState(0);
   const focusNext = useRef(false);
@@ -99,7 +87,7 @@ export function DataTable<Row>({
       ref={scroller}
       tabIndex={-1}
     >
-      <Head columns={columns} isHidden={!showHeader} />
+      <Head columns={columns} />
       {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
       <div role="rowgroup" className={styles.body} style={{ height: virtual.getTotalSize() }}>
         {virtual.getVirtualItems().map((item) => {
@@ -149,10 +137,10 @@ export function TitleCell({ title, children }: { readonly title: ReactNode; read
   );
 }
 
-function Head<Row>({ columns, isHidden }: { readonly columns: readonly DataColumn<Row>[]; readonly isHidden: boolean }) {
+function Head<Row>({ columns }: { readonly columns: readonly DataColumn<Row>[] }) {
   return (
     // biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid.
-    <div role="rowgroup" className={classNames(styles.head, isHidden && styles.hidden)}>
+    <div role="rowgroup" className={styles.head}>
       {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the grid's header row is not interactive. */}
       <div role="row" aria-rowindex={1} className={classNames(styles.headRow, styles.tracks)}>
         {columns.map((column) => (

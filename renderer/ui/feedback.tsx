@@ -187,33 +187,6 @@ export function ProgressList({ label, steps }: { readonly label: string; readonl
   );
 }
 
-/** Shows the steps of a multi-page form and highlights the current step. */
-export function Stepper({
-  label,
-  steps,
-  current,
-}: {
-  readonly label: string;
-  readonly steps: readonly { readonly id: string; readonly label: string }[];
-  readonly current: string;
-}) {
-  const at = steps.findIndex(({ id }) => id === current);
-  return (
-    <ol aria-label={label} className={styles.stepper}>
-      {steps.map((step, index) => (
-        <li
-          key={step.id}
-          className={classNames(styles.stepperItem, index < at && styles.stepperDone, index === at && styles.stepperCurrent)}
-          {...(index === at ? { 'aria-current': 'step' } : {})}
-        >
-          <span className={styles.stepperMark}>{index < at ? <Check /> : index + 1}</span>
-          {step.label}
-        </li>
-      ))}
-    </ol>
-  );
-}
-
 /** Returns a function that translates the id of a task step. An id without a translation is returned unchanged. */
 export function useStepText(): (step: string) => string {
   const t = useTexts('steps');

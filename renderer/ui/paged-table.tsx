@@ -2,7 +2,17 @@
  * A virtualized table that loads its rows in pages. Browsers limit the height of a scroll area, so the scroll position maps
  * proportionally to a row. The mouse wheel and the keyboard still move by whole rows.
  */
-import { type CSSProperties, type KeyboardEvent, type UIEvent, useEffect, useMemo, useRef, useState, type WheelEvent } from 'react';
+import {
+  type CSSProperties,
+  type KeyboardEvent,
+  type UIEvent,
+  useCallback,
+  useEffect,
+  useMemo,
+  useRef,
+  useState,
+  type WheelEvent,
+} from 'react';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
@@ -60,7 +70,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
 
   const drawnFirst = Math.max(0, first - 8);
   const drawnEnd = Math.min(totalRows, first + visible + 9);
-  const { rowAt, longest, error } = usePages(loadPage, totalRows, drawnFirst, drawnEnd);
+  const { rowAt, longest, error, retry } = usePages(loadPage, totalRows, drawnFirst, drawnEnd);
 
   const go = (row: number) => {
     const next = Math.max(0, Math.min(lastFirst, Math.round(row)));
@@ -99,7 +109,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
   const hang = (lastFirst === 0 ? 0 : (first / lastFirst) * travel) - (first - drawnFirst) * rowHeight;
   return (
     <div className={styles.paged}>
-      <ErrorPanel error={error} compact onRetry={() => setFirst((row) => Math.max(0, row - 1))} />
+      <ErrorPanel error={error} compact onRetry={retry} />
       {/* biome-ignore lint/a11y/useSemanticElements: a <table> cannot lay out virtualized rows. */}
       <div
         role="grid"
@@ -207,7 +217,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
     for (let page = Math.floor(drawnFirst / pageRows); page * pageRows < drawnEnd; page += 1) numbers.push(page);
     return numbers;
   }, [drawnFirst, drawnEnd]);
-  useEffect(() => {
+  const load = useCallback(() => {
     // Debounce, so that dragging the scrollbar loads only the pages where it stops.
     const timer = setTimeout(() => {
       for (const page of wanted) {
@@ -232,8 +242,9 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
     }, 40);
     return () => clearTimeout(timer);
   }, [wanted, loadPage, totalRows]);
+  useEffect(load, [load]);
   const rowAt = (index: number) => pages.current.get(Math.floor(index / pageRows))?.[index % pageRows];
-  return { rowAt, longest, error };
+  return { rowAt, longest, error, retry: load };
 }
 
 /** Returns the length of the longest value in each column. */

@@ -45,7 +45,7 @@ function planOf({ name, users, host, proxies, threshold, tls }: NetworkDraft): R
   if (!(2 * threshold - 1 <= proxies)) return 'threshold';
   const plan = { name, proxies, threshold };
   if (users === 'local') return plan;
-  if (/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0)?$/i.test(host.trim())) return 'host';
+  if (/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)?$/i.test(host.trim())) return 'host';
   if (tls === null) return { ...plan, host };
   return tls.certificate && tls.privateKey
     ? { ...plan, host, tls: { certificate: tls.certificate.token, privateKey: tls.privateKey.token } }

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { JoinedValidatorView, ListedValidatorView, ValidatorsView } from '../../../electron/views.ts';
-import { call, useAction, useCall, useTask } from '../../api/client.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -47,12 +47,13 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
   const chosen = wanted ?? waiting.find(({ standing }) => standing !== null)?.id ?? 'new';
   const comer = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
   const isMember = comer !== null && members.has(comer.key) && !(change.kind === 'replace' && change.key === comer.key);
+  const networkFile = useAction('ownNetwork.file');
   const busy = joining.running || following.running || changing.running;
   const isReady = change.kind === 'remove' || chosen === 'new' || (comer !== null && !isMember);
 
   const listed = async (): Promise<ListedValidatorView> => {
     if (chosen === 'file' && inFile !== null) return inFile;
-    const host = (await call('ownNetwork.file', { networkId })).reach?.host ?? '127.0.0.1';
+    const host = (await networkFile.run({ networkId })).reach?.host ?? '127.0.0.1';
     const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
     // Select the validator, so that a retry reuses it instead of creating another.
     setWanted(made.validatorId);
@@ -107,6 +108,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
           <Comer waiting={waiting} chosen={chosen} onChoose={setWanted} inFile={inFile} onFile={setInFile} isDisabled={busy} />
         )}
         {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(comer.key) })}</Text>}
+        <ErrorPanel error={networkFile.error} compact />
         <TaskProgress task={joining} />
         <TaskProgress task={following} />
         <TaskProgress task={changing} />

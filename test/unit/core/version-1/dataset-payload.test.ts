@@ -1,3 +1,4 @@
+/** Payloads survive a round trip for any chunk size. Hostile payloads are refused and leave no files. */
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
