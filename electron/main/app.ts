@@ -82,7 +82,7 @@ export function startApp(frame: WindowFrame): RunningApp {
     calls: callsOf(parts, updateMenu),
     followLink: (link) => {
       void answerOf(async () => readLink(link, activeRoles())).then((answer) => {
-        if (!answer.ok) return tellOfLink(answer.error, words);
+        if (!answer.ok) return showWarning(answer.error, words);
         if ('about' in answer.value) return show(answer.value.about, null);
         window.show();
         window.tell('app.invited', answer.value.invitation);
@@ -138,7 +138,8 @@ function openParts(frame: WindowFrame) {
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });
   const validators = new JoinedValidators({ services, installation, places, key, onEvent, networks, networkText });
-  const profiles = new Profiles({ services, installation, networks, places, key, ask, onEvent, networkText, log });
+  const warn = (error: unknown) => showWarning(viewOfError(error), words);
+  const profiles = new Profiles({ services, installation, networks, places, key, ask, onEvent, networkText, log, warn });
   const dialogs = new Dialogs(window);
   const askWhereToSave = (defaultPath: string) => dialogs.askWhereToSave(defaultPath);
   const backups = new Backups({ services, installation, networks, profiles, places, key, ask, askWhereToSave, log });
@@ -153,7 +154,7 @@ type Parts = ReturnType<typeof openParts>;
 function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
   const answers = mainAnswers({ ...parts, languageChanged });
-  assert(unanswered(answers).length === 0, 'main has a handler for each of its channels');
+  assert(unanswered(answers).length === 0, 'main must have a handler for each of its channels');
   const ports: RoutingPorts = {
     ask: (service, method, value, context) => services.call(service, method, value, context),
     requireUnlocked: () => void lock.key(),
@@ -174,7 +175,7 @@ function openServices(window: MainWindow) {
   const logs = new ServiceLogs();
   const services = new Services(utilityProcesses, logs, () => {
     window.tell('services.changed', {});
-    // Networks show the state of their services.
+    // A network's state in `app.get` depends on its services.
     window.tell('app.changed', {});
   });
   const tasks = new Tasks({
@@ -223,8 +224,8 @@ function newLock(parts: {
 
 /** Removes partial work that the last run left behind. */
 function clearInterruptedWork({ installation, places, backups, log, setAside }: Parts): void {
-  const stillThere = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
-  backups.clearInterrupted().catch(stillThere);
+  const logFailure = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
+  backups.clearInterrupted().catch(logFailure);
   // Without the installation file, leftovers cannot be distinguished from folders in use.
   if (setAside !== null) return;
   forgetUnfinishedSample({ installation, places });
@@ -232,15 +233,15 @@ function clearInterruptedWork({ installation, places, backups, log, setAside }: 
     clearUnfinished(
       places[folder],
       installation.state[folder].map(({ id }) => id),
-    ).catch(stillThere);
+    ).catch(logFailure);
 }
 
-let isTellingOfLink = false;
+let isWarningOpen = false;
 
-/** Explains why a link cannot be opened. Only one such dialog is open at a time. */
-function tellOfLink({ code, what, consequence, remedy }: ErrorView, words: (said: Said) => string): void {
-  if (isTellingOfLink) return;
-  isTellingOfLink = true;
+/** Shows an error in a message box, unless such a box is already open. */
+function showWarning({ code, what, consequence, remedy }: ErrorView, words: (said: Said) => string): void {
+  if (isWarningOpen) return;
+  isWarningOpen = true;
   const box = {
     type: 'warning',
     title: 'Vouchsafe',
@@ -248,6 +249,6 @@ function tellOfLink({ code, what, consequence, remedy }: ErrorView, words: (said
     detail: `${words(consequence)} ${words(remedy)}\n\n${code}`,
   } as const;
   void dialog.showMessageBox(box).finally(() => {
-    isTellingOfLink = false;
+    isWarningOpen = false;
   });
 }

@@ -3,9 +3,11 @@
  * the user can finish that later.
  * Invariant: main only forwards the recovery phrase between the vault and the secret window, and never keeps it.
  */
+
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
+import { say } from '../../core/base/sentence.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import { address, applicationIdText, type RoleName, roleName } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
@@ -44,6 +46,8 @@ export interface ProfilePorts {
   /** Returns the network file for a token, exactly as the user saw it. */
   networkText(token: string): Promise<string>;
   log(line: string): void;
+  /** Shows the error in a message box. */
+  warn(error: AppError): void;
 }
 
 /** A new profile's phrase is generated and shown, entered by the user, or generated without being shown. */
@@ -86,7 +90,7 @@ export class Profiles {
     });
   }
 
-  /** Folder of the active profile. */
+  /** Returns the active profile's folder. */
   activeHome(): string {
     return this.#ports.places.profile(this.activeId());
   }
@@ -208,6 +212,10 @@ export class Profiles {
       const vault = await this.startVault(id, { networkFile: profile.networkFile, ...(phrase === undefined ? {} : { phrase }) });
       tell('phrase', 0.3);
       if (profile.phrase === 'shown') await this.#showNewPhrase(vault);
+      if (profile.phrase === 'entered') {
+        await this.#enrol(vault, profile, tell);
+        await this.#rebuild(id, scaled({ signal, onProgress }, 0.8, 1));
+      }
       const own = installation.state.networks.find((known) => known.id === profile.ownNetwork);
       installation.update({
         profiles: [
@@ -228,25 +236,26 @@ export class Profiles {
       });
       return vault;
     };
-    // A failure here can safely delete the home: the chain does not know the profile yet.
+    // A failure deletes the home. That is safe: a new profile is not on the chain yet, and a restore can be repeated.
     const vault = await whileMaking(places.profile(id), makeHome, () => services.stop(vaultId(id)));
-    await this.#enrol(vault, profile, tell);
-    if (profile.phrase === 'entered') await this.#rebuild(id, scaled({ signal, onProgress }, 0.8, 1));
+    if (profile.phrase !== 'entered') await this.#enrol(vault, profile, tell);
     return id;
   }
 
-  /** Rebuilds the profile's history from the network while its vault is stopped. An operating error is only logged. */
+  /** Rebuilds the profile's history from the network while its vault is stopped. Warns the user if items are missing. */
   async #rebuild(id: string, context: CallContext): Promise<void> {
-    const { places, log } = this.#ports;
+    const { places, log, warn } = this.#ports;
     try {
       const { missing } = await this.whileClosed(id, () => {
         const home = { home: places.profile(id), key: this.#ports.key(), artifactFolder: places.artifacts };
         return askOnce<{ missing: string[] }>('backup', 'rebuild', home, { ...context, log });
       });
       for (const what of missing) log(`not restored: ${what}`);
+      if (missing.length > 0) warn(restoredInPart());
     } catch (error) {
       if (!isAppError(error)) throw error;
-      log(`the history is not rebuilt yet: ${error.code}: ${error.text.what}`);
+      const consequence = say`The profile was not restored. Your recovery phrase stays valid, and your history in the network is unchanged.`;
+      throw new AppError(error.code, { ...error.sentences, consequence }, { data: error.data, cause: error });
     }
   }
 
@@ -254,7 +263,7 @@ export class Profiles {
     const { installation } = this.#ports;
     installation.profile(profileId);
     installation.update({ activeProfile: profileId });
-    // An idle vault rarely polls the chain, so it may have missed the previous profile's last steps.
+    // Refresh, because an idle vault rarely polls the chain and may have missed the previous profile's last steps.
     await this.#ports.services.call(await this.startVault(profileId), 'refresh', {});
   }
 
@@ -263,7 +272,7 @@ export class Profiles {
     const { installation, services, networks, places } = this.#ports;
     const isOnIt = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
     const { profiles, activeProfile } = installation.state;
-    // A window that asks for the active profile's vault would start it again.
+    // Switch the active profile first. Otherwise a call from the window would restart its vault.
     if (profiles.some((profile) => profile.id === activeProfile && isOnIt(profile)))
       installation.update({ activeProfile: profiles.find((profile) => !isOnIt(profile))?.id ?? null });
     for (const { id } of profiles.filter(isOnIt)) {
@@ -350,7 +359,7 @@ const dataPlan: ServicePlan = {
   peers: [{ id: 'prover', name: 'prover' }],
 };
 
-/** Service id of a profile's vault. */
+/** Returns the service id of a profile's vault. */
 export function vaultId(profile: string): string {
   return `vault-${profile}`;
 }
@@ -364,4 +373,13 @@ function threePlaces(): number[] {
 
 function cancelled(): DOMException {
   return new DOMException('cancelled', 'AbortError');
+}
+
+function restoredInPart(): AppError {
+  return new AppError('RESTORE_INCOMPLETE', {
+    what: 'Some of your datasets or trades could not be restored.',
+    consequence: 'You can use the profile. Until you quit, the missing items and the reasons are listed in Settings, Services and logs.',
+    remedy:
+      'Restore a backup if you have one. If a service was offline, restore from your recovery phrase again later, and use that new profile.',
+  });
 }

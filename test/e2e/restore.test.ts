@@ -1,12 +1,14 @@
 /**
- * A machine without a keyring, from its first start on, and an empty machine to which its profile comes back, from the
- * phrase and from a backup, and then its network. Phrases and passphrases are typed where a user types them, into the secret window.
+ * Sets up an installation without a keyring, then restores its profile and network in an empty installation. The profile is restored
+ * from the recovery phrase and from a backup. All secrets are typed into the real secret window.
  */
+
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { licences } from '../../core/base/licences.ts';
+import { alertOf } from './alert.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { lookAt } from './look.ts';
@@ -14,13 +16,13 @@ import { answered, choosePassphrase, confirmNewPhrase, enterPhrase, secretPage, 
 import { importFewRows, record, requireFewRows } from './small-trade.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
 
-/** What a busy machine may take for the longest steps. */
+/** The timeout for the longest steps on a busy machine. */
 const PATIENCE_MS = 280_000;
 const passphrase = 'a lock without a keyring';
 const backupPassphrase = 'and one for the backup';
 const name = 'Rows of Ada';
 
-describe('a profile and its way back', () => {
+describe('backup and restore', () => {
   let first: RunningApp;
   let second: RunningApp | undefined;
   let phrase: string;
@@ -55,14 +57,14 @@ describe('a profile and its way back', () => {
     expect(await choosePassphrase(app, passphrase)).toContain('This system has no keychain that protects a key');
     await window.getByLabel('Name of the network').waitFor();
     expect((await ask(window, 'app.get', {})).keychain).toMatchObject({ mode: 'passphrase', available: false });
-    // Sealed under a passphrase is the first of the locks; 64 MiB of Argon2id, three passes, one lane.
+    // The header must specify lock type 1 (passphrase), and Argon2id with 64 MiB, three passes and one lane.
     const { state } = JSON.parse(readFileSync(join(first.userData, 'installation.json'), 'utf8'));
     const sealed = Buffer.from(state.keychain.sealed, 'base64');
     expect(sealed.subarray(0, 8).toString()).toBe('vouchdoc');
     expect([sealed[10], sealed.readUInt32BE(11), sealed.readUInt32BE(15), sealed[19]]).toEqual([1, 64 * 1024, 3, 1]);
   });
 
-  test('a network and a profile are made, whose phrase is written down and confirmed', async () => {
+  test('creates a network and a profile, and confirms the recovery phrase', async () => {
     const { app, window } = first;
     await window.getByLabel('Name of the network').fill('A small network');
     await window.getByRole('button', { name: 'Make the network' }).click();
@@ -87,7 +89,7 @@ describe('a profile and its way back', () => {
     await window.getByText('There is no backup of this profile').waitFor();
     await window.getByRole('button', { name: 'Save a backup' }).click();
     expect(await choosePassphrase(app, backupPassphrase)).toContain('The backup holds everything, keys included');
-    // The screens go on asking for what the home holds while it is closed: they wait for it.
+    // Calls that arrive during the backup must still be answered.
     const rows = ask(window, 'dataset.list', {});
     await window.getByText('The backup is saved and verified', { exact: false }).waitFor({ timeout: PATIENCE_MS });
     expect(await rows).toMatchObject([{ datasetId, name }]);
@@ -96,7 +98,7 @@ describe('a profile and its way back', () => {
       expect(bytes.includes(secret), 'the backup is sealed').toBe(false);
   });
 
-  test('the network is saved whole while it runs, and in the place of no other file', async () => {
+  test('a running network is backed up, and its backup never overwrites a file', async () => {
     const { app, window } = first;
     await window.evaluate(() => {
       location.hash = '/overview';
@@ -119,7 +121,7 @@ describe('a profile and its way back', () => {
     expect((await ask(window, 'app.get', {})).networks).toMatchObject([{ state: 'running' }]);
   });
 
-  test('after a restart it is locked, and the passphrase opens it', async () => {
+  test('after a restart the app is locked, and the passphrase unlocks it', async () => {
     await first.close();
     first = await launch({ keyring: 'none', userData: first.userData });
     const { app, window } = first;
@@ -143,7 +145,7 @@ describe('a profile and its way back', () => {
     await ask(window, 'ownNetwork.saveFile', { networkId: network?.id ?? '' });
   });
 
-  test('on an empty machine the phrase brings back identity and history', async () => {
+  test('the recovery phrase restores identity and history, also after a failed attempt', async () => {
     second = await launch();
     const { app, window } = second;
     window.setDefaultTimeout(120_000);
@@ -155,7 +157,7 @@ describe('a profile and its way back', () => {
     await window.getByRole('button', { name: 'Join this network' }).click();
     await fillProfile(window, 'Ada again');
     await window.getByRole('button', { name: 'Restore' }).click();
-    // Words that are no phrase are refused before anything is made of them.
+    // An invalid phrase is refused before a profile is created.
     const page = await secretPage(app);
     await page.getByRole('textbox').first().focus();
     await page.keyboard.type(`${phrase.split(' ').reverse().join(' ')} `);
@@ -163,6 +165,15 @@ describe('a profile and its way back', () => {
     await page.getByRole('alert').waitFor();
     expect((await ask(window, 'app.get', {})).profiles).toEqual([]);
     for (const field of await page.getByRole('textbox').all()) await field.fill('');
+
+    // While the network is stopped, the restore fails with an error and leaves no profile.
+    const networkId = (await ask(first.window, 'app.get', {})).networks[0]?.id ?? '';
+    await ask(first.window, 'ownNetwork.stop', { networkId });
+    await enterPhrase(app, phrase);
+    expect(await alertOf(window, 'CHAIN_UNREACHABLE', PATIENCE_MS)).toContain('The profile was not restored.');
+    expect((await ask(window, 'app.get', {})).profiles).toEqual([]);
+    await ask(first.window, 'ownNetwork.start', { networkId });
+    await window.getByRole('button', { name: 'Restore' }).click();
     await enterPhrase(app, phrase);
     await window.getByRole('heading', { name: 'Hello, Ada again' }).waitFor({ timeout: PATIENCE_MS });
     await picture(app, 'restored');
@@ -175,7 +186,7 @@ describe('a profile and its way back', () => {
     expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
   });
 
-  test('a backup opens with its passphrase alone, and not when it is damaged', async () => {
+  test('a backup is restored only if the passphrase is correct and the file is intact', async () => {
     const { app, window } = second as RunningApp;
     const damaged = join(folder, 'damaged.vouchsafe-backup');
     const bytes = readFileSync(backup);
@@ -209,12 +220,12 @@ describe('a profile and its way back', () => {
       networkName: 'A small network',
       roles: ['owner', 'consumer'],
     });
-    // What no phrase brings back: names and files as they were here.
+    // Unlike the recovery phrase, a backup also restores local names and files.
     expect(await ask(window, 'dataset.list', {})).toMatchObject([{ datasetId, name, state: 'ready', fileName: 'few-rows.csv' }]);
     expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
   });
 
-  test('when the first machine is lost, its network comes back here, and goes on', async () => {
+  test('after the first machine is lost, its network is restored and runs on the second', async () => {
     await first.close();
     const { app, window } = second as RunningApp;
     await window.evaluate(() => {
@@ -237,7 +248,7 @@ describe('a profile and its way back', () => {
   });
 });
 
-/** Fills in who takes part, on both sides. */
+/** Fills in the profile form, with both the owner and the buyer role. */
 async function fillProfile(window: Page, as: string): Promise<void> {
   await window.getByLabel('Name on this computer').fill(as);
   await window.getByLabel('Your real name').fill('Ada Lovelace');
