@@ -26,7 +26,7 @@ if (import.meta.main) {
   await requireKnownInputs(await buildMain());
   buildIcons();
   await buildPreloadScripts();
-  // For test/tidy/window-modules.test.ts.
+  // test/tidy/window-modules.test.ts reads this file.
   writeFileSync(join(root, 'build', 'window-modules.json'), JSON.stringify(await buildPages()));
 }
 
@@ -119,7 +119,7 @@ function begin(folder: string): string {
   return `${folder}.new`;
 }
 
-/** Replaces `folder` with its staged version. File names in `parts` must be unique to their content, because old files are kept. */
+/** Replaces `folder` with its staged version. Old files in the subfolder `parts` are kept, so their names must include a content hash. */
 function settle(folder: string, parts?: string): void {
   const earlier = parts === undefined ? undefined : join(folder, parts);
   const kept = earlier !== undefined && existsSync(earlier) && !process.argv.includes('--package') ? readdirSync(earlier) : [];

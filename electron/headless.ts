@@ -21,7 +21,7 @@ export function runHeadless(argv: readonly string[]): void {
   // Keep Chromium's files apart from those of the windowed app.
   app.setPath('userData', join(app.getPath('userData'), 'headless'));
 
-  const words = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
+  const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
   let done = false;
   // Electron quits on a signal, but the command must clean up first.
   app.on('before-quit', (event) => {
@@ -32,7 +32,7 @@ export function runHeadless(argv: readonly string[]): void {
   });
   void app
     .whenReady()
-    .then(() => run(words))
+    .then(() => run(args))
     .then((exitCode) => {
       done = true;
       // Flush the output first, because writes to a pipe can be asynchronous.
@@ -41,14 +41,14 @@ export function runHeadless(argv: readonly string[]): void {
 }
 
 /** Resolves to the command's exit status. A prover process exits with its parent. */
-async function run(words: readonly string[]): Promise<number> {
-  if (words[0] === proverWord) {
+async function run(args: readonly string[]): Promise<number> {
+  if (args[0] === proverWord) {
     await import('../core/adapters/proving/prover-process.ts');
     return new Promise(() => undefined);
   }
   const { runCommandLine, webProxySettings } = await import('../core/cli/command-line.ts');
   (await webProxySettings()).runProxyScriptsWith((url) => app.resolveProxy(url));
-  await runCommandLine(words);
+  await runCommandLine(args);
   return Number(process.exitCode ?? 0);
 }
 

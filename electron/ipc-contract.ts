@@ -1,9 +1,7 @@
 /**
- * Every channel between a window and the rest, once. The bridge, the router, the services and the renderer's client all
- * derive from this table; a message whose shape is not here does not pass, in either direction.
- *
- * Invariant: no shape has a place for a key, a phrase or a passphrase, except in `secretContract`, which only the secret
- * window may use: a window of its own without history, whose process ends with it (docs/desktop-app.md).
+ * Defines every IPC channel of the windows. The bridge, the router, the services and the renderer's client derive from these tables. A
+ * message that does not match its schema is refused, in both directions.
+ * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase. Only the secret window can use it.
  */
 
 import { z } from 'zod';
@@ -82,15 +80,14 @@ import {
   wei,
 } from './views.ts';
 
-/** Who answers a call: main itself, or the service of that kind which belongs to the window's profile or to the named network. */
-export type Answerer = 'main' | 'vault' | 'data' | 'operator' | 'proxy';
+/** The process that handles a call. `vault` is the active profile's vault, and `operator` is selected by the request's `networkId`. */
+export type Answerer = 'main' | 'vault' | 'data' | 'operator';
 
-/** One channel. */
 export interface Channel<Request extends z.ZodType = z.ZodType, Response extends z.ZodType = z.ZodType> {
   readonly answeredBy: Answerer;
   readonly request: Request;
   readonly response: Response;
-  /** A task is shown in the tasks drawer with its progress; `cancellable` ones can be ended there. */
+  /** If set, the call appears in the tasks drawer with its progress. The user can cancel it there if it is `cancellable`. */
   readonly task?: { readonly cancellable: boolean };
 }
 
@@ -110,7 +107,7 @@ const nothing = z.strictObject({});
 const done = z.strictObject({});
 const name = line(80).trim().min(1);
 const token = localId;
-/** Files that are read as one with the first. */
+/** Tokens of further files, which are joined with the first file into one table. */
 const moreFiles = z.array(token).max(499).exactOptional();
 const place = z
   .int()
@@ -124,7 +121,7 @@ const offerRef = z.strictObject({ offerId: offerIdText });
 const networkRef = z.strictObject({ networkId: localId });
 const validatorRef = z.strictObject({ validatorId: localId });
 const groupRef = z.strictObject({ networkId: localId, group: z.int().min(0).max(63) });
-/** One change of the validators at a time: the chain takes no more. */
+/** The chain accepts only one change to the validator set at a time. */
 const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('add'), group: z.int().min(0).max(63), validator: listedValidatorView }),
   z.strictObject({ kind: z.literal('remove'), key: id32 }),
@@ -133,16 +130,16 @@ const validatorChange = z.discriminatedUnion('kind', [
 const settledMonth = z.string().regex(monthPattern);
 const blockRef = z.strictObject({ networkId: localId, number: z.int().min(0) });
 
-/** The most days that can be chosen for a request. */
+/** The maximum duration of a request and of its exclusivity, in days. */
 export const publicationLimits = { days: 365, exclusiveDays: 3650 } as const;
 
-/** The channels of ordinary windows. */
+/** The channels of the main window. */
 export const contract = {
   // The installation
   'app.get': call('main', nothing, appView),
   'app.settings': call('main', settingsView.partial(), appView),
   'app.services': call('main', nothing, z.array(serviceView)),
-  /** Which prover makes the proofs on this machine. */
+  /** Returns the proof engine that this machine uses. */
   'app.prover': call('main', nothing, z.strictObject({ engine: proofEngine })),
   'app.restartService': call('main', z.strictObject({ id: z.string().max(100) }), done),
   'app.logs': call('main', z.strictObject({ service: z.string().max(100).nullable() }), z.array(logLineView).max(2000)),
@@ -155,12 +152,9 @@ export const contract = {
   // First start, lock, profiles
   'lock.begin': call('main', z.strictObject({ withPassphrase: z.boolean() }), appView),
   'lock.lock': call('main', nothing, done),
-  /** Opens the secret window where a passphrase is needed. */
+  /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': call('main', nothing, appView),
-  /**
-   * Begins anew beside what is locked, where the system's keychain no longer opens the key: the installation's file, with
-   * the sealed key in it, is kept as `keptAs`.
-   */
+  /** Starts an empty installation when the keychain cannot open the sealing key. The old installation file is renamed to `keptAs`. */
   'lock.startOver': call('main', nothing, z.strictObject({ keptAs: z.string().max(4096) })),
   'lock.changePassphrase': call('main', nothing, z.strictObject({ changed: z.boolean() })),
   'lock.removePassphrase': call('main', nothing, z.strictObject({ changed: z.boolean() })),
@@ -168,7 +162,7 @@ export const contract = {
     'main',
     z.strictObject({
       name,
-      /** The real name and contact: for the operator of the PKG alone. */
+      /** Only the network's operator sees the real name and the contact. */
       realName: line(200).trim().min(1),
       contact: line(300).trim().min(1),
       roles: z.array(roleName).min(1),
@@ -182,10 +176,10 @@ export const contract = {
   'profile.rename': call('main', z.strictObject({ profileId: localId, name }), appView),
   'profile.showPhrase': call('main', nothing, done),
   'profile.rehearsePhrase': call('main', nothing, z.strictObject({ correct: z.boolean() })),
-  /** Makes a network, two profiles with coins, and imports the sample for the owner. */
+  /** Creates a network and two profiles with coins, and imports the sample for the owner. */
   'profile.trySample': task('main', nothing, z.strictObject({ owner: localId, consumer: localId })),
   'backup.save': task('main', nothing, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
-  /** Of a profile or a network, whichever the file holds. */
+  /** Restores a profile or a network, depending on the file's content. */
   'backup.restore': task(
     'main',
     z.strictObject({ file: token }),
@@ -193,19 +187,19 @@ export const contract = {
   ),
 
   // Files
-  /** None if the user cancels; several of data only. */
+  /** Returns an empty list if the user cancels. Only the kind `data` allows several files. */
   'file.choose': call('main', z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'pem', 'backup']) }), z.array(fileView)),
-  /** `path` comes from the bridge alone, which asks Electron for the path of a dropped file. */
+  /** Only the bridge may call this. It gets the dropped file's `path` from Electron. */
   'file.dropped': call('main', z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
-  /** Asks where to, and saves a statement of money; the path is null if the user cancels. */
+  /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
   'file.saveStatement': call(
     'main',
     z.strictObject({ format: z.enum(['csv', 'html']), statement: statementView }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
-  /** Shows a file that the user has saved in the system's file manager. */
+  /** Opens the system's file manager at a file that the user has saved. */
   'file.show': call('main', z.strictObject({ path: z.string().max(4096) }), done),
-  /** Tries a request on a sample file of the buyer. */
+  /** Checks a buyer's sample file against the conditions of a request. */
   'file.try': call('data', z.strictObject({ file: token, words: requirementWordsView }), dryRunView),
   'file.sample': call('main', nothing, fileView),
   'file.readNetwork': call('main', z.strictObject({ file: token }), networkFileView),
@@ -221,14 +215,14 @@ export const contract = {
       file: token,
       more: moreFiles,
       name: line(200).trim().min(1),
-      /** What to record, by its place in the inspection; everything where it is null. */
+      /** The columns to import, or null for all. `place` is an index into the columns that `file.inspect` returned. */
       columns: z
         .array(z.strictObject({ place: z.int().min(0), unit: line(unitLengthMax) }))
         .min(1)
         .max(COLUMNS_MAX)
         .nullable(),
       answers: readingAnswers.exactOptional(),
-      /** Kept for other files once this one is imported. */
+      /** Import settings to save for later files, if this import succeeds. */
       preset: presetView.exactOptional(),
       pseudonymIndex: z.int().min(0),
     }),
@@ -239,11 +233,11 @@ export const contract = {
   'preset.list': call('vault', nothing, z.array(presetView)),
   'preset.remove': call('vault', z.strictObject({ name: line(200) }), done),
   'watch.get': call('vault', nothing, watchedFolderView),
-  /** Asks for a folder, and watches it from now on. */
+  /** Asks the user for a folder and starts watching it. */
   'watch.begin': call('vault', nothing, watchedFolderView),
   'watch.change': call('vault', z.strictObject({ quietSeconds: z.int().min(1).max(604_800) }), watchedFolderView),
   'watch.end': call('vault', nothing, watchedFolderView),
-  /** Encrypts, and goes on (uploads, records, fetches the key) as far as the network allows; the rest waits in the outbox. */
+  /** Encrypts, uploads and records the dataset, then fetches its key. While offline, the remaining steps wait in the outbox. */
   'dataset.publish': task('vault', datasetRef, datasetView),
   'dataset.pause': call('vault', datasetRef, datasetView),
   'dataset.remove': call('vault', datasetRef, done),
@@ -273,7 +267,7 @@ export const contract = {
       words: requirementWordsView,
       price: amount,
       days: z.int().min(1).max(publicationLimits.days),
-      /** Days after the deadline on which nobody else may buy the data; 0 if others may. */
+      /** The number of days after the deadline during which nobody else may buy the data. 0 means no exclusivity. */
       exclusiveDays: z.int().min(0).max(publicationLimits.exclusiveDays),
       pseudonymIndex: z.int().min(0),
     }),
@@ -286,7 +280,7 @@ export const contract = {
   'requirement.offers': call('vault', requirementRef, z.array(offerView)),
 
   // Trades
-  /** `columns` answer the slots in order; those with the titles asked for where it is null. */
+  /** `columns` has one dataset column index for each requested column. If it is null, columns are matched by title. */
   'offer.dryRun': call(
     'vault',
     z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
@@ -309,23 +303,23 @@ export const contract = {
   'purchase.confirm': task('vault', offerRef, offerView),
   'received.list': call('vault', nothing, z.array(receivedView)),
   'received.check': task('vault', offerRef, checksView),
-  /** Asks where to, and copies the file; null when the user thought better of it. */
+  /** Shows a save dialog and copies the received file. The path is null if the user cancels. */
   'received.save': task(
     'vault',
     offerRef.extend({ note: noteWordsView.exactOptional() }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
-  /** The same as a table for other programs, with a description of its columns beside it. */
+  /** Like `received.save`, but converts the table to `format` and writes a description of its columns beside it. */
   'received.export': task(
     'vault',
     z.strictObject({ offerId: offerIdText, format: z.enum(exportFormats), note: noteWordsView.exactOptional() }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
 
-  // The catalogue, terms of use, and what the market knows of earlier trades
+  // The catalogue, terms of use and past trades
   'catalogue.list': call('vault', nothing, z.array(listedView)),
   'catalogue.own': call('vault', datasetRef, listingView.nullable()),
-  /** What members would see of a dataset. */
+  /** Returns a preview of the dataset's catalogue entry. */
   'catalogue.proposal': call('vault', datasetRef, listingView),
   'catalogue.add': call('vault', datasetRef.extend({ title: line(1000), keywords: z.array(line(2000)).max(1000) }), done),
   'catalogue.remove': call('vault', datasetRef, done),
@@ -337,7 +331,7 @@ export const contract = {
   'market.stated': call('vault', offerRef, statedView.extend({ described: id32.exactOptional() })),
   'market.origin': call('vault', offerRef, originView),
 
-  // What happened, and with whom
+  // History, people and identity
   'activity.list': call('vault', nothing, z.array(activityView)),
   'activity.export': task('vault', nothing, z.strictObject({ path: z.string().max(4096).nullable() })),
   'person.list': call('vault', nothing, z.array(personView)),
@@ -357,7 +351,7 @@ export const contract = {
   'identity.withdraw': task('vault', z.strictObject({ pseudonymIndex: z.int().min(0), to: address }), final, false),
   'network.status': call('vault', nothing, networkStatusView),
 
-  // Operating
+  // Operating a network
   'ownNetwork.create': task(
     'main',
     z.strictObject({
@@ -366,16 +360,16 @@ export const contract = {
       threshold: z.int().min(1).max(proxiesMax),
       /** Name or address under which other computers reach this one. Without it the network serves this computer only. */
       host: line(253).trim().min(1).exactOptional(),
-      /** A certificate for `host`. Without it the network makes its own authority. */
+      /** A certificate for `host`. Without it the network creates its own certificate authority. */
       tls: z.strictObject({ certificate: token, privateKey: token }).exactOptional(),
     }),
     networkRef,
   ),
   'ownNetwork.start': task('main', networkRef, done, false),
   'ownNetwork.stop': task('main', networkRef, done, false),
-  /** Removes a network that this installation made, and the profiles on it, for good. */
+  /** Permanently deletes a local network and its profiles. */
   'ownNetwork.remove': task('main', networkRef, done, false),
-  /** Everything of the network in one file, while it runs. */
+  /** Saves the whole network to one file. The network keeps running. */
   'ownNetwork.saveBackup': task('main', networkRef, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
   'ownNetwork.saveFile': call('main', networkRef, z.strictObject({ path: z.string().max(4096).nullable() })),
   'ownNetwork.blocks': call(
@@ -384,17 +378,17 @@ export const contract = {
     z.array(blockView).max(100),
   ),
   'ownNetwork.block': call('operator', blockRef, blockDetailView),
-  /** Checks why a block is final with nothing but the genesis document. */
+  /** Verifies that a block is final, trusting only the genesis document. */
   'ownNetwork.checkBlock': call('operator', blockRef, blockProofView),
   'ownNetwork.validators': call('operator', networkRef, validatorsView),
-  /** Takes a validator in, lets one go, or puts one in the place of another; answers when that is final, with the last block of the old epoch. */
+  /** Adds, removes or replaces a validator. Once the change is final, returns the number of the old epoch's last block. */
   'ownNetwork.changeValidators': task('operator', z.strictObject({ networkId: localId, change: validatorChange }), final, false),
   'ownNetwork.misbehaviour': call('operator', networkRef, z.array(misbehaviourView)),
   'ownNetwork.pace': call('operator', z.strictObject({ networkId: localId, minutes: z.int().min(1).max(1440) }), paceView),
-  /** One group of validators, so that its operator can do without it for a while; the rest goes on. */
+  /** These two channels start and stop one group of validators. The other groups keep running. */
   'ownNetwork.startGroup': task('main', groupRef, done, false),
   'ownNetwork.stopGroup': task('main', groupRef, done, false),
-  /** Asks where to, and saves what the services of the network wrote, without what tells who somebody is. */
+  /** Shows a save dialog and writes the logs of the network's services, with identifying data redacted. */
   'ownNetwork.saveLogs': call('main', networkRef, z.strictObject({ path: z.string().max(4096).nullable() })),
   'ownNetwork.applications': call('operator', networkRef, z.array(applicationView)),
   'ownNetwork.decide': task(
@@ -404,7 +398,7 @@ export const contract = {
       applicationId: applicationIdText,
       outcome: z.enum(['approve', 'refuse', 'revoke']),
       reason: z.string().max(500),
-      /** With an approval: sent once the member has enrolled. */
+      /** Applies only to an approval. The coins are sent once the member has enrolled. */
       startingCoins: amount.exactOptional(),
     }),
     applicationView,
@@ -417,7 +411,7 @@ export const contract = {
     networkRef,
     z.array(z.strictObject({ month: settledMonth, isOver: z.boolean(), lines: z.array(settlementLineView) })),
   ),
-  /** Null removes the mark. */
+  /** Records a payment that was made outside the app. If `outside` is null, removes that record. */
   'ownNetwork.markPaid': call(
     'operator',
     networkRef.extend({
@@ -429,9 +423,9 @@ export const contract = {
   ),
   'ownNetwork.proxies': call('operator', networkRef, z.array(proxyStorageView)),
 
-  // Running a validator in a network that exists
+  // Running a validator in an existing network
   'validator.list': call('main', nothing, z.array(joinedValidatorView).max(100)),
-  /** Makes its keys and starts it, so that it follows the chain. It votes once the operator of the network has taken it in. */
+  /** Creates and starts a validator. It follows the chain at once, and votes after the network's operator has added it. */
   'validator.join': task(
     'main',
     z.strictObject({
@@ -441,13 +435,13 @@ export const contract = {
     }),
     z.strictObject({ validatorId: localId, listed: listedValidatorView }),
   ),
-  /** Waits until it has the blocks up to a height. */
+  /** Waits until the validator has reached `height`. */
   'validator.follow': task('main', z.strictObject({ validatorId: localId, height: z.int().min(0) }), done),
   'validator.start': task('main', validatorRef, done, false),
   'validator.stop': task('main', validatorRef, done, false),
-  /** Stops it and removes its folder with its keys. */
+  /** Stops the validator and deletes its folder, including its keys. */
   'validator.remove': task('main', validatorRef, done, false),
-  /** Asks where to, and saves what the operator of the network needs to take it in. */
+  /** Shows a save dialog and writes the file that the operator needs to add the validator. */
   'validator.saveFile': call('main', validatorRef, z.strictObject({ path: z.string().max(4096).nullable() })),
 } as const satisfies Record<string, Channel>;
 
@@ -455,15 +449,15 @@ export type ChannelName = keyof typeof contract;
 export type RequestOf<Name extends ChannelName> = z.infer<(typeof contract)[Name]['request']>;
 export type ResponseOf<Name extends ChannelName> = z.infer<(typeof contract)[Name]['response']>;
 
-/** What the rest tells windows without being asked. */
+/** The events that main sends to the main window. */
 export const events = {
   /** The answer of `app.get` has changed. */
   'app.changed': nothing,
   'services.changed': nothing,
   'tasks.changed': nothing,
-  /** Progress of one task, more often than `tasks.changed`. */
+  /** Reports the progress of one task. It is sent more often than `tasks.changed`. */
   'task.progress': z.strictObject({ id: localId, progress: progressView }),
-  /** Something of the active profile or of an own network changed; the window asks again for what it shows. */
+  /** Data of the active profile or of a local network has changed. The window reloads these topics. */
   'data.changed': z.strictObject({
     topics: z.array(
       z.enum([
@@ -481,11 +475,14 @@ export const events = {
       ]),
     ),
   }),
-  /** Show a thing: that of a notification once its profile is active; that of a deep link, which names none, once the user has agreed. */
+  /**
+   * Asks the window to show an item. For a notification, the window waits until `profile` is active. For a deep link, `profile` is null
+   * and the window asks the user first.
+   */
   'app.show': z.strictObject({ about: aboutView, profile: localId.nullable() }),
-  /** A deep link that invites to a network says whose signature the network's file must have. It is asked about first. */
+  /** The user has opened an invitation link. The window asks before following it. */
   'app.invited': invitationView,
-  /** A command of the menu that the window carries out; the last ones are screens. */
+  /** A menu command for the window to run. The commands from `home` onwards open a screen. */
   'app.command': z.strictObject({
     command: z.enum([
       'palette',
@@ -506,9 +503,9 @@ export type EventName = keyof typeof events;
 export type EventOf<Name extends EventName> = z.infer<(typeof events)[Name]>;
 
 const words = z.string().max(400);
-/** What the secret window is for; it asks when it opens. */
+/** The question that the secret window shows. The window requests it from main when it opens. */
 export const secretPurpose = z.discriminatedUnion('kind', [
-  /** A new phrase: shown, then three of its words are asked for. */
+  /** Shows a new recovery phrase, then asks for the three words at the positions in `confirm`. */
   z.strictObject({ kind: z.literal('new-phrase'), phrase: words, confirm: z.array(z.int().min(0).max(23)).length(3) }),
   z.strictObject({ kind: z.literal('show-phrase'), phrase: words }),
   z.strictObject({ kind: z.literal('enter-phrase') }),
@@ -522,12 +519,12 @@ export type SecretPurpose = z.infer<typeof secretPurpose>;
 /** The channels of the secret window. Main answers them itself. */
 export const secretContract = {
   'secret.purpose': call('main', nothing, z.strictObject({ purpose: secretPurpose, language: settingsView.shape.language })),
-  /** Text that was typed; null closes the window without it. The answer says what was wrong with it, or that the window may close. */
+  /** Submits the typed text, or null to cancel. If the returned `problem` is null, main closes the window. */
   'secret.give': call('main', z.strictObject({ text: z.string().max(1024).nullable() }), z.strictObject({ problem: said.nullable() })),
 } as const satisfies Record<string, Channel>;
 
 export type SecretChannelName = keyof typeof secretContract;
 
-/** Every answer of a call. */
+/** The result of a call: a value or an error. */
 export type Answer<Value> =
   { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: import('./views.ts').ErrorView };

@@ -9,12 +9,12 @@ import { type Language, languageName } from './views.ts';
 /** Re-exported for the renderer. */
 export { english, type Said, say } from '../core/base/sentence.ts';
 
-/** How each language writes numbers and times. */
+/** The locale that formats numbers and times in each language. */
 export const localeOf: Readonly<Record<Language, string>> = { en: 'en-GB', de: 'de-DE' };
 
 const catalogues: Readonly<Record<Language, Readonly<Record<string, string>>>> = { en: {}, de: german };
 
-/** The user's choice, or the first preferred language of the system that the app supports. */
+/** Returns the user's choice. For `system`, returns the first supported language in `preferred`, or English. */
 export function chosenLanguage(wish: 'system' | Language, preferred: readonly string[]): Language {
   if (wish !== 'system') return wish;
   return preferred.flatMap((tag) => languageName.safeParse(tag.toLowerCase().split(/[-_]/)[0]).data ?? [])[0] ?? 'en';

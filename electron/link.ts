@@ -84,8 +84,8 @@ export class Link {
   }
 
   /**
-   * Calls the other end. The result's type is not checked.
-   * @throws the handler's AppError, `SERVICE_ENDED` if its process exits first, or the signal's reason on abort
+   * Calls the other end. The result's type is not checked. If cancelled, throws `signal.reason`.
+   * @throws the handler's AppError, or `SERVICE_ENDED` if the other process exits first
    */
   call<Result>(
     method: string,
@@ -145,7 +145,7 @@ export class Link {
     const onProgress = (progress: unknown) => this.#send({ kind: 'progress', id: call, value: progress });
     const answer = await answerOf(async () => {
       const handler = Object.hasOwn(this.#handlers, method) ? this.#handlers[method] : undefined;
-      if (handler === undefined) throw new TypeError(`nobody answers ${method}`);
+      if (handler === undefined) throw new TypeError(`no handler for ${method}`);
       return handler(value as never, { signal: controller.signal, onProgress });
     }, this.#onFault);
     this.#running.delete(call);

@@ -1,6 +1,6 @@
 /**
- * What windows see of the world: the shapes that services answer with. Amounts are wei as decimal text, times are
- * Unix seconds unless a name ends in `Ms`, ids and hashes are lower-case hexadecimal. No shape here has a place for a secret.
+ * Defines the schemas of the data that main and the services send to windows. No schema has a field for a secret.
+ * Amounts are wei as decimal strings. Times are Unix seconds, unless the name ends in `Ms`. Ids and hashes are lower-case hexadecimal.
  */
 
 import { z } from 'zod';
@@ -22,19 +22,19 @@ export const address = hex(20);
 export const applicationIdText = hex(16);
 export const offerIdText = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 export const wei = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
-/** The last second that a calendar has: that of JavaScript's dates. */
+/** The latest time that a JavaScript `Date` can hold. */
 export const secondsMax = 8_640_000_000_000;
 export const seconds = z.int().min(0).max(secondsMax);
 export const localId = z.string().regex(/^[a-z0-9]{8,32}$/);
-/** Text for a reader, whoever wrote it. */
+/** Returns a schema for displayed text. The text may be untrusted, so `visibleText` sanitises it. */
 export const line = (lengthMax: number) => z.string().max(lengthMax).overwrite(visibleText);
-/** Characters of each sentence of an error, and of each value in it. */
+/** The maximum length of an error's sentence, and of each value in that sentence. */
 export const sentenceLengthMax = 4000;
-/** Sentences stand in sentences: a service's words in ours, and its reasons in its words. */
+/** The maximum nesting of sentences. An error can quote a service's error, which can quote its own cause. */
 const sentenceDepth = 8;
-/** What a window shows in the user's language. */
+/** A sentence that the window translates into the user's language. */
 export const said = saidShape(line(sentenceLengthMax), sentenceDepth);
-/** Data that helps to act on an error: AppError's, as it is. */
+/** An `AppError` as it is sent to a window. */
 export const errorView = z.strictObject({
   code: line(100),
   what: said,
@@ -50,55 +50,55 @@ export const languageName = z.enum(['en', 'de']);
 export type Language = z.infer<typeof languageName>;
 export const roleName = z.enum(['owner', 'consumer']);
 export type RoleName = z.infer<typeof roleName>;
-/** What something is about, seen from a side of the trade. Which screen shows it, only the window knows. */
+/** The item that a task, notification or link refers to, and the user's side of the trade. The window chooses the screen. */
 export const aboutView = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership']),
-  /** That of an offer, for received data; that of the network, for an application. */
+  /** The item's id. Received data uses the offer's id, and an application uses the network's id. */
   id: line(80),
   side: roleName,
 });
 export type AboutView = z.infer<typeof aboutView>;
-/** What a link says of a network that somebody is to join: not its file, but whose signature that must have. */
+/** The content of an invitation link. The network file comes separately, and must be signed by `signer`. */
 export const invitationView = z.strictObject({ signer: id32, name: line(80).nullable() });
 export type InvitationView = z.infer<typeof invitationView>;
 export const serviceKind = z.enum(['vault', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy']);
 export type ServiceKind = z.infer<typeof serviceKind>;
 
-/** A utility process. `failing` means that it ended at each of its last starts, so it is left alone until someone asks again. */
+/** A utility process. `failing` means that it could not start or crashed too often, so it is not restarted automatically. */
 export const serviceView = z.strictObject({
   id: line(100),
   kind: serviceKind,
   state: z.enum(['starting', 'running', 'restarting', 'failing', 'stopped']),
-  /** Profile or network that it serves, where it serves one. */
+  /** The id of the profile or network that the process serves, if any. */
   belongsTo: localId.nullable(),
   restarts: z.int(),
   error: errorView.nullable(),
 });
 export type ServiceView = z.infer<typeof serviceView>;
 
-/** The fast prover, or snarkjs where that does not work. */
+/** `webassembly` is the fast prover, and `snarkjs` is the fallback. */
 export const proofEngine = z.enum(['webassembly', 'snarkjs']);
 
-/** How the key that seals everything on this machine is kept. */
+/** Describes the protection of the sealing key, which encrypts this installation's secrets. */
 export const keychainView = z.strictObject({
-  /** `none` until the first start has chosen. */
+  /** The mode is `none` until the user chooses one at the first start. */
   mode: z.enum(['none', 'keychain', 'keychain-and-passphrase', 'passphrase']),
   /** Name of the system's backend, such as gnome_libsecret. */
   backend: line(60),
-  /** Whether the system offers one that protects anything. */
+  /** Whether the system has a secure keychain. */
   available: z.boolean(),
 });
 export const profileView = z.strictObject({
   id: localId,
-  /** What the user calls it; stays on this machine. */
+  /** The user's name for the profile. It stays on this machine. */
   name: line(80),
   networkName: line(80),
   networkId: localId.nullable(),
   roles: z.array(roleName),
   createdAtMs: z.int(),
-  /** Whether nobody has seen the phrase yet, as with the sample's profiles: the window offers to show it. */
+  /** True until the user has seen the recovery phrase. The sample's profiles are created without showing it. */
   phraseUnseen: z.boolean(),
-  /** Whether new files in a folder become datasets while it is unlocked. */
+  /** Whether the profile automatically imports new files from a folder. */
   watchesFolder: z.boolean(),
 });
 export type ProfileView = z.infer<typeof profileView>;
@@ -110,11 +110,11 @@ export const ownNetworkView = z.strictObject({
   name: line(80),
   state: z.enum(['stopped', 'starting', 'running', 'partly-running']),
   development: z.boolean(),
-  /** Validators by group. */
+  /** The number of validators in each group. */
   groups: z.array(z.int().min(1)).max(64),
   proxies: z.int(),
   threshold: z.int(),
-  /** When it was last saved whole, or null when it never was. */
+  /** The time of the network's last backup, or null if there is none. */
   lastBackupAtMs: z.int().nullable(),
 });
 export type OwnNetworkView = z.infer<typeof ownNetworkView>;
@@ -125,7 +125,7 @@ export const settingsView = z.strictObject({
   notifications: z.boolean(),
   updates: z.boolean(),
   startNetworks: z.boolean(),
-  /** Proofs of recorded readings need no key. */
+  /** Whether proofs of recorded readings continue while the app is locked. They need no key. */
   proveWhileLocked: z.boolean(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
@@ -142,28 +142,28 @@ export const appView = z.strictObject({
   activeProfile: localId.nullable(),
   networks: z.array(ownNetworkView),
   settings: settingsView,
-  /** Milliseconds since the last full backup of the active profile, or null when there is none. */
+  /** The time of the active profile's last backup, or null if there is none. */
   lastBackupAtMs: z.int().nullable(),
-  /** Where the file with profiles and settings was put at this start because it could not be read; null when it could. */
+  /** The new path of the installation file, if it was unreadable at startup. Otherwise null. */
   setAside: z.string().max(4096).nullable(),
 });
 export type AppView = z.infer<typeof appView>;
 
-/** Progress of anything that takes longer than a moment. */
+/** The progress of a task. */
 export const progressView = z.strictObject({
-  /** Key of a step in the catalogue of texts. */
+  /** The translation key of the current step. */
   step: line(80),
-  /** 0 to 1, or null when nobody can say. */
+  /** Null if the progress is unknown. */
   fraction: z.number().min(0).max(1).nullable(),
   detail: said.optional(),
 });
 export type ProgressView = z.infer<typeof progressView>;
-/** Something that runs, ran lately, or waits; see the tasks drawer. */
+/** An entry of the tasks drawer: running, waiting or recently finished work. */
 export const taskView = z.strictObject({
   id: localId,
-  /** The channel that was called, or the kind of work that the vault goes on with by itself. */
+  /** The name of the channel that was called, or the kind of a vault's background work. */
   kind: line(80),
-  /** What it is about, for a reader: a file, a dataset. */
+  /** The name or id of the item that the task works on. */
   subject: line(300),
   about: aboutView.nullable(),
   state: z.enum(['running', 'waiting-for-network', 'done', 'failed', 'cancelled']),
@@ -176,10 +176,10 @@ export const taskView = z.strictObject({
 export type TaskView = z.infer<typeof taskView>;
 export const logLineView = z.strictObject({ atMs: z.int(), service: line(100), text: line(2000) });
 
-/** A file that the user chose or dropped; windows hold the token, never use the path. */
+/** A file that the user chose or dropped. A window's calls refer to it by `token`, never by `path`. */
 export const fileView = z.strictObject({ token: localId, name: line(255), path: line(4096), bytes: z.int() });
 export type FileView = z.infer<typeof fileView>;
-/** What a network file says, after its signature was checked. */
+/** The content of a network file whose signature is valid. */
 export const networkFileView = z.strictObject({
   name: line(80),
   development: z.boolean(),
@@ -191,16 +191,16 @@ export const networkFileView = z.strictObject({
   proxies: z.int(),
   threshold: z.int(),
   templates: z.array(line(80)),
-  /** Null for a network that serves one computer. */
+  /** The host and ports that other computers connect to. Null if the network serves only one computer. */
   reach: z.strictObject({ host: line(300), firstPort: z.int(), lastPort: z.int() }).nullable(),
 });
 
 // Datasets
 
-/** Characters of the title and the unit of a column. */
+/** The maximum lengths of a column's title and unit. */
 export const titleLengthMax = 300;
 export const unitLengthMax = 100;
-/** A column of a table. `source` is its place there. */
+/** A column of a table. `source` is its index in the table. */
 export const columnView = z.strictObject({
   source: z.int(),
   name: line(titleLengthMax),
@@ -212,12 +212,12 @@ export const columnView = z.strictObject({
 export type ColumnView = z.infer<typeof columnView>;
 
 const figure = line(100).nullable();
-/** `odd`: a text among numbers, or something in place of a time. */
+/** A row of the import preview. A cell is `odd` if it holds text in a number column, or an invalid time. */
 const previewRow = z.strictObject({
   line: z.int(),
   cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
 });
-/** How files with a header are imported; core/dataset/import/preset.ts. */
+/** Saved import settings for files that have this header (core/dataset/import/preset.ts). */
 export const presetView = z.strictObject({
   name: line(200).trim().min(1),
   header: z.array(line(titleLengthMax)).readonly(),
@@ -227,13 +227,13 @@ export const presetView = z.strictObject({
 });
 /** The folder whose new files become datasets; core/services/watched-folder.ts. */
 export const watchedFolderView = z.strictObject({
-  /** A file is taken when it has not changed for `quietSeconds`. */
+  /** A file is imported once it has not changed for `quietSeconds`. */
   folder: z.strictObject({ path: line(4096), quietSeconds: z.int(), error: errorView.nullable() }).nullable(),
   files: z.array(
     z.strictObject({
       name: line(255),
       state: z.enum(['changing', 'waiting', 'importing', 'imported', 'failed']),
-      /** Whether it came while the profile was locked or the program closed. */
+      /** Whether the file arrived while the app was locked or closed. */
       cameUnwatched: z.boolean(),
       datasetId: id32.nullable(),
       error: errorView.nullable(),
@@ -241,52 +241,52 @@ export const watchedFolderView = z.strictObject({
   ),
 });
 export type WatchedFolderView = z.infer<typeof watchedFolderView>;
-/** What an inspection found in a file; docs/data-and-proofs.md says what may be decided and what is asked. */
+/** Describes a file before it is imported. docs/data-and-proofs.md explains the decisions and questions. */
 export const inspectionView = z.strictObject({
   file: fileView,
-  /** The names of all columns, by which a preset knows the file. */
+  /** The names of all columns. They select the matching preset. */
   header: z.array(line(titleLengthMax)),
   rows: z.int(),
-  /** What the user can choose from, and the places of the columns that make time and sensor. */
+  /** The sheets, tables and columns that the user can choose from. `time` and `sensor` hold column indices. */
   layout: z.strictObject({
     sheets: z.array(line(titleLengthMax)),
     tables: z.array(z.strictObject({ top: z.int(), bottom: z.int(), rows: z.int() })),
-    /** Whether lines of the file can be chosen: not in JSON and Parquet. */
+    /** Whether the user can select a range of lines. False for JSON and Parquet. */
     hasLines: z.boolean(),
-    /** The zone from a title line or from the user. */
+    /** The time zone, from a title line of the file or from the user. */
     zone: line(100).nullable(),
     names: z.array(line(titleLengthMax)),
     time: z.array(z.int()),
     sensor: z.array(z.int()),
   }),
-  /** The columns of the file, or the sensors of a table that has a row for each sensor and time. */
+  /** The columns of the file. If the file has one row per sensor and time, this lists the sensors instead. */
   columns: z.array(
     z.strictObject({
       name: line(titleLengthMax),
       unit: line(unitLengthMax),
       type: columnView.shape.type,
-      /** What answers call it; never shown. */
+      /** Identifies the column in `readingAnswers`. It is never shown. */
       id: z.string().max(titleLengthMax),
       missing: z.int(),
       least: figure,
       greatest: figure,
       mean: figure,
-      /** The least and the greatest number in each part of the rows; null where a part has none. */
+      /** The minimum and maximum of each bucket of rows, for a small chart. Null for a bucket without numbers. */
       sketch: z.array(z.tuple([z.number(), z.number()]).nullable()).max(64),
     }),
   ),
-  /** Rows as they stand in the file, in some of its columns: the first ones, and those that caused trouble. */
+  /** The file's first rows and its rows with problems, as raw text. */
   preview: z.strictObject({
     columns: z.array(z.strictObject({ name: line(titleLengthMax), type: columnView.shape.type })),
-    /** Columns that are left out. */
+    /** The number of columns that the preview omits. */
     hidden: z.int(),
     first: z.array(previewRow),
     troubles: z.array(previewRow),
   }),
-  /** ISO 8601, without a zone if the file names none; null for a table without times. */
+  /** The time range in ISO 8601, with a time zone only if the file has one. Null for a table without times. */
   time: z.strictObject({ first: figure, last: figure }).nullable(),
   decisions: z.array(said),
-  /** What the file leaves open. The suggested choice was taken. */
+  /** Ambiguities in the file that the user can resolve. This inspection used the suggested choices. */
   questions: z.array(
     z.strictObject({ about: said, suggested: said, choices: z.array(z.strictObject({ words: said, answer: readingAnswers })) }),
   ),
@@ -303,11 +303,11 @@ export const datasetView = z.strictObject({
   rows: z.int(),
   columns: z.array(columnView),
   state: datasetStateName,
-  /** Whether the user has asked to share it, so that it goes on by itself whenever that is possible. */
+  /** Whether the user has started publishing the dataset. The remaining steps then run automatically. */
   publishing: z.boolean(),
-  /** Why it stands where it is, when it could not go on. */
+  /** The error that blocks the next step, if any. */
   obstacle: errorView.nullable(),
-  /** Whether it can be deleted: nobody else can know of it. */
+  /** Whether the dataset can be deleted, which is true only before it is published. */
   removable: z.boolean(),
   owner: address,
   createdAtMs: z.int(),
@@ -318,7 +318,7 @@ export const datasetView = z.strictObject({
   offers: z.int(),
 });
 export type DatasetView = z.infer<typeof datasetView>;
-/** Which rows: of an own dataset, or of received data. */
+/** Identifies a table: one of the profile's datasets, or received data. */
 export const tablePlace = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('own'), datasetId: id32 }),
   z.strictObject({ kind: z.literal('received'), offerId: offerIdText }),
@@ -330,17 +330,17 @@ export const tableView = z.strictObject({
   offset: z.int(),
   rows: z.array(z.array(line(1024))),
 });
-/** At most a few thousand buckets, each with the least and the greatest value in it; null where all are missing. */
+/** Chart data: the minimum and maximum of each bucket. Both are null for a bucket without values. */
 export const seriesView = z.strictObject({
   column: columnView,
-  /** Milliseconds where the data has a time column, row numbers otherwise. */
+  /** The unit of `at`: milliseconds if the data has a time column, otherwise row numbers. */
   axis: z.enum(['time', 'row']),
   at: z.array(z.number()),
   minimum: z.array(z.number().nullable()),
   maximum: z.array(z.number().nullable()),
 });
 const timeSpan = z.strictObject({ from: z.number(), to: z.number() });
-/** Of a column of numbers, with times in milliseconds; core/dataset/table/statistics.ts. */
+/** Statistics of a number column (core/dataset/table/statistics.ts). Times are in milliseconds. */
 export const statisticsView = z.strictObject({
   values: z.int(),
   missing: z.int(),
@@ -350,38 +350,38 @@ export const statisticsView = z.strictObject({
 
 // Requirements
 
-/** A requirement in its author's words: core/proofs/conditions/words.ts says what they mean. */
+/** The JSON description of a request's conditions, as defined in core/proofs/conditions/words.ts. */
 export const requirementWordsView = requirementWords(line);
 export type RequirementWordsView = z.infer<typeof requirementWordsView>;
 export const termsView = z.strictObject({
   price: wei,
-  /** What an owner puts in with an offer. */
+  /** The amount that an owner must deposit with an offer. */
   deposit: wei,
   deadline: seconds,
-  /** Until when the buyer wants to be the only one; 0 if others may buy the same data. */
+  /** The end of the buyer's exclusivity, or 0 if others may buy the same data. */
   exclusiveUntil: seconds,
 });
 export type TermsView = z.infer<typeof termsView>;
 export const requirementView = z.strictObject({
   requestId: id32,
-  /** `drafted` and `proved` are of this installation only; the others are the chain's. */
+  /** `drafted` and `proved` are local states. `open` and `closed` come from the chain. */
   state: z.enum(['drafted', 'proved', 'open', 'closed']),
   mine: z.boolean(),
-  /** Whether the user can end it before its deadline. */
+  /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
   publisher: address,
   words: requirementWordsView.nullable(),
   terms: termsView,
-  /** What the market of version 1 still holds for it. */
+  /** The money that is still locked for a request of version 1. */
   escrow: wei,
   requirementHash: line(80).nullable(),
   publishedInBlock: z.int().nullable(),
-  /** Offers made for it so far. */
+  /** The number of offers so far. */
   offers: z.int(),
   obstacle: errorView.nullable(),
 });
 export type RequirementView = z.infer<typeof requirementView>;
-/** How a dataset of the user stands to a requirement; core/services/matcher.ts. */
+/** The result of matching one of the user's datasets against a request (core/services/matcher.ts). */
 export const matchView = z.strictObject({
   datasetId: id32,
   datasetName: line(200),
@@ -392,20 +392,23 @@ export const matchView = z.strictObject({
 export type MatchView = z.infer<typeof matchView>;
 /** Verdicts on data whose values meet every condition. */
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
-/** A requirement tried on a dataset: its slots and their claims in the order of the words. */
+/**
+ * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Both are
+ * in the request's order.
+ */
 export const dryRunView = z.strictObject({
   holds: z.boolean(),
   slots: z.array(
     z.strictObject({
-      /** Place of the column that answers; null if none does. */
+      /** The index of the matching dataset column, or null if there is none. */
       column: z.int().nullable(),
-      /** Whether that column measures what is asked for. */
+      /** Whether that column measures the requested quantity. */
       fits: z.boolean(),
-      /** What the data has, in the unit of the claim; null for a text, of which only a number is known. */
+      /** `found` is the actual value, in the claim's unit. It is null for text, because only a numeric code of the text is known. */
       claims: z.array(z.strictObject({ holds: z.boolean(), found: line(400).nullable() })),
     }),
   ),
-  /** Of the dataset, to choose others from. */
+  /** All columns of the dataset, so the user can choose different ones. */
   columns: z.array(columnView),
 });
 export type DryRunView = z.infer<typeof dryRunView>;
@@ -421,31 +424,31 @@ export const offerView = z.strictObject({
   side: roleName,
   requestId: id32,
   datasetId: id32,
-  /** The local name of an own dataset. */
+  /** The dataset's local name, if it belongs to this profile. */
   datasetName: line(200).nullable(),
-  /** How far this installation has come: the name of a state of the offer's or the purchase's workflow; null when nothing was begun here. */
+  /** The state of the local offer or purchase workflow, or null if none has started. */
   workState: line(40).nullable(),
   chainState: offerStateName,
   waitsFor: partyName,
-  /** Last second of whoever is waited for; null when nobody is. */
+  /** The deadline of the party in `waitsFor`, or null if there is none. */
   dueAt: seconds.nullable(),
   owner: address,
   consumer: address,
   price: wei,
   deposit: wei,
   words: requirementWordsView.nullable(),
-  /** The columns that answer, each with its step; null where the owner's words do not say what was proved, and in trades of version 1. */
+  /** The offered columns with their precision. Null if the owner's description does not match the proof, and always null in version 1. */
   answer: z
     .array(z.strictObject({ title: line(titleLengthMax), unit: line(unitLengthMax), decimals: z.int(), rounded: z.boolean() }))
     .nullable(),
   outcome: line(40).nullable(),
-  /** Steps that the chain would take from this side now. */
+  /** The steps that the chain would accept from this profile now. */
   possibleSteps: z.array(tradeStepName),
   obstacle: errorView.nullable(),
   received: z.boolean(),
 });
 export type OfferView = z.infer<typeof offerView>;
-/** A trade that was paid, and when. */
+/** A paid trade and the time of its payment. */
 export const paymentView = z.strictObject({ offer: offerView, atSeconds: seconds });
 export type PaymentView = z.infer<typeof paymentView>;
 export const receivedView = z.strictObject({
@@ -461,7 +464,7 @@ export const receivedView = z.strictObject({
   state: line(40),
 });
 export type ReceivedView = z.infer<typeof receivedView>;
-/** What was compared with the chain; every line is computed anew when asked. */
+/** Compares received data with the chain. The local values are recomputed for every call. */
 export const checksView = z.strictObject({
   checks: z.array(z.strictObject({ what: line(80), local: line(200), chain: line(200), holds: z.boolean() })),
 });
@@ -471,7 +474,7 @@ export const activityView = z.strictObject({
   blockNumber: z.int(),
   atSeconds: seconds,
   transactionHash: id32,
-  /** The event's fields; integers in decimal. */
+  /** The event's fields. Integers are decimal strings. */
   fields: z.record(z.string(), line(400)),
   offerId: offerIdText.nullable(),
   requestId: id32.nullable(),
@@ -486,7 +489,7 @@ export const personView = z.strictObject({
   trades: z.int(),
 });
 export type PersonView = z.infer<typeof personView>;
-/** A step that waits to be sent, or is on its way. */
+/** A step that waits to be sent, or a sent transaction that is not final yet. */
 export const outboxView = z.strictObject({
   name: line(200),
   state: z.enum(['waiting', 'sent']),
@@ -495,14 +498,14 @@ export const outboxView = z.strictObject({
   since: z.int(),
 });
 
-/** A text, an amount that may be negative, or the day of a moment. */
+/** A cell holds text, a signed amount, or a time that is shown as a date. */
 const statementCell = z.union([line(1000), z.strictObject({ wei: z.string().regex(/^-?\d{1,78}$/) }), z.strictObject({ seconds })]);
 const statementRow = z.array(statementCell).max(20);
 
-/** A statement in its reader's language. */
+/** An account statement, already translated into `language`. */
 export const statementView = z.strictObject({
   language: languageName,
-  /** Also the proposed name of the file. */
+  /** The title is also the suggested file name. */
   title: line(200),
   /** Lines under the title of the page. */
   notes: z.array(line(1000)).max(20),
@@ -515,10 +518,10 @@ export type StatementView = z.infer<typeof statementView>;
 
 // The catalogue, terms of use, and where data comes from
 
-/** Sample files that a request is tried on at a time. */
+/** The maximum number of sample files that a request is checked against at once. */
 export const SAMPLES_MAX = 8;
 
-/** `licence` is null for an owner's own text. The whole is null where there are no terms. */
+/** Null if there are no terms of use. `licence` is null if the owner wrote a custom text. */
 export const termsOfUseView = z.strictObject({ hash: id32, licence: z.enum(licenceNames).nullable() }).nullable();
 export type TermsOfUseView = z.infer<typeof termsOfUseView>;
 
@@ -527,12 +530,12 @@ export type ListingView = z.infer<typeof listingView>;
 export const listedView = listingView.extend({ datasetId: id32, owner: address });
 export type ListedView = z.infer<typeof listedView>;
 
-/** What an offer states and no proof shows. */
+/** The owner's statements in an offer that the proof does not cover. */
 export const statedView = z.strictObject({ terms: termsOfUseView, extent: extentShape.nullable() });
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
 
-/** See core/services/origin.ts. */
+/** The origin of received data (core/services/origin.ts). */
 export const originView = z
   .strictObject({
     words: requirementWordsView,
@@ -544,7 +547,7 @@ export const originView = z
   .nullable();
 export type OriginView = z.infer<typeof originView>;
 
-/** For the note beside a saved file: its language, and the request's conditions as the window says them. */
+/** The input for the origin note beside a saved file. `conditions` is the request's text as the window shows it. */
 export const noteWordsView = z.strictObject({ language: languageName, conditions: line(40_000) });
 
 // Identity and network, as a profile sees them
@@ -563,9 +566,9 @@ export const networkStatusView = z.strictObject({
   online: z.boolean(),
   blockNumber: z.int().nullable(),
   blockSeconds: seconds.nullable(),
-  /** This machine's clock beside the chain's, in seconds; positive when this machine is ahead. Null while the chain does not answer. */
+  /** This machine's time minus the chain's time. Null while the chain is unreachable. */
   clockAheadSeconds: z.int().nullable(),
-  /** Whether enough groups of validators can vote; null where nobody can tell. */
+  /** Whether enough groups of validators can vote, or null if that is unknown. */
   makesBlocks: z.boolean().nullable(),
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
@@ -574,7 +577,7 @@ export const networkStatusView = z.strictObject({
 });
 export type NetworkStatusView = z.infer<typeof networkStatusView>;
 
-// Operating
+// Operating a network
 
 export const applicationView = z.strictObject({
   applicationId: applicationIdText,
@@ -584,11 +587,11 @@ export const applicationView = z.strictObject({
   contact: line(300),
   submittedAtMs: z.int(),
   pseudonyms: z.int(),
-  /** Where the member receives coins, once it has enrolled. */
+  /** The address at which the member receives coins. Null until the member has enrolled. */
   address: address.nullable(),
 });
 export type ApplicationView = z.infer<typeof applicationView>;
-/** Negative where a member has to pay. */
+/** An amount that is owed to a member. It is negative if the member has to pay. */
 export const owedWei = z.string().regex(/^(0|-?[1-9][0-9]{0,77})$/);
 export const settlementLineView = applicationView.pick({ applicationId: true, name: true, contact: true }).extend({
   bought: wei,
@@ -610,7 +613,7 @@ export const blockView = z.strictObject({
   proposer: line(60),
 });
 export type BlockView = z.infer<typeof blockView>;
-/** A member of a group as an operator sees it: what it said of itself, or that it said nothing. */
+/** The status that one validator of a group reports. Most fields are null if the validator is unreachable. */
 export const memberView = z.strictObject({
   key: id32,
   url: line(300).nullable(),
@@ -640,7 +643,10 @@ export const memberView = z.strictObject({
   fault: errorView.nullable(),
 });
 export type MemberView = z.infer<typeof memberView>;
-/** The validators of an own network, and what the network can still bear; what the fields mean: core/services/network-survey.ts, core/consensus/resilience.ts. */
+/**
+ * The validators of a local network, and the number of further failures that the network tolerates. The fields are explained in
+ * core/services/network-survey.ts and core/consensus/resilience.ts.
+ */
 export const validatorsView = z.strictObject({
   epoch: z.int(),
   view: z.int(),
@@ -661,38 +667,38 @@ export const validatorsView = z.strictObject({
   }),
 });
 export type ValidatorsView = z.infer<typeof validatorsView>;
-/** A validator as the operator takes it in: what `validator.json` says. */
+/** The content of `validator.json`, which the operator needs to add a validator. */
 export const listedValidatorView = z.strictObject({ key: id32, transportKey: id32, host: line(255), port: z.int().min(1).max(65_535) });
 export type ListedValidatorView = z.infer<typeof listedValidatorView>;
-/** A validator that this installation runs in a network that was there before it. */
+/** A validator that this installation has added to an existing network. */
 export const joinedValidatorView = z.strictObject({
   id: localId,
   networkName: line(80),
-  /** The own network that it is for; null for one of others. */
+  /** The network's id if it is a local network, otherwise null. */
   networkId: localId.nullable(),
   listed: listedValidatorView,
   state: serviceView.shape.state,
   error: errorView.nullable(),
-  /** What it says of itself; null while it does not answer. */
+  /** The status that the validator reports, or null while it is unreachable. */
   standing: z
     .strictObject({
       height: z.int(),
-      /** Where it votes; null while it only follows. */
+      /** The group in which the validator votes, or null while it only follows the chain. */
       group: z.int().nullable(),
       isMute: z.boolean(),
-      /** Validators of the network that it is connected with, and all of them. */
+      /** The number of connected validators, out of `others`. */
       connected: z.int(),
       others: z.int(),
     })
     .nullable(),
 });
 export type JoinedValidatorView = z.infer<typeof joinedValidatorView>;
-/** That a validator broke the rules of the consensus, as the chain has recorded it with the proof. */
+/** A validator's violation of the consensus rules, proved and recorded on the chain. */
 export const misbehaviourView = z.strictObject({
   accused: id32,
   kind: z.enum(['two-prepares', 'two-commits', 'two-proposals', 'amnesia']),
   epoch: z.int(),
-  /** Where it happened: the block that was voted on. */
+  /** The height of the block that was being voted on. */
   height: z.int(),
   view: z.int(),
   /** The block that holds the record. */
@@ -701,12 +707,12 @@ export const misbehaviourView = z.strictObject({
 });
 export type MisbehaviourView = z.infer<typeof misbehaviourView>;
 const waitsView = z.strictObject({ count: z.int(), totalMs: z.number(), leastMs: z.number(), greatestMs: z.number() });
-/** How fast blocks became final, over a time in equal parts; see core/ledger/pace.ts. Null while no validator answers. */
+/** Throughput and time to finality, in equal intervals (core/ledger/pace.ts). Null while no validator answers. */
 export const paceView = z
   .strictObject({
     fromMs: z.int(),
     toMs: z.int(),
-    /** Since when the validators remember. */
+    /** The time at which the validators' measurements begin. */
     sinceMs: z.number(),
     at: z.array(z.number()).max(1000),
     perSecond: z.array(z.number().nullable()).max(1000),
@@ -748,7 +754,7 @@ export const blockDetailView = z.strictObject({
     .max(1000),
 });
 export type BlockDetailView = z.infer<typeof blockDetailView>;
-/** Why a block is final, as it was checked with nothing but the genesis document. */
+/** The evidence that a block is final, verified from the genesis document. */
 export const blockProofView = z.strictObject({
   hash: id32,
   epoch: z.int(),
@@ -759,7 +765,7 @@ export const blockProofView = z.strictObject({
 });
 export type BlockProofView = z.infer<typeof blockProofView>;
 export const proxyStorageView = z.strictObject({
-  /** Null for a node that runs elsewhere. Its figures are unknown, and 0 here. */
+  /** Null for a node on another computer. Its counts and sizes are unknown and reported as 0. */
   index: z.int().nullable(),
   url: line(300),
   /** A retired node serves earlier trades only. */

@@ -21,20 +21,20 @@ const sessionCommands = {
   'fc-match': ['fontconfig', 'fonts-dejavu-core'],
 };
 
-/** Just enough for Chromium's files and one network with its keys. */
+/** The size of the disk for the full-disk test. It just fits Chromium's files and one network with its keys. */
 const smallDiskMegabytes = 400;
 
-/** Runs the end-to-end tests, passing `words` to vitest. Resolves to the exit code. */
-export async function runEndToEnd(words) {
-  return printVerdict([await countEndToEnd(words)]);
+/** Runs the end-to-end tests, passing `args` to vitest. Resolves to the exit code. */
+export async function runEndToEnd(args) {
+  return printVerdict([await countEndToEnd(args)]);
 }
 
 /** Runs end-to-end tests like {@link runEndToEnd}. Resolves to how many passed and failed. */
-export async function countEndToEnd(words) {
+export async function countEndToEnd(args) {
   mkdirSync(buildFolder, { recursive: true });
   return inSession(async (place, runNode) => {
     const report = path.join(place, 'report.json');
-    // The test user cannot write to root's cache.
+    // Use a separate module cache, because the test user cannot write to root's cache.
     const vitest = [
       'node_modules/vitest/vitest.mjs',
       'run',
@@ -42,10 +42,10 @@ export async function countEndToEnd(words) {
       '--project=e2e',
       `--fsModuleCachePath=${path.join(place, 'vitest')}`,
     ];
-    const code = await runNode([...vitest, '--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`, ...words]);
+    const code = await runNode([...vitest, '--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`, ...args]);
     const pictures = path.join(place, 'screenshots');
     if (existsSync(pictures)) cpSync(pictures, path.join(buildFolder, 'screenshots'), { recursive: true });
-    return countReport(code, report, words);
+    return countReport(code, report, args);
   });
 }
 
@@ -78,9 +78,9 @@ export async function inSession(work) {
       owned.push(smallDisk);
     }
     const program = path.join(electron, executableName());
-    return await work(place, async (words) => {
-      if (process.platform !== 'linux') return (await run(program, words, { env: environment })).code;
-      return runOnDesktop([program, ...words], { place, environment, owned });
+    return await work(place, async (args) => {
+      if (process.platform !== 'linux') return (await run(program, args, { env: environment })).code;
+      return runOnDesktop([program, ...args], { place, environment, owned });
     });
   } finally {
     if (smallDisk !== undefined) await run('umount', [smallDisk]);
@@ -112,12 +112,12 @@ async function mountSmallDisk(place) {
  * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code. Root first gives
  * the folders in `owned` to the test user, and runs the command as that user.
  */
-export async function runOnDesktop(words, { place, environment, owned }) {
+export async function runOnDesktop(args, { place, environment, owned }) {
   await ensureSession();
   // The keyring is opened inside the session, so that the app finds it as it would on a desktop.
   // "-s 0" turns off the screen saver, which would lock the app after ten minutes.
   const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -a -s "-screen 0 1600x1000x24 -s 0" "$@"`;
-  const command = ['dbus-run-session', '--', 'bash', '-c', session, 'bash', ...words];
+  const command = ['dbus-run-session', '--', 'bash', '-c', session, 'bash', ...args];
   if (process.getuid() !== 0) return (await run(command[0], command.slice(1), { env: environment })).code;
   await ensureTestUser();
   await run('chown', [testUser, ...owned]);
@@ -163,7 +163,7 @@ function sharedCache(place) {
     try {
       linkSync(path.join(from, name), path.join(to, name));
     } catch {
-      cpSync(path.join(from, name), path.join(to, name)); // another file system
+      cpSync(path.join(from, name), path.join(to, name)); // hard links fail across file systems
     }
   }
   return path.join(place, 'cache');

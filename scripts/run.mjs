@@ -38,7 +38,7 @@ const program = (steps, file, ...fixed) => ({
   },
 });
 
-/** A command that runs in the user's working folder, so relative paths work. npm itself changes to the project's folder. */
+/** Defines a command that runs in the user's working folder, so relative paths work. npm itself changes to the project's folder. */
 const userProgram = (...words) => {
   const { steps, run } = program(...words);
   return { steps, ownsOutput: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
@@ -62,7 +62,7 @@ const commands = {
   test: { steps: (filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), run: runTests },
   'test:long': { steps: ['contracts', 'circuits'], run: runLongTests },
   e2e: { steps: allSteps, run: runEndToEnd },
-  // It checks Electron's version first, and then runs its build steps itself.
+  // `packageApp` checks Electron's version first, and then runs the build steps itself.
   package: { steps: [], run: packageApp },
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };

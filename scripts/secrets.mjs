@@ -7,9 +7,9 @@ import { runElectronNode } from './setup/processes.mjs';
 
 export async function checkSecrets([half, ...options]) {
   const only = ['headless', 'app'].includes(half) ? half : undefined;
-  const words = only === undefined && half !== undefined ? [half, ...options] : options;
+  const args = only === undefined && half !== undefined ? [half, ...options] : options;
   let code = 0;
-  if (only !== 'app') code = await runElectronNode(['test/secrets/main.ts', ...words]);
+  if (only !== 'app') code = await runElectronNode(['test/secrets/main.ts', ...args]);
   if (only === 'headless') return code;
   if (process.platform !== 'linux') {
     console.log('\nThe app was NOT searched: that needs Linux, where the memory of other processes can be read.');

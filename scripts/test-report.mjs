@@ -8,11 +8,11 @@ import { existsSync, readFileSync } from 'node:fs';
  * an empty run, and a non-zero exit code without a failed test.
  * @param {number} code the exit code of vitest
  * @param {string} file the report
- * @param {readonly string[]} words the user's arguments of vitest; tests that they leave out by name or line are not counted
+ * @param {readonly string[]} args the user's arguments of vitest; tests that they leave out by name or line are not counted
  * @returns {Counts}
  */
-export function countReport(code, file, words) {
-  const byName = words.some((word) => /^(?:-t|--test-?name-?pattern)(?:=|$)|\.ts:\d+$/i.test(word));
+export function countReport(code, file, args) {
+  const byName = args.some((word) => /^(?:-t|--test-?name-?pattern)(?:=|$)|\.ts:\d+$/i.test(word));
   const counts = existsSync(file) ? countTests(JSON.parse(readFileSync(file, 'utf8')), byName) : { passed: 0, failed: 0 };
   if (counts.failed === 0 && code !== 0) {
     console.error(`The test runner ended with code ${code} although no test failed: see its message above.`);

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The command that `npm install --global` installs: `npm run vouchsafe`, in any folder. */
+/** The entry point that `npm install --global` installs. It works like `npm run vouchsafe`, from any folder. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SetUpError } from './setup/failure.mjs';

@@ -22,8 +22,8 @@ export function isOwnPage(address: string, page: 'index' | 'secret'): boolean {
 }
 
 /**
- * The content security policy. It allows inline style attributes, because React Aria positions overlays with them. Style elements need
- * this page's nonce.
+ * Returns the content security policy. It allows inline style attributes, because React Aria positions overlays with them. Style
+ * elements need this page's nonce.
  */
 function contentPolicy(nonce: string | undefined): string {
   return [

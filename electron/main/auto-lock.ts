@@ -53,6 +53,6 @@ export class AutoLock {
 /** Whether logind marks this user's session as locked. False where there is no logind. */
 export function hasLockedHint(): Promise<boolean> {
   if (process.platform !== 'linux') return Promise.resolve(false);
-  const words = ['show-session', 'auto', '--property=LockedHint', '--value'];
-  return new Promise((resolve) => execFile('loginctl', words, { timeout: lookEveryMs }, (_, output) => resolve(output.trim() === 'yes')));
+  const args = ['show-session', 'auto', '--property=LockedHint', '--value'];
+  return new Promise((resolve) => execFile('loginctl', args, { timeout: lookEveryMs }, (_, output) => resolve(output.trim() === 'yes')));
 }

@@ -42,13 +42,13 @@ export interface RoutingPorts {
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
   /** Returns the id of a network's operator service, and starts it if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
   operatorOf(networkId: string): Promise<string>;
-  /** Folder of the active profile. @throws AppError `NO_PROFILE` */
+  /** Returns the active profile's folder. @throws AppError `NO_PROFILE` */
   activeHome(): string;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
-  /** Null if the user cancels. */
+  /** Returns the chosen path, or null if the user cancels. */
   askWhereToSave(suggestion: string): Promise<string | null>;
-  /** Null if the user cancels. */
+  /** Returns the chosen path, or null if the user cancels. */
   askForFolder(): Promise<string | null>;
   log(line: string): void;
 }
@@ -127,7 +127,7 @@ export class CallRouting {
   async #answer(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> {
     const { answeredBy } = contract[name];
     if (answeredBy === 'main') return this.#answerHere(name, request, context);
-    if (answeredBy === 'operator' || answeredBy === 'proxy') {
+    if (answeredBy === 'operator') {
       const service = await this.#ports.operatorOf(request.networkId as string);
       return this.#ports.ask(service, name, request, context);
     }
@@ -164,7 +164,7 @@ export class CallRouting {
     return answer(request, context);
   }
 
-  /** A received file is saved under its own name. */
+  /** Returns the file name for the save dialog. Received data keeps its original name. */
   async #suggestionFor(
     name: ChannelName,
     fallback: string,
@@ -180,7 +180,7 @@ export class CallRouting {
     return `${(fileName ?? fallback).replace(/^\.+/, '').replace(/\.\w{1,8}$/, '') || fallback}.${ending}`;
   }
 
-  /** The task's label: a name or file name if there is one, otherwise an id. */
+  /** Returns the task's label: the request's name or file name, or an empty string. */
   #subjectOf(request: Record<string, unknown>): string {
     if (typeof request.name === 'string') return request.name;
     return typeof request.file === 'string' ? this.#ports.fileOf(request.file).name : '';

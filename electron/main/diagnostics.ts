@@ -17,7 +17,7 @@ export interface DiagnosticsInput {
   readonly logs: readonly LogLine[];
 }
 
-/** The path `home` is redacted, because it usually contains the user's name. */
+/** Returns the bundle as JSON. The path `home` is redacted, because it usually contains the user's name. */
 export function diagnosticsText(input: DiagnosticsInput, home = homedir()): string {
   const bundle = {
     format: 'vouchsafe-diagnostics',

@@ -32,14 +32,14 @@ export class Dialogs {
     shell.showItemInFolder(path);
   }
 
-  /** Empty if the user cancels. */
+  /** Returns the chosen paths, or an empty list if the user cancels. */
   async chooseFiles(filters: FileFilter[], several: boolean): Promise<readonly string[]> {
     const properties = ['openFile' as const, ...(several ? ['multiSelections' as const] : [])];
     const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties, filters });
     return canceled ? [] : filePaths;
   }
 
-  /** Null if the user cancels. */
+  /** Returns the chosen folder, or null if the user cancels. */
   async askForFolder(): Promise<string | null> {
     const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties: ['openDirectory'] });
     return canceled ? null : (filePaths[0] ?? null);

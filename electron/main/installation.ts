@@ -117,7 +117,7 @@ export class Installation {
   /** Asserts that the profile exists. */
   profile(id: string): ProfileRecord {
     const profile = this.#state.profiles.find((known) => known.id === id);
-    assert(profile !== undefined, 'the profile exists');
+    assert(profile !== undefined, 'the profile must exist');
     return profile;
   }
 

@@ -123,7 +123,7 @@ export class JoinedValidators {
     throw new AppError('VALIDATOR_UNKNOWN', {
       what: 'This installation runs no such validator.',
       consequence: 'Nothing was changed.',
-      remedy: 'Choose one of those that are listed.',
+      remedy: 'Choose a validator from the list.',
     });
   }
 

@@ -1,7 +1,7 @@
 /** Finds `vouchsafe:` links in the startup arguments. deep-links.ts parses them. */
 
 export const linkScheme = 'vouchsafe';
-/** In characters. Every valid link is shorter. */
+/** The length limit in characters. Every valid link is shorter. */
 export const linkLengthMax = 1000;
 
 export function linkAmong(argv: readonly string[]): string | undefined {

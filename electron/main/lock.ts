@@ -33,7 +33,7 @@ export interface LockPorts {
   wait(ms: number): Promise<void>;
 }
 
-/** Consecutive wrong passphrases without a delay. Each further one doubles the delay. */
+/** The number of wrong passphrases in a row before a delay starts. Each further failure doubles the delay. */
 const quickTries = 3;
 const slowTryMs = { first: 1000, max: 30_000 } as const;
 
@@ -55,7 +55,7 @@ export class Lock {
     return this.#key === undefined ? 'locked' : 'unlocked';
   }
 
-  /** A copy of the key, for a service's configuration. @throws AppError `LOCKED` */
+  /** Returns a copy of the key, for a service's configuration. @throws AppError `LOCKED` */
   key(): Uint8Array {
     if (this.#key === undefined)
       throw new AppError('LOCKED', {
@@ -227,7 +227,7 @@ function notLost(): AppError {
   });
 }
 
-/** The delay before the next passphrase is checked, after `wrong` failures. */
+/** Returns the delay before the next passphrase is checked, after `wrong` failures. */
 export function tryDelayMs(wrong: number): number {
   return wrong < quickTries ? 0 : Math.min(slowTryMs.max, slowTryMs.first * 2 ** (wrong - quickTries));
 }

@@ -95,7 +95,7 @@ function appAnswers(parts: AnsweringParts): MainAnswers {
       return {};
     },
     'app.logs': ({ service }) => logs.lines(service),
-    // Tasks name the user's data, so they are hidden while locked.
+    // Tasks contain the names of the user's files, so they are hidden while the app is locked.
     'app.tasks': () => (lock.state === 'locked' ? [] : tasks.views()),
     'app.cancelTask': ({ id }) => {
       tasks.cancel(id);
@@ -255,7 +255,7 @@ function validatorAnswers(parts: AnsweringParts): MainAnswers {
   };
 }
 
-/** The answer of `app.get`. */
+/** Builds the answer to `app.get`. */
 function viewOf({ installation, lock, networks, setAside }: AnsweringParts): AppView {
   const { keychain, profiles: known, activeProfile, settings } = installation.state;
   const { backend, available } = systemKeychain();

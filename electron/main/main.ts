@@ -18,7 +18,7 @@ const started = Promise.withResolvers<RunningApp>();
 /** Resolves to the running app. Only `npm run dev` uses it (scripts/dev/in-app.mjs). */
 export const running = started.promise;
 
-/** If the page has not painted by then, it is broken or has no display. The app starts anyway. */
+/** The app starts after this time even if the page has not painted, because the page may be broken or have no display. */
 const paintMsMax = 2_000;
 
 app.setName('Vouchsafe');

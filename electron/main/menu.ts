@@ -13,7 +13,7 @@ export interface MenuPorts {
 /** Sets the menu. Returns a function that rebuilds it in the current language. */
 export function setMenu({ words, command, lock }: MenuPorts): () => void {
   const isMac = process.platform === 'darwin';
-  // A built-in item with a translated label. Electron's default labels are English.
+  // Returns a built-in item with a translated label. Electron's default labels are English.
   const own = (role: NonNullable<MenuItemConstructorOptions['role']>, label: Said): MenuItemConstructorOptions => ({
     role,
     label: words(label),

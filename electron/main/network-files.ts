@@ -59,7 +59,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
   };
 }
 
-/** The address at which other computers reach the services, or null if they listen on loopback only. */
+/** Returns the address at which other computers reach the services, or null if they listen on loopback only. */
 function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
   const { protocol, hostname } = new URL(pkg.url);
   if (protocol !== 'https:') return null;

@@ -94,7 +94,7 @@ export class Networks {
       servers.filter(({ kind }) => kind === 'validator'),
       () => undefined,
     );
-    // PKG and proxies read the network's file when they start.
+    // Upgrade first, because the PKG and the proxies read the network file when they start.
     const isNew = await this.#upgrade(id).catch((error: unknown) => {
       failures.push(error);
       return false;
@@ -117,7 +117,9 @@ export class Networks {
     if (services.stateOf(`pkg-${id}`) === 'stopped') return;
     this.operatorOf(id)
       .then((operator) => services.call(operator, 'sendStartingCoins', {}))
-      .catch((error: unknown) => log(`starting coins wait for the next unlock: ${english(viewOfError(error).what)}`));
+      .catch((error: unknown) =>
+        log(`sending the starting coins failed, retrying at the next unlock: ${english(viewOfError(error).what)}`),
+      );
   }
 
   /** Adds a market of version 2 to a network of version 1. The chain must be running. Returns whether it upgraded. */
@@ -170,7 +172,7 @@ export class Networks {
     });
   }
 
-  /** Ids of the services of a network. */
+  /** Returns the ids of a network's services. */
   servicesOf(id: string): string[] {
     return [operatorId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
   }

@@ -18,14 +18,14 @@ export async function phraseProblem(text: string): Promise<Said | null> {
   return problemOf(() => parsePhrase(text));
 }
 
-/** Checks that `text` has the phrase's words at `places`, in that order. */
-export function confirmationProblem(phrase: string, places: readonly number[], text: string): Said | null {
+/** Checks that `text` has the phrase's words at the given positions, in that order. */
+export function confirmationProblem(phrase: string, positions: readonly number[], text: string): Said | null {
   const words = phrase.split(' ');
   const given = wordsOf(text);
-  const wrong = places.findIndex((place, position) => given[position] !== words[place]);
-  if (given.length === places.length && wrong === -1) return null;
-  const place = places[wrong === -1 ? 0 : wrong] as number;
-  return say`Word ${place + 1} is wrong. Look at what you wrote down, and try again.`;
+  const wrong = positions.findIndex((position, index) => given[index] !== words[position]);
+  if (given.length === positions.length && wrong === -1) return null;
+  const position = positions[wrong === -1 ? 0 : wrong] as number;
+  return say`Word ${position + 1} is wrong. Look at what you wrote down, and try again.`;
 }
 
 /** Checks the user's written copy against the whole phrase. */
@@ -33,7 +33,7 @@ export function rehearsalProblem(phrase: string, text: string): Said | null {
   const words = phrase.split(' ');
   const given = wordsOf(text);
   if (given.length !== words.length) return say`These are ${given.length} words; the phrase has ${words.length}.`;
-  const wrong = words.findIndex((word, place) => given[place] !== word);
+  const wrong = words.findIndex((word, position) => given[position] !== word);
   return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. Correct it on your paper if the mistake is there.`;
 }
 

@@ -18,12 +18,12 @@ export function preloadScript(window: 'main' | 'secret'): string {
   return join(root, 'build', 'app', 'preload', `${window}.cjs`);
 }
 
-/** The entry file of a utility process. */
+/** Returns the entry file of a utility process. */
 export function serviceProgram(kind: ServiceKind | 'unseal' | 'backup'): string {
   return join(root, 'electron', 'processes', `${kind}.ts`);
 }
 
-/** The folders inside Electron's `userData` folder. */
+/** Returns the paths inside Electron's `userData` folder. */
 export function userPlaces(userData: string) {
   return {
     profiles: join(userData, 'profiles'),

@@ -11,7 +11,7 @@ import type { KeychainRecord } from './installation.ts';
 
 /** The operating system's keychain, through Electron's safeStorage. */
 export interface SystemKeychain {
-  /** False also for `basic_text`, whose password is public. */
+  /** Whether a secure keychain exists. `basic_text` does not count, because its password is public. */
   readonly available: boolean;
   readonly backend: string;
   seal(text: string): Uint8Array;
@@ -28,7 +28,7 @@ export interface PassphraseSealing {
 
 export type KeychainMode = Exclude<KeychainRecord['mode'], 'none'>;
 
-/** The mode that a new installation gets. */
+/** Returns the mode for a new installation. */
 export function modeFor(system: SystemKeychain, withPassphrase: boolean): KeychainMode {
   if (!system.available) return 'passphrase';
   return withPassphrase ? 'keychain-and-passphrase' : 'keychain';

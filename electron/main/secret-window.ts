@@ -50,7 +50,7 @@ export class SecretWindow {
       this.#question.window.focus();
       return Promise.reject(
         new AppError('SECRET_WINDOW_BUSY', {
-          what: 'Another question for a phrase or passphrase is open already.',
+          what: 'Another window is already asking for a recovery phrase or passphrase.',
           consequence: 'This step was not begun.',
           remedy: 'Answer or close the open window, then try again.',
         }),

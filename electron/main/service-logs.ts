@@ -1,4 +1,4 @@
-/** The last lines that services wrote, in memory only. */
+/** Keeps the services' most recent log lines, in memory only. */
 import { createInterface } from 'node:readline';
 
 export interface LogLine {
@@ -27,7 +27,7 @@ export class ServiceLogs {
     if (stream !== null) createInterface({ input: stream }).on('line', (line) => this.add(service, line));
   }
 
-  /** Lines of one service or of all, the oldest first. */
+  /** Returns the lines of one service, or of all services if `service` is null. The oldest line comes first. */
   lines(service: string | null = null): LogLine[] {
     const wanted = service === null ? this.#lines : this.#lines.filter((line) => line.service === service);
     return wanted.slice(-linesMax);

@@ -31,7 +31,7 @@ th, td { padding: 0.4em 0.6em; border-bottom: thin solid silver; text-align: lef
 const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 const kindOf = (value: Cell = '') => (typeof value === 'string' ? 'text' : 'wei' in value ? 'amount' : 'day');
 
-/** One HTML file that loads nothing and runs nothing. */
+/** Returns a self-contained HTML page without scripts. */
 export function statementPage({ language, title, notes, columns, rows, total }: StatementView): string {
   const cells = (values: readonly Cell[]) =>
     values.map((value) => `<td class="${kindOf(value)}">${escaped(cellText(value, language))}</td>`).join('');

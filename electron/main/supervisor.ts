@@ -23,7 +23,7 @@ export interface ServicePorts {
   /** The calls that every service may make to main. */
   readonly answers?: Handlers;
   fork(kind: ServiceKind, id: string): ServiceProcess;
-  /** Two ends of a new channel. */
+  /** Creates a message channel and returns its two ports. */
   channel(): readonly [unknown, unknown];
 }
 
@@ -31,11 +31,11 @@ export interface ServicePorts {
 export interface ServicePlan {
   readonly id: string;
   readonly kind: ServiceKind;
-  /** Profile or network that it serves. */
+  /** The id of the profile or network that the service belongs to. */
   readonly belongsTo: string | null;
   /** Called for each start, because the result may hold a key. @throws AppError if the service may not start now, such as while locked */
   readonly configuration: () => unknown;
-  /** The services that this one calls directly, each with the name that it uses for them. */
+  /** The services that this service calls directly. It refers to each peer by `name`. */
   readonly peers: readonly { readonly id: string; readonly name: string }[];
   /** Receives the service's events, and `ended` whenever its process exits. */
   readonly onEvent?: (event: string, value: unknown) => void;
@@ -45,10 +45,10 @@ export interface ServicePlan {
 const deathsMax = 4;
 const deathsWindowMs = 60_000;
 const restartDelayMs = { first: 250, max: 8_000 } as const;
-/** A service that has not stopped by then is killed. */
+/** A service that takes longer than this to stop is killed. */
 const stopMsMax = 10_000;
 /** The error code of a service that crashed too often. */
-const leftAlone = 'SERVICE_FAILING';
+const failingCode = 'SERVICE_FAILING';
 /** The events that services send, apart from log lines. */
 const eventNames = [
   'application-received',
@@ -118,7 +118,7 @@ export class Services {
       await known.ended?.promise;
       return this.start(plan);
     }
-    if (known !== undefined && (known.state !== 'failing' || known.error?.code === leftAlone)) {
+    if (known !== undefined && (known.state !== 'failing' || known.error?.code === failingCode)) {
       await known.ready.promise;
       return;
     }
@@ -237,7 +237,7 @@ export class Services {
         service.error = null;
         this.#logs.add(plan.id, 'started');
         service.ready.resolve(link);
-        this.#connectToThoseWhoWant(service);
+        this.#connectDependents(service);
         this.#changed();
       },
       (error: unknown) => {
@@ -252,7 +252,7 @@ export class Services {
   #hearFailure(service: Service, value: unknown): void {
     const error = errorView.safeParse(value).data;
     service.error = error ?? null;
-    this.#logs.add(service.plan.id, `cannot go on: ${error === undefined ? 'no reason given' : `${error.code}: ${english(error.what)}`}`);
+    this.#logs.add(service.plan.id, `fatal error: ${error === undefined ? 'no reason given' : `${error.code}: ${english(error.what)}`}`);
   }
 
   #giveUp(service: Service, view: ErrorView, error: unknown): void {
@@ -299,7 +299,7 @@ export class Services {
   }
 
   /** Connects a newly started service to all services that list it as a peer. */
-  #connectToThoseWhoWant({ plan }: Service): void {
+  #connectDependents({ plan }: Service): void {
     for (const other of this.#services.values())
       for (const { id, name } of other.plan.peers) if (id === plan.id) this.#connect(other, id, name);
   }
@@ -321,7 +321,7 @@ function ended(kind: ServiceKind): AppError {
 
 function failing(kind: ServiceKind, deaths: number, reason: ErrorView | null): AppError {
   return new AppError(
-    leftAlone,
+    failingCode,
     {
       what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is not restarted.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
       consequence: 'Only the features that need this part are unavailable. Your saved data is safe.',

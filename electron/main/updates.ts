@@ -30,8 +30,8 @@ export function watchForUpdates(isWanted: () => boolean, log: (line: string) => 
 }
 
 /**
- * True for a signed package with an update address. Always false on Linux, where nothing verifies a signature: the hash comes from the
- * same server as the package. A .deb would also be installed as root.
+ * Returns true for a signed package with an update address. On Linux it returns false, because updates there have no signature, only a
+ * hash from the same server. A .deb would also be installed as root.
  */
 export function updatesItself(): boolean {
   const source = join(process.resourcesPath, 'app-update.yml');

@@ -26,7 +26,7 @@ export const webPreferences = {
   spellcheck: false,
 } as const;
 
-/** The colour of a window that has painted nothing yet. */
+/** Returns the colour that a window shows before its first paint. */
 export function backgroundColor(): string {
   return nativeTheme.shouldUseDarkColors ? backgrounds.dark : backgrounds.light;
 }

@@ -18,7 +18,7 @@ export interface WindowPlace {
 
 const fileIn = (userData: string): string => join(userData, 'window.json');
 
-/** The window's last position, or undefined if it is missing or invalid. */
+/** Returns the window's last position, or undefined if it is missing or invalid. */
 export function keptPlace(userData: string): WindowPlace | undefined {
   const kept = jsonIn<{ main?: Partial<WindowPlace> }>(fileIn(userData))?.main;
   const { x, y, width, height, maximized } = kept ?? {};

@@ -3,7 +3,7 @@ import type { ActivityView } from '../views.ts';
 
 const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
 
-/** The table as CSV (RFC 4180), in the order of the entries. */
+/** Returns CSV (RFC 4180) with one row per entry. */
 export function activityCsv(network: { readonly name: string; readonly chainId: number }, activity: readonly ActivityView[]): string {
   const rows = activity.map(({ atSeconds, blockNumber, contract, event, transactionHash, offerId, requestId, datasetId, fields }) => [
     new Date(atSeconds * 1000).toISOString(),
@@ -21,7 +21,7 @@ export function activityCsv(network: { readonly name: string; readonly chainId: 
   return [columns, ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
 }
 
-/** Escapes a cell. A spreadsheet would run text with such a first character as a formula, even in quotes. */
+/** Escapes a cell. A spreadsheet would run text that starts with `=`, `+`, `-` or `@` as a formula, even in quotes. */
 function cellOf(text: string): string {
   const inert = /^[=+\-@\t\r\n]/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;

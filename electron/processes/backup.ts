@@ -15,17 +15,17 @@ import { runService } from './service-process.ts';
 const path = z.string().min(1).max(4096);
 const homeRequest = z.strictObject({ home: path, key: z.instanceof(Uint8Array), artifactFolder: path });
 const backupRequest = homeRequest.extend({ file: path, passphrase: z.string() });
-/** `home` is for a profile, `network` for a network: the backup says which it is. */
+/** A profile's backup is restored to `home`, and a network's backup to `network`. */
 const restoreRequest = backupRequest.extend({ network: path });
 
 type Progress = { readonly step: string; readonly done: number; readonly total: number };
 
-/** Progress of a backup as the tasks drawer shows it. */
+/** Returns a callback that reports progress to the tasks drawer. */
 function tellOf({ onProgress }: CallContext) {
   return ({ step, done, total }: Progress) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
 }
 
-/** Qualifies the step with its job, as the window's text keys do. */
+/** Prefixes the step with `work`, to match the window's translation keys. */
 function named(work: string, progress: Progress): Progress {
   return { ...progress, step: `${work}-${progress.step}` };
 }

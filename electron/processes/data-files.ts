@@ -90,7 +90,7 @@ export class FileWorker {
       if (name === 'remove') await this.#ports.closeTables(home);
       return Reflect.apply(Reflect.get(workshop, name), workshop, [...checked, { signal, onProgress: pace.tell }]);
     };
-    const place = (writes as ((...words: unknown[]) => string) | undefined)?.(...checked);
+    const place = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
     return place === undefined ? begin() : this.#inTurn(`${home} ${place}`, begin);
   }
 

@@ -20,7 +20,7 @@ const FIGURE_LENGTH_MAX = 100;
 /** Main adds the file's token. */
 type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
 
-/** Reads the file again if a problem row is far from its start. */
+/** Builds the view of `reading`. The preview reads the file again if a row with a problem is far from the start. */
 export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
   const { rows, header, columns, series, time, decisions, questions, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
@@ -43,7 +43,7 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
         least: figure(isTime ? time.first : min),
         greatest: figure(isTime ? time.last : max),
         mean: kind === 'number' && numbers !== undefined ? meanOf(numbers) : null,
-        // No more columns than these can be recorded.
+        // A dataset has at most COLUMNS_MAX columns, so further columns get no chart.
         sketch: kind === 'number' && sketch !== undefined && place < COLUMNS_MAX ? rangesOf(sketch) : [],
       };
     }),
@@ -55,7 +55,7 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
-    // Zone, sheet and table have fields of their own.
+    // Skip the questions about time zone, sheet and table, which have their own fields in `layout`.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>
       answers.length === 0
         ? []
@@ -68,7 +68,7 @@ function layoutView({ source, plan: { layout, time, series, zone } }: Reading['r
   return {
     sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
     tables: [...(source.tables ?? [])],
-    // Files that are read as one have the titles of the first.
+    // Joined files use the title lines of the first file.
     hasLines: source.header === undefined || source.header.titles !== undefined,
     zone: zone?.name ?? null,
     names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),
@@ -90,7 +90,7 @@ function meanOf({ count, sum }: NumberSummary): string | null {
   return Number.isFinite(mean) ? String(Number(mean.toPrecision(MEAN_DIGITS))) : null;
 }
 
-/** A chart cannot show values outside the range of JavaScript numbers. */
+/** Replaces infinite ranges with null, because a chart cannot show them. */
 function rangesOf({ ranges }: Sketch): InspectionView['columns'][number]['sketch'] {
   return ranges.map((range) => (range?.every(Number.isFinite) ? [...range] : null));
 }

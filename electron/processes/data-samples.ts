@@ -1,4 +1,4 @@
-/** Tries a request on a buyer's sample files while it is being written. Each file is read once. */
+/** Checks a buyer's sample files against a draft request. Each file is read once. */
 import { stat } from 'node:fs/promises';
 import { inspectTable } from '../../core/adapters/import/inspect.ts';
 import { AppError } from '../../core/base/app-error.ts';
@@ -11,11 +11,11 @@ import { SAMPLES_MAX } from '../views.ts';
 import { trialView } from './trial-view.ts';
 import { path } from './work-shapes.ts';
 
-/** A sample is held in memory while its facts are computed. */
+/** The size is limited, because a whole sample is held in memory during the check. */
 const CELLS_MAX = 5_000_000;
 const requestShape = contract['file.try'].request.omit({ file: true }).extend({ path });
 
-/** The answer to `file.try`. */
+/** Returns the handler for `file.try`. */
 export function sampleTrials(): (request: unknown) => Promise<DryRunView> {
   const known = new Map<string, Promise<SampleColumn[]>>();
   return async (request) => {

@@ -26,7 +26,7 @@ const windowShapes = {
   'table.series': contract['table.series'].request.extend({ home: path }),
 } as const;
 
-/** Datasets that stay open for the next page. */
+/** The number of datasets that stay open between calls. */
 const TABLES_MAX = 6;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {

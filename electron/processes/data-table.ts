@@ -14,13 +14,13 @@ const BATCH_ROWS = 8192;
 type TableView = ResponseOf<'table.rows'>;
 type SeriesView = ResponseOf<'table.series'>;
 
-/** The cells of an open dataset. Rows are in the order of their time; rows without one come last. */
+/** The cells of an open dataset. Rows are sorted by time, and rows without a time come last. */
 export interface OpenCells {
   readonly totalRows: number;
   readonly columns: readonly ColumnView[];
-  /** The cells of rows as text. */
+  /** Returns the cells of these rows as text. */
   texts(firstRow: number, rows: number, options: TransferOptions): Promise<string[][]>;
-  /** The numbers of a column, or its times in milliseconds; null for an empty cell. */
+  /** Returns a column's numbers, or its times in milliseconds. An empty cell is null. */
   numbers(column: ColumnView, firstRow: number, rows: number): Promise<(number | null)[]>;
   close(): Promise<void>;
 }
@@ -46,7 +46,7 @@ export class DataTable {
     return new DataTable(holdsTable(path) ? await TableCells.open(path) : await FirstCells.open(path));
   }
 
-  /** A page of rows. */
+  /** Returns a page of rows. */
   async rows(offset: number, count: number, options: TransferOptions): Promise<TableView> {
     const { totalRows, columns } = this.#cells;
     const present = Math.max(0, Math.min(count, totalRows - offset));
@@ -92,7 +92,7 @@ export class DataTable {
     return series;
   }
 
-  /** Figures and gaps of a column. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
+  /** Returns a column's statistics and its gaps in time. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
   async statistics(source: number, signal: AbortSignal): Promise<Statistics> {
     const cells = this.#cells;
     const column = cells.columns.find((each) => each.source === source);

@@ -23,7 +23,7 @@ type GivenTo<Name extends FileWorkName> =
 
 interface FileWork<Given extends readonly unknown[]> {
   readonly takes: { readonly [Place in keyof Given]: z.ZodType<Given[Place]> };
-  /** Names the received data that the method writes. Writes to the same data run in request order. */
+  /** Returns the id of the received data that the method writes. Writes to the same data run in request order. */
   readonly writes?: (...given: Given) => string;
 }
 

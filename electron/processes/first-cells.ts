@@ -12,7 +12,7 @@ import type { ColumnView } from '../views.ts';
 import { clipped, columnView } from './data-columns.ts';
 import type { OpenCells } from './data-table.ts';
 
-/** Characters of a cell in a table. */
+/** The maximum length of a cell's text in the table view. */
 export const CELL_LENGTH_MAX = 1024;
 
 export class FirstCells implements OpenCells {
@@ -35,7 +35,7 @@ export class FirstCells implements OpenCells {
     return this.#folder.document.schema.columns.map(columnView);
   }
 
-  /** The first page with text takes as long as reading the original file once. */
+  /** If there are text columns, the first call is slow, because it indexes the whole original file. */
   async texts(firstRow: number, count: number, options: TransferOptions): Promise<string[][]> {
     const { schema } = this.#folder.document;
     const promised = promisedColumns(schema);

@@ -27,7 +27,7 @@ export function memberHandlers({ operator, changed, log, signal }: MemberPorts) 
       if ((await (await operator()).startingCoins.send(signal)) > 0) changed();
     } catch (error) {
       if (signal.aborted) return;
-      log(`starting coins wait: ${english(viewOfError(error).what)}`);
+      log(`sending the starting coins failed, will retry: ${english(viewOfError(error).what)}`);
       clearTimeout(retry);
       retry = setTimeout(() => void sendStartingCoins(), RETRY_MS);
     }

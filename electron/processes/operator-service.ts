@@ -28,13 +28,13 @@ import { path } from './work-shapes.ts';
 
 /** The share of the progress bar for creating missing proving keys. */
 const provingKeysPart = 0.7;
-/** Blocks of one page. */
+/** The number of blocks per page. */
 const blocksPage = 50;
-/** Points of the charts of a network's pace. */
+/** The number of points in the charts of throughput and time to finality. */
 const paceParts = 120;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
-/** Main has put paths in place of the files' tokens. */
+/** Main has replaced the file tokens with paths. */
 const createSchema = contract['ownNetwork.create'].request.extend({
   tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
 });
@@ -165,7 +165,7 @@ async function create(home: string, key: Uint8Array, log: Surroundings['log'], v
   return { name, development: network.development, groups: [...smallestGroups], proxies, threshold };
 }
 
-/** One block with its transactions. */
+/** Returns one block with its transactions. */
 async function blockView(inspection: NetworkInspection, number: number): Promise<ResponseOf<'ownNetwork.block'>> {
   const { hash, header, transactions } = await inspection.block(number);
   const { height, parentHash, timestampSeconds: atSeconds, epoch, view, transactionsRoot, stateRoot, receiptsRoot, gasUsed } = header;

@@ -1,4 +1,4 @@
-/** The storage nodes of a network for its operator. Only the nodes on this computer report what they store. */
+/** Reports the status of a network's storage nodes to its operator. Storage use is known only for nodes on this computer. */
 import type { ProxyStorage } from '../../core/services/proxy.ts';
 import { proxyClients } from '../../core/services/proxy-clients.ts';
 import type { Network, NetworkProxy } from '../../core/sharing/network-file.ts';
@@ -6,15 +6,15 @@ import { everyProxy, firstProxies } from '../../core/sharing/network-proxies.ts'
 import { type ProxyStorageView, secondsMax } from '../views.ts';
 import type { Surroundings } from './service-process.ts';
 
-/** A node that has not answered by then counts as unreachable. */
+/** A node that takes longer than this to answer counts as unreachable. */
 const ANSWER_MS = 5000;
 const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
 
-/** The nodes of the newest market, then the retired ones. */
+/** Lists the nodes of the newest market, then the retired nodes. */
 export function storageViews(peer: Surroundings['peer'], network: Network): Promise<ProxyStorageView[]> {
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
-      // Each market numbers its nodes from 1. A process keeps the number from the first market.
+      // Each market numbers its nodes from 1. Local processes are named by their number in the first market, so look that number up.
       const index = firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null;
       const state = index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);
       return { index, url: proxy.url, retired: !network.proxies.includes(proxy), ...state };

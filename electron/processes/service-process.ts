@@ -14,7 +14,7 @@ export interface Surroundings {
   readonly main: Link;
   /** Resolves to the current connection to a peer, and waits while that peer starts or restarts. */
   readonly peer: (kind: string) => Promise<Link>;
-  /** One line of text for the log of this service; never a secret. */
+  /** Writes one line to this service's log. The line must not contain a secret. */
   readonly log: (line: string) => void;
 }
 
@@ -97,7 +97,7 @@ function peerEnded(kind: string): AppError {
     {
       what: say`The part of Vouchsafe that does this work (${serviceWords(kind)}) has ended.`,
       consequence: 'This step was not finished. Your saved data is safe.',
-      remedy: 'It is started again by itself; repeat the step.',
+      remedy: 'It restarts automatically. Repeat the step.',
     },
     { data: { service: kind } },
   );

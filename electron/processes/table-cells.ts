@@ -1,4 +1,4 @@
-/** The cells of a table, read from its file in the blocks in which they were written. */
+/** Reads a table's cells from its file, in blocks of rows, and caches recent blocks. */
 import { TableFile } from '../../core/adapters/datasets/table-file.ts';
 import { readTableDocument, tablePaths } from '../../core/adapters/datasets/table-folder.ts';
 import { BLOCK_ROWS } from '../../core/dataset/table/constants.ts';
@@ -43,7 +43,7 @@ export class TableCells implements OpenCells {
 
   async numbers({ source, type }: ColumnView, firstRow: number, rows: number): Promise<(number | null)[]> {
     const { decimals } = this.#table.columns[source] as Column;
-    // Windows draw times in milliseconds.
+    // Charts expect times in milliseconds.
     const divisor = 10 ** (type === 'time' ? decimals - 3 : decimals);
     return (await this.#cells(source, firstRow, rows)).map((cell) => (cell === EMPTY ? null : Number(cell) / divisor));
   }

@@ -46,7 +46,7 @@ type GivenTo<Name extends TableWorkName> =
 
 interface TableWork<Given extends readonly unknown[]> {
   readonly takes: { readonly [Place in keyof Given]: z.ZodType };
-  /** The dataset or received data whose files it writes. */
+  /** Returns the id of the dataset or received data that the method writes. */
   readonly writes?: (...given: Given) => string;
 }
 

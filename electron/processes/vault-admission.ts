@@ -7,7 +7,7 @@ import type { Vault } from './vault-context.ts';
 import type { Notice } from './vault-notices.ts';
 
 const LOOK_MS = 5_000;
-/** A refusal can still become an approval, but it rarely does. */
+/** A refused application is polled less often, because the operator rarely approves it later. */
 const LOOK_REFUSED_MS = 60_000;
 
 /** Enrols the first pseudonyms of an approved profile. Returns false if it already has some. */
@@ -38,7 +38,7 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
     } catch (error) {
       if (signal.aborted) return;
       if (!isAppError(error)) throw error;
-      if (error.code !== lastFailure) log(`the enrolment waits: ${error.code} ${error.text.what}`);
+      if (error.code !== lastFailure) log(`enrolment failed, will retry: ${error.code} ${error.text.what}`);
       lastFailure = error.code;
     }
   }

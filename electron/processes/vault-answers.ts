@@ -55,7 +55,7 @@ import type { Answers } from './vault-service.ts';
 
 type TradeAnswers = Pick<Answers, Extract<keyof Answers, `${'requirement' | 'offer' | 'purchase' | 'received'}.${string}`>>;
 
-/** Every channel about trades. */
+/** Returns the handlers for all trade channels. */
 export function tradeAnswers(vault: Vault): TradeAnswers {
   const { participant } = vault;
   const { documents } = participant;
@@ -90,7 +90,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     },
     'requirement.close': ({ requestId }) => requestClose(vault, requestId as Hex),
     'requirement.reclaim': async ({ requestId }) => {
-      // Requests of version 2 lock no money.
+      // Only requests of version 1 lock money. This call throws for any other id.
       await requirementGet(vault, requestId as Hex);
       return requirementReclaim(vault, requestId as Hex);
     },

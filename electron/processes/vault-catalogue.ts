@@ -14,7 +14,7 @@ import type { Vault } from './vault-context.ts';
 import { knownRequest } from './vault-requests.ts';
 import type { Answers } from './vault-service.ts';
 
-/** The newest requests that a buyer can start from and compare prices with. */
+/** The number of recent requests that a buyer gets as templates and for comparing prices. */
 const PAST_REQUESTS_MAX = 200;
 
 export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answers, `${'catalogue' | 'terms' | 'market'}.${string}`>> {
@@ -22,7 +22,7 @@ export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answ
   const { trade } = participant;
   const isNew = tradesByVersion2(participant);
   const changing = async (work: Promise<unknown>) => {
-    // A change that fails may have reached some storage nodes.
+    // Reload even after a failure, because the change may have reached some storage nodes.
     await work.finally(() => vault.changed('catalogue'));
     return {};
   };

@@ -21,7 +21,7 @@ export interface Vault {
   readonly agenda: Agenda;
   readonly matcher: Matcher;
   readonly chain: ChainMemory;
-  /** `dataset.json` of a dataset, which never changes; undefined when its files are not here. */
+  /** Returns a dataset's `dataset.json`, which never changes. Returns undefined if the dataset's files are missing. */
   readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
   /** Tells windows which topics to reload. */
   readonly changed: (...topics: Topic[]) => void;
@@ -32,13 +32,13 @@ export function isOwn({ participant }: Vault, address: Hex): boolean {
   return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
-/** The error that blocks an agenda entry, or null. */
+/** Returns the error that blocks an agenda entry, or null. */
 export function obstacleOf({ agenda }: Vault, name: EntryName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
 }
 
-/** Converts a chain time for the window. Other members can choose times outside the range of valid dates. */
+/** Clamps a chain time to the range of valid dates, because other members can publish any value. */
 export function secondsView(seconds: bigint): number {
   return Number(seconds < secondsMax ? seconds : secondsMax);
 }
@@ -61,7 +61,7 @@ export function watchOf({ signal, onProgress }: CallContext): {
   return { signal, onProgress };
 }
 
-/** Progress over bytes or segments as a fraction of a step. */
+/** Returns a callback that reports `done / total` as the progress of `step`. */
 export function progressOf(step: string, onProgress: (progress: EntryProgress) => void): (done: number, total: number) => void {
   return (done, total) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
 }

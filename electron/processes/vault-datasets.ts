@@ -19,7 +19,7 @@ import { obstacleOf, progressOf, type Vault, watchOf } from './vault-context.ts'
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
-/** All datasets, the newest first. */
+/** Lists all datasets, newest first. */
 export async function datasetList(vault: Vault): Promise<DatasetView[]> {
   const works = (await datasets(vault.participant)).sort((left, right) => right.createdAtMs - left.createdAtMs);
   const offered = await offersOf(vault);
@@ -28,18 +28,18 @@ export async function datasetList(vault: Vault): Promise<DatasetView[]> {
   );
 }
 
-/** One dataset. @throws AppError `DATASET_UNKNOWN` */
+/** @throws AppError `DATASET_UNKNOWN` */
 export async function datasetGet(vault: Vault, datasetId: Hex): Promise<DatasetView> {
   const work = await datasetNamed(vault.participant, datasetId);
   return viewOf(vault, work, (await offersOf(vault)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
-/** Imports a file. Nothing of it leaves this machine. */
+/** Imports a file. No data leaves this machine. */
 export async function datasetImport(
   vault: Vault,
   request: {
     readonly path: string;
-    /** Files that are read as one with the first. */
+    /** Further files, which are joined with the first file into one table. */
     readonly morePaths?: readonly string[];
     readonly name: string;
     readonly columns: readonly { readonly place: number; readonly unit: string }[] | null;
@@ -95,7 +95,7 @@ export async function datasetRemove(vault: Vault, datasetId: Hex): Promise<Recor
   return {};
 }
 
-/** Offers of both versions. */
+/** Lists the profile's offers of versions 1 and 2. */
 async function offersOf({ participant }: Vault): Promise<readonly { readonly datasetId: Hex }[]> {
   return [...(await offers(participant)), ...(await sales(participant))];
 }
@@ -112,7 +112,7 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
     ...(file ?? noFile),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
-    // A ready dataset only fetches proving keys, which an offer retries. The task list shows such a failure.
+    // A failed download of proving keys does not block a ready dataset, because an offer retries it. The task list shows that failure.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(vault, name(datasetId)),
     removable: await isRemovable(vault.participant, work),
     owner: work.owner,
@@ -127,7 +127,7 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
 
 type FileFacts = Pick<DatasetView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
 
-/** For a dataset whose files are missing. */
+/** The placeholder for a dataset whose files are missing. */
 const noFile: FileFacts = { fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [] };
 
 async function fileOfTable({ participant }: Vault, datasetId: Hex): Promise<FileFacts | undefined> {

@@ -27,27 +27,27 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
   };
 }
 
-/** Methods that the data process performs, with their names and the number of arguments before the options. */
+/** Returns a stub for each method in `work`, which calls the data process. The argument after those in `takes` holds the options. */
 function remoteMethods(
   channel: 'files.work' | 'tables.work',
   home: string,
   work: Readonly<Record<string, { readonly takes: readonly unknown[] }>>,
   givenTo: (name: never, given: readonly unknown[]) => unknown[],
   data: () => Promise<Link>,
-): Record<string, (...words: unknown[]) => Promise<unknown>> {
+): Record<string, (...args: unknown[]) => Promise<unknown>> {
   return Object.fromEntries(
     Object.entries(work).map(([name, { takes }]) => [
       name,
-      async (...words: unknown[]) => {
-        const { signal, onProgress } = (words[takes.length] ?? {}) as TransferOptions;
-        const request = { home, name, given: givenTo(name as never, words.slice(0, takes.length)) };
+      async (...args: unknown[]) => {
+        const { signal, onProgress } = (args[takes.length] ?? {}) as TransferOptions;
+        const request = { home, name, given: givenTo(name as never, args.slice(0, takes.length)) };
         return (await data()).call(channel, request, { signal, onProgress: heardBy(onProgress) });
       },
     ]),
   );
 }
 
-/** The tables of a home. */
+/** Returns the client for a home's version 2 datasets. */
 function remoteTables(home: string, data: () => Promise<Link>): TableWorkshop {
   return {
     ...(remoteMethods('tables.work', home, tableWork, givenToTable, data) as unknown as TableWorkshop),
@@ -57,7 +57,7 @@ function remoteTables(home: string, data: () => Promise<Link>): TableWorkshop {
   };
 }
 
-/** The datasets of version 1 of a home. */
+/** Returns the client for a home's version 1 datasets. */
 function remoteFirstFiles(home: string, data: () => Promise<Link>): FirstWorkshop {
   return remoteMethods('files.work', home, fileWork, givenTo, data) as unknown as FirstWorkshop;
 }

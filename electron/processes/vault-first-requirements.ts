@@ -92,7 +92,7 @@ function unknownRequirement(requestId: Hex): AppError {
   return new AppError(
     'REQUIREMENT_UNKNOWN',
     {
-      what: 'This requirement is not known here.',
+      what: 'This request is not known here.',
       consequence: 'Nothing was changed.',
       remedy: 'If you followed a link, check that this profile is in the same network, and that the chain answers.',
     },

@@ -29,7 +29,7 @@ export async function offerContinue(vault: Vault, offerId: string, context: Call
   return offerGet(vault, offerId);
 }
 
-/** Lists the profile's trades. Those that need its action come first. */
+/** Lists the profile's trades. Trades that wait for the user come first. */
 export async function offerList(vault: Vault): Promise<OfferView[]> {
   const { participant, chain } = vault;
   const ids = new Set([...(await offers(participant)), ...(await purchases(participant))].map(({ offerId }) => offerId));
@@ -53,13 +53,13 @@ async function ownRequestIds({ participant, chain }: Vault): Promise<Hex[]> {
   return published;
 }
 
-/** Offers made for a requirement. */
+/** Lists the offers for a requirement. */
 export async function requirementOffers(vault: Vault, requestId: Hex): Promise<OfferView[]> {
   const ids = await vault.chain.offersOf(requestId);
   return viewsOf(vault, ids.map(String));
 }
 
-/** One trade. @throws AppError `OFFER_UNKNOWN` */
+/** @throws AppError `OFFER_UNKNOWN` */
 export async function offerGet(vault: Vault, offerId: string): Promise<OfferView> {
   const [view] = await viewsOf(vault, [offerId]);
   if (view !== undefined) return view;
@@ -117,7 +117,7 @@ export async function receivedList(vault: Vault): Promise<ReceivedView[]> {
   return found.reverse();
 }
 
-/** Owner of received data: it is in the context that was checked against the chain. */
+/** Returns the owner of received data, from the saved encryption context if there is one, otherwise from the chain. */
 async function ownerOf({ participant }: Vault, offerId: string, work: PurchaseWork): Promise<Hex> {
   if ('context' in work) return decodeSourceContext(fromHex(work.context)).owner;
   const offer = await participant.market.marketOffer(BigInt(offerId));
@@ -153,7 +153,7 @@ export async function receivedCheck(
     ['owner', context.owner, record.owner],
     ['context-root', context.datasetRoot, toHex(toBigEndian(record.datasetRoot, 32))],
   ];
-  // The ciphertext may have been cleared away since; then there is nothing to compare.
+  // Skip this check if the ciphertext has been deleted.
   if (recomputed.ciphertextSha256 !== null) lines.push(['ciphertext-hash', recomputed.ciphertextSha256, record.ciphertextHash]);
   return { checks: lines.map(([what, local, onChain]) => ({ what, local, chain: onChain, holds: local === onChain })) };
 }
@@ -245,7 +245,7 @@ function outcomeOf(offer: MarketOffer | null, work: OfferWork | undefined, purch
   return purchase !== undefined && 'outcome' in purchase ? purchase.outcome : null;
 }
 
-/** Who must act next. */
+/** Returns the party that must act next. */
 function waitsFor(
   side: 'owner' | 'consumer',
   offer: MarketOffer | null,

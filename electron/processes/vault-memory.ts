@@ -79,17 +79,17 @@ export class ChainMemory {
     return this.#participant.market.balance(account);
   }
 
-  /** Every event of an offer with its requirement and dataset. */
+  /** Returns the events of an offer, its requirement and its dataset. */
   timelineOfOffer({ offerId, requestId, datasetId }: MarketOffer): Promise<TimelineEntry[]> {
     return this.#timeline(offerId, requestId, datasetId);
   }
 
-  /** Every event of a dataset alone. */
+  /** Returns a dataset's events, without the events of its offers. */
   timelineOfDataset(datasetId: Hex): Promise<TimelineEntry[]> {
     return this.#timeline(0n, noId, datasetId);
   }
 
-  /** The requirement's own events: its publication and the changes to its locked money. */
+  /** Returns a requirement's own events: its publication and the changes to its locked money. */
   timelineOfRequirement(requestId: Hex): Promise<TimelineEntry[]> {
     return this.#timeline(BigInt(requestId), noId, noId);
   }

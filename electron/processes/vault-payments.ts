@@ -1,4 +1,4 @@
-/** The trades of a profile that were paid, in both versions, each with the time of its payment. */
+/** Lists a profile's paid trades of versions 1 and 2, each with the time of its payment. */
 import { assert } from '../../core/base/assert.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
 import type { OfferView, PaymentView } from '../views.ts';
@@ -9,7 +9,7 @@ import { offerOnChain, saleList } from './vault-sales.ts';
 /** Lists show an offer as `none` while the chain is unreachable. Such offers are read again, so a statement never omits a payment. */
 const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
 
-/** The newest first. @throws AppError `CHAIN_UNREACHABLE` */
+/** Lists the payments, newest first. @throws AppError `CHAIN_UNREACHABLE` */
 export async function paymentList(vault: Vault): Promise<PaymentView[]> {
   const { participant, chain } = vault;
   const payments: PaymentView[] = [];
@@ -20,9 +20,9 @@ export async function paymentList(vault: Vault): Promise<PaymentView[]> {
   for (const offer of (await offerList(vault)).filter(mayBePaid)) {
     const held = await chain.offer(offer.offerId);
     if (held?.state !== 'paid') continue;
-    // Only the end of access can follow the payment.
+    // The payment is the last `Offer*` event. Only the event that ends access can come later.
     const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
-    assert(paid !== undefined, 'a paid offer has events');
+    assert(paid !== undefined, 'a paid offer must have events');
     payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });
   }
   return payments.sort((left, right) => right.atSeconds - left.atSeconds);

@@ -32,7 +32,7 @@ const statusSchema = z.strictObject({
   reason: z.string().max(500),
 });
 
-/** Everything that happened on the chain to this profile's trades, the newest first. */
+/** Lists the chain events of this profile's datasets, requests and trades, newest first. */
 export async function activityList(vault: Vault): Promise<ActivityView[]> {
   const { participant, chain } = vault;
   const own = await requirements(participant);
@@ -50,7 +50,7 @@ export async function activityList(vault: Vault): Promise<ActivityView[]> {
   return activityViews(vault, entries);
 }
 
-/** The chain events of one dataset and its offers. */
+/** Lists the chain events of one dataset and its offers. */
 export async function datasetActivity(vault: Vault, datasetId: Hex): Promise<ActivityView[]> {
   const { participant, chain } = vault;
   const entries = [...(await chain.timelineOfDataset(datasetId))];
@@ -63,7 +63,7 @@ export async function datasetActivity(vault: Vault, datasetId: Hex): Promise<Act
 }
 
 async function activityViews({ participant }: Vault, entries: readonly TimelineEntry[]): Promise<ActivityView[]> {
-  // A requirement's publication belongs to the timeline of each of its offers.
+  // Remove duplicates, because a requirement's publication appears in the timeline of each of its offers.
   const once = new Map(entries.map((entry) => [JSON.stringify([entry.transactionHash, entry.event, entry.fields]), entry]));
   const ordered = [...once.values()].sort((left, right) => right.blockNumber - left.blockNumber);
   const views: ActivityView[] = [];
@@ -90,7 +90,7 @@ export async function activityExport(vault: Vault, path: string): Promise<{ path
   return { path };
 }
 
-/** Everyone whom this profile trades or could trade with, and its own pseudonyms. */
+/** Lists the profile's trading partners, the buyers with requests, and the profile's own pseudonyms. */
 export async function personList(vault: Vault): Promise<PersonView[]> {
   const { participant, chain } = vault;
   const names = await namesOf(vault);
@@ -144,7 +144,7 @@ async function namesOf({ participant }: Vault): Promise<Map<Hex, string>> {
   return new Map((await participant.documents.load(peopleDocument, peopleSchema))?.names ?? []);
 }
 
-/** The profile's membership and pseudonyms. */
+/** Returns the profile's membership status and pseudonyms. */
 export async function identityGet(vault: Vault): Promise<IdentityView> {
   const { participant, chain } = vault;
   const { applicationId, roles } = participant.applied;
@@ -172,7 +172,7 @@ async function areRevoked({ participant, chain }: Vault): Promise<boolean> {
   return (await Promise.all(participant.pseudonyms.map(({ address }) => chain.isRevoked(address)))).every(Boolean);
 }
 
-/** The application's current or last known status. */
+/** Returns the application's status, or its last known status if the PKG is unreachable. */
 async function applicationStatus({ participant }: Vault, isRevoked: boolean): Promise<z.infer<typeof statusSchema>> {
   const known = await participant.documents.load(statusDocument, statusSchema);
   // An enrolled profile relies on the chain. It asks the PKG only for the reason of a revocation.
@@ -262,7 +262,7 @@ export async function outboxList({ participant, agenda }: Vault): Promise<Respon
   const sent: ResponseOf<'outbox.list'> = [];
   for (const document of await participant.documents.list(outboxPrefix)) {
     const entry = await participant.documents.load(document, outboxEntry);
-    // Null where a refused transaction was taken out.
+    // The entry is null if its transaction was refused and removed.
     if (entry === undefined || entry === null || entry.final !== null) continue;
     const name = document.slice(outboxPrefix.length);
     const method = name.split('-')[0] ?? name;

@@ -18,7 +18,7 @@ import { isOwn, obstacleOf, secondsView, type Vault, watchOf, whileOnline } from
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
-/** Cached for one block. Undefined if the request is unknown or its description does not match its conditions. */
+/** Reads a request, cached for one block. Returns undefined if it is unknown or its description does not match its conditions. */
 export function knownRequest({ participant, chain }: Vault, requestId: Hex): Promise<KnownRequest | undefined> {
   return chain.once(`request ${requestId}`, () =>
     requestNamed(participant, requestId).catch((error: unknown) => {
@@ -29,14 +29,14 @@ export function knownRequest({ participant, chain }: Vault, requestId: Hex): Pro
   );
 }
 
-/** Ids of the offers for a request. */
+/** Returns the ids of the offers for a request. */
 export function offersOf({ participant, chain }: Vault, requestId: Hex): Promise<bigint[]> {
   return chain.once(`sales ${requestId}`, () => participant.trade.offerIds({ requestId }));
 }
 
-/** The chain's time, or the local time while the chain is unreachable. */
+/** Returns the chain's time or the local time, whichever is later. */
 export async function timeNow({ participant, chain }: Vault): Promise<bigint> {
-  // The chain's time is cached until the next block, and an idle chain makes none.
+  // The cached time can be old, because an idle chain makes no blocks.
   const cached = await whileOnline(() => chain.timeSeconds(), 0n);
   return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
 }

@@ -28,12 +28,12 @@ import { knownRequest, offersOf, timeNow } from './vault-requests.ts';
 
 const nobody: Hex = `0x${'00'.repeat(20)}`;
 
-/** Cached for one block. */
+/** Reads an offer from the chain. The result is cached for one block. */
 export function offerOnChain({ participant, chain }: Vault, offerId: string): Promise<TradeOffer | null> {
   return chain.once(`sale ${offerId}`, () => participant.trade.offer(BigInt(offerId)));
 }
 
-/** The owner's description of the offered columns, or null if it does not match the proof. */
+/** Returns the owner's description of the offered columns, or null if it does not match the proof. */
 function answerOnChain({ participant, chain }: Vault, offerId: string, requirement: Requirement): Promise<OfferView['answer']> {
   return chain.once(`answer ${offerId}`, async () => {
     const { words, answer } = await participant.trade.offerWords(BigInt(offerId));
@@ -42,7 +42,7 @@ function answerOnChain({ participant, chain }: Vault, offerId: string, requireme
   });
 }
 
-/** Checks a dataset against a request, locally. `columns` defaults to the columns whose titles the request names. */
+/** Checks a dataset against a request, locally. If `columns` is null, columns are matched by title. */
 export async function saleDryRun(
   vault: Vault,
   requestId: Hex,
@@ -77,7 +77,7 @@ export async function saleTakeBack(vault: Vault, offerId: string): Promise<{ blo
   return { blockNumber: (await vault.participant.blockClock.newest()).number };
 }
 
-/** Every trade of this profile. */
+/** Lists the profile's sales and purchases. */
 export async function saleList(vault: Vault): Promise<OfferView[]> {
   const { participant } = vault;
   const ids = new Set([...(await sales(participant)), ...(await boughtOffers(participant))].map(({ offerId }) => offerId));
@@ -88,7 +88,7 @@ export async function saleList(vault: Vault): Promise<OfferView[]> {
   return viewsOf(vault, ids);
 }
 
-/** Offers made for a request. */
+/** Lists the offers for a request. */
 export async function requestOffers(vault: Vault, requestId: Hex): Promise<OfferView[]> {
   return viewsOf(vault, (await offersOf(vault, requestId)).map(String));
 }
@@ -155,7 +155,7 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
   };
 }
 
-/** The folder gets its final name only after it is complete and checked against the chain. */
+/** It is enough that the folder exists: it gets its final name only after the data is complete and checked. */
 function isReceived({ participant }: Vault, offerId: string): boolean {
   return existsSync(participant.receivedFolder(offerId));
 }
@@ -233,7 +233,7 @@ export async function boughtExport(
 
 // History
 
-/** The events of this profile's trades of version 2. */
+/** Returns the events of this profile's trades of version 2. */
 export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<TimelineEntry[]> {
   const { participant, chain } = vault;
   const entries: TimelineEntry[] = [];
@@ -244,7 +244,7 @@ export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<Timel
           participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
         )),
       );
-  // The timelines of offers lack the closing of a request, and requests without offers.
+  // Add each request's own events. The offers' timelines omit requests without offers, and the event that closes a request.
   for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : []) {
     const subject = { offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` } as const;
     if (state === 'published')

@@ -120,7 +120,7 @@ async function serve(
   const shown = new Map<string, Shown>();
   const notices = new VaultNotices((notice) => main.tell('notice', notice));
   const fault = (error: unknown) => log(`fault: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
-  // Agenda steps finish their own transactions. A pending payment exists only in the outbox.
+  // Agenda steps finish their own transactions. A pending payment has no agenda step, so `finishOutbox` completes it.
   const closing = new AbortController();
   let wasOnline = false;
   let finishing = Promise.resolve();
@@ -283,7 +283,7 @@ function requestOf(name: VaultChannel, value: unknown): unknown {
   return ('file' in request.shape ? request.omit({ file: true, more: true }).extend({ morePaths }) : request).extend({ path }).parse(value);
 }
 
-/** The connection to a process, waiting a while for one that is being started again. @throws AppError `SERVICE_ENDED` */
+/** Returns the connection to a peer process. If the peer is restarting, waits up to PEER_WAIT_MS. @throws AppError `SERVICE_ENDED` */
 async function connected({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(notStarted(kind)), PEER_WAIT_MS);

@@ -1,4 +1,4 @@
-/** The watched folder of a profile: its files become datasets that can be offered, and each import is a task. */
+/** Imports and publishes the files in a profile's watched folder. Each import appears as a task. */
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../core/base/app-error.ts';
 import { datasets } from '../../core/services/datasets.ts';
@@ -15,7 +15,7 @@ const FILES_SHOWN = 500;
 
 export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
   readonly answers: Pick<Answers, Extract<keyof Answers, `watch.${string}`>>;
-  /** Without effect unless the task is an import of this folder. */
+  /** Cancels an import from this folder. Ignores the ids of other tasks. */
   cancelTask(id: string): void;
 }
 
@@ -95,7 +95,7 @@ function viewOf({ folder, files }: WatchedFolder): WatchedFolderView {
   };
 }
 
-/** The name of a file's import in the tasks drawer. */
+/** Returns the task id of a file's import. */
 function taskId(home: string, file: string): string {
   return createHash('sha256')
     .update(JSON.stringify([home, 'watched', file]))

@@ -47,7 +47,7 @@ export async function goOn(
   return state === 'ended' || state === 'closed' || waitsForUser ? 'done' : 'waits';
 }
 
-/** In version 1, only offers and purchases can be continued. */
+/** Datasets and requirements always count as version 2, because version 1 can continue only offers and purchases. */
 async function isOfVersion2(participant: Participant, { kind, id }: EntryName): Promise<boolean> {
   if (kind === 'dataset' || kind === 'requirement') return true;
   if ((await participant.documents.list(kind === 'offer' ? saleDocument(id) : boughtDocument(id))).length > 0) return true;
@@ -92,7 +92,7 @@ const topicsByKind: Readonly<Record<AgendaEntry['kind'], readonly Topic[]>> = {
   purchase: ['offers', 'received', 'outbox', 'activity', 'identity'],
 };
 
-/** The topics that windows must reload after an entry changes. */
+/** Returns the topics that windows must reload after an entry changes. */
 export function topicsOf(kind: AgendaEntry['kind']): readonly Topic[] {
   return topicsByKind[kind];
 }
@@ -137,7 +137,7 @@ function workState(view: EntryView | null): Work['state'] {
   return view.state === 'paused' ? 'cancelled' : view.state;
 }
 
-/** The name of an entry's work in the tasks drawer: the same after a restart. */
+/** Returns the task id of an agenda entry. The id stays the same after a restart. */
 export function workId({ home }: Participant, { kind, id }: EntryName): string {
   return createHash('sha256')
     .update(JSON.stringify([home, kind, id]))

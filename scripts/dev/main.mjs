@@ -83,7 +83,7 @@ async function follow() {
   console.log(`dev: ${files.join(', ')} changed: ${what} (${Math.round(performance.now() - begun)} ms)`);
 }
 
-/** Takes the set-up lock, because other commands write to the same folders. Their next run rebuilds the windows. */
+/** Builds under the set-up lock, because other npm commands write to the same folders. Those commands will rebuild the windows. */
 function buildParts({ main, pages }) {
   return whileAlone(async () => {
     forgetBuild('windows');

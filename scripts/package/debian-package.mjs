@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** Builds a .deb with dpkg-deb, so electron-builder need not download fpm. CUSTOM_FPM_PATH names this file, which accepts fpm's options. */
+/**
+ * Builds a .deb with dpkg-deb, so electron-builder need not download fpm. CUSTOM_FPM_PATH points to this file, which accepts fpm's
+ * options.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import os from 'node:os';

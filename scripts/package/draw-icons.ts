@@ -35,7 +35,7 @@ async function draw(size: number): Promise<Buffer> {
   return image.toPNG();
 }
 
-/** An .ico file: a directory of sizes, then the PNG files. */
+/** Builds an .ico file: a directory of sizes, then the PNG files. */
 function icoOf(images: ReadonlyMap<number, Buffer>): Buffer {
   const header = Buffer.alloc(6 + 16 * images.size);
   header.writeUInt16LE(1, 2);
@@ -56,7 +56,7 @@ function icoOf(images: ReadonlyMap<number, Buffer>): Buffer {
   return Buffer.concat([header, ...images.values()]);
 }
 
-/** An .icns file: PNG files, each preceded by its type and length. */
+/** Builds an .icns file: PNG files, each preceded by its type and length. */
 function icnsOf(images: ReadonlyMap<string, Buffer>): Buffer {
   const labelled = (type: string, content: Buffer): Buffer => {
     const label = Buffer.alloc(8);

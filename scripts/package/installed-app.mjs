@@ -51,32 +51,32 @@ export async function checkInstalledApp(folder) {
 }
 
 /** Runs a program as an ordinary user with an empty home and no display. */
-async function onServer(place, text, words) {
+async function onServer(place, text, args) {
   await step(text, async () => {
     const home = mkdtempSync(path.join(place, 'server-'));
     await run('chown', [testUser, home]);
     const asUser = ['-u', testUser, '--', 'env', '-i', `HOME=${home}`, `TMPDIR=${home}`, 'PATH=/usr/bin:/bin'];
-    const { code } = await run('runuser', [...asUser, ...words], { cwd: home, stdio: ['ignore', 'inherit', 'inherit'] });
+    const { code } = await run('runuser', [...asUser, ...args], { cwd: home, stdio: ['ignore', 'inherit', 'inherit'] });
     if (code !== 0) throw failed(`${text} ended with code ${code}`);
   });
 }
 
-async function onDesktop(place, text, words) {
+async function onDesktop(place, text, args) {
   const { ELECTRON_RUN_AS_NODE: _, ...inherited } = process.env;
   const environment = { ...inherited, HOME: place, XDG_CONFIG_HOME: path.join(place, 'config'), XDG_CACHE_HOME: path.join(place, 'cache') };
   await step(
     text,
     async () => {
-      const code = await runOnDesktop(words, { place, environment, owned: [place] });
+      const code = await runOnDesktop(args, { place, environment, owned: [place] });
       if (code !== 0) throw failed(`${text} ended with code ${code}`);
     },
     { silent: false },
   );
 }
 
-async function must(text, command, words) {
+async function must(text, command, args) {
   await step(text, async () => {
-    const { code, output } = await run(command, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const { code, output } = await run(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     if (code !== 0) throw failed(`${text} ended with code ${code}: ${output.slice(-2000)}`);
   });
 }

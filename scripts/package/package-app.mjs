@@ -29,7 +29,7 @@ export async function packageApp(words) {
   const targets = asked ?? localTargets[process.platform] ?? ['dir'];
   const { VOUCHSAFE_UPDATE_URL: updates } = process.env;
   if (updates && !updates.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL must start with https://');
-  // GitHub may be reachable by now.
+  // Retry the official download, because GitHub may be reachable by now.
   if (!check && installedVersion() !== namedVersion()) await whileAlone(installElectron);
   const today = new Date().toISOString().slice(0, 10);
   const objection = whyNoRelease({ named: namedVersion(), installed: installedVersion(), today });

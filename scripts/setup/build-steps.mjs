@@ -77,7 +77,7 @@ export function forgetBuild(name) {
   rmSync(recordOf(name), { force: true });
 }
 
-/** The files that a step's output depends on, relative to the project. */
+/** Returns the files that a step's output depends on, relative to the project. */
 export function inputsOf(name) {
   const { program, reads, leavesOut = [] } = buildSteps[name];
   const inputs = new Set(['package-lock.json', program, ...reads].flatMap(filesUnder));

@@ -39,7 +39,7 @@ const pinnedCopies = {
 
 const platform = `${process.platform}-${process.arch}`;
 
-/** Whether the runtime that package.json names, or the pinned copy, is in place. */
+/** Whether the Electron version in package.json, or the pinned copy, is installed. */
 export function isElectronReady() {
   if (process.env.ELECTRON_OVERRIDE_DIST_PATH) return existsSync(electronExecutable());
   const pathFile = path.join(electronPackage, 'path.txt');
@@ -51,12 +51,12 @@ export function isElectronReady() {
   );
 }
 
-/** The version of Electron that package.json names. */
+/** Returns the Electron version that package.json requires. */
 export function namedVersion() {
   return JSON.parse(readFileSync(path.join(electronPackage, 'package.json'), 'utf8')).version;
 }
 
-/** The version of the runtime in node_modules, from which packages are made; undefined if there is none. */
+/** Returns the version of the runtime in node_modules, or undefined if there is none. Packaging uses this runtime. */
 export function installedVersion() {
   const file = path.join(electronPackage, 'dist', 'version');
   return existsSync(file) ? readFileSync(file, 'utf8').trim().replace(/^v/, '') : undefined;

@@ -43,7 +43,7 @@ function makeCopy(folder, files, manifest) {
     renameSync(partial, folder);
   } catch (cause) {
     if (existsSync(partial)) rmSync(partial, { recursive: true });
-    // Another command was faster.
+    // Another process has created the copy meanwhile.
     if (existsSync(folder)) return;
     throw new SetUpError(
       `Vouchsafe cannot write to its cache folder: ${cause.message}.`,

@@ -64,7 +64,7 @@ function compareWithLock() {
   const changed = Object.entries(installed).filter(([place, { version, integrity }]) =>
     place in locked ? locked[place].version !== version || locked[place].integrity !== integrity : !installed[place].optional,
   );
-  return [...missing.map(([place]) => `missing: ${place}`), ...changed.map(([place]) => `not in the lock file like this: ${place}`)];
+  return [...missing.map(([place]) => `missing: ${place}`), ...changed.map(([place]) => `differs from the lock file: ${place}`)];
 }
 
 /** Whether this platform requires the package. An optional package is required only if it names this platform. */

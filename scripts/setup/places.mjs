@@ -15,24 +15,23 @@ export const setUpFolder = path.join(buildFolder, 'setup');
 /** The installed package `electron`; its `dist` is the runtime. */
 export const electronPackage = path.join(projectRoot, 'node_modules', 'electron');
 
-/** Downloads that outlive a checkout: the Electron runtime, development proving keys. */
+/** Returns the cache that all checkouts share. It holds the Electron runtime and the development proving keys. */
 export function cacheFolder() {
   const base = process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache');
   return path.join(base, 'vouchsafe');
 }
 
-/** The executable inside an Electron distribution, as the package `electron` writes it to path.txt. */
+/** Returns the executable's path inside an Electron distribution, as the package `electron` writes it to path.txt. */
 export function executableName(platform = process.platform) {
   if (platform === 'darwin') return 'Electron.app/Contents/MacOS/Electron';
   return platform === 'win32' ? 'electron.exe' : 'electron';
 }
 
-/** The folder of the Electron distribution in use. */
+/** Returns the folder of the Electron distribution in use. */
 export function electronFolder() {
   return process.env.ELECTRON_OVERRIDE_DIST_PATH || path.join(electronPackage, 'dist');
 }
 
-/** The Electron executable in use. */
 export function electronExecutable() {
   return path.join(electronFolder(), executableName());
 }

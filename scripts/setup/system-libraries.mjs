@@ -7,7 +7,7 @@ import { electronExecutable, setUpFolder } from './places.mjs';
 import { run } from './processes.mjs';
 import { step } from './progress.mjs';
 
-/** Another program may install packages for some minutes. */
+/** Retry for 15 minutes, because another program may hold apt's lock. */
 const lockRetryMs = 2000;
 const lockTries = 450;
 
@@ -25,7 +25,7 @@ const debianPackages = [
   'libsecret-1-0',
 ];
 
-/** The loader's list of the libraries of this system: installing or removing one rewrites it. */
+/** The dynamic loader's cache. It changes whenever a library is installed or removed. */
 const loaderCache = '/etc/ld.so.cache';
 /** Records the runtime and the loader cache of the last successful check. */
 const completeFile = path.join(setUpFolder, 'libraries');

@@ -1,10 +1,10 @@
-/** What the window says when something went wrong, as a person reads it. */
+/** Reads the window's error panel. */
 import type { Page } from '@playwright/test';
 import { expect } from 'vitest';
 
 /**
- * Waits for the panel with this code, and gives its sentences. It must say what happened, what that means for the data, and
- * what to do next, and nothing that only a programmer understands.
+ * Waits for the error panel with this code, and returns its text. Asserts that it has a cause, a consequence and a remedy, and no
+ * debugging output.
  */
 export async function alertOf(window: Page, code: string, msMax = 60_000): Promise<string> {
   const panel = window.getByRole('alert').filter({ hasText: code }).first();

@@ -1,35 +1,35 @@
-/** The processes of the app: their ids, and their end by force. */
+/** Finds and kills the app's processes. */
 import type { ElectronApplication } from '@playwright/test';
 import type { ServiceKind, ServiceView } from '../../electron/views.ts';
 import type { RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 
-/** Process ids of the services of a kind, or of one service by its id. */
+/** Returns the process ids for a service kind or a service id. */
 export async function pidsOf(app: ElectronApplication, service: ServiceKind | string): Promise<number[]> {
-  // Electron gives the name of a utility process as the supervisor named it.
+  // Electron reports the name that the supervisor gave each utility process.
   return (await processes(app)).filter(({ name }) => name.startsWith(`vouchsafe-${service}`)).map(({ pid }) => pid);
 }
 
-/** Every process of the app. */
+/** Lists the app's processes. */
 async function processes(app: ElectronApplication): Promise<{ readonly pid: number; readonly name: string }[]> {
   for (;;) {
     try {
       return await app.evaluate(({ app: electronApp }) => electronApp.getAppMetrics().map(({ pid, name = '' }) => ({ pid, name })));
     } catch (error) {
-      // Playwright loses an answer when main collects its garbage at that moment; asking changes nothing, so it is asked again.
+      // Playwright can lose a result to garbage collection in main. The call has no side effects, so retry it.
       if (!(error instanceof Error && error.message.includes('garbage collected'))) throw error;
     }
   }
 }
 
-/** Ends every process of a service at once, as the system does when memory runs out. */
+/** Kills every process of a service, as the system does when memory runs out. */
 export async function killService(app: ElectronApplication, service: ServiceKind | string): Promise<void> {
   const pids = await pidsOf(app, service);
   if (pids.length === 0) throw new Error(`no process of ${service} runs`);
   for (const pid of pids) process.kill(pid, 'SIGKILL');
 }
 
-/** Ends a service from outside each time that it comes up, until it is left alone. Gives how often. */
+/** Kills a service after each restart, until the supervisor gives up. Returns the number of kills. */
 export async function killAtEachStart({ app, window }: RunningApp, id: string): Promise<number> {
   const killed = new Set<number>();
   await until(
@@ -41,7 +41,7 @@ export async function killAtEachStart({ app, window }: RunningApp, id: string): 
         try {
           process.kill(pid, 'SIGKILL');
         } catch {
-          killed.delete(pid); // it has ended already
+          killed.delete(pid); // the process has already exited
         }
       }
       return (await ask(window, 'app.services', {})).find((service) => service.id === id)?.state;
@@ -51,7 +51,7 @@ export async function killAtEachStart({ app, window }: RunningApp, id: string): 
   return killed.size;
 }
 
-/** Ends the process of the main window's page at once, and waits until the page is there again. Playwright gives such a page up: ask main of it. */
+/** Kills the main window's renderer and waits for the reload. Playwright cannot drive the page afterwards, so inspect it through main. */
 export async function killPage(app: ElectronApplication): Promise<void> {
   const pid = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getOSProcessId() ?? 0);
   const back = app.evaluate(
@@ -62,7 +62,7 @@ export async function killPage(app: ElectronApplication): Promise<void> {
   await back;
 }
 
-/** Ends the whole app at once, with every process of it. */
+/** Kills all of the app's processes. */
 export async function killApp({ app }: RunningApp): Promise<void> {
   const pids = (await processes(app)).map(({ pid }) => pid);
   const gone = new Promise((resolve) => app.process().once('exit', resolve));
@@ -70,14 +70,14 @@ export async function killApp({ app }: RunningApp): Promise<void> {
     try {
       process.kill(pid, 'SIGKILL');
     } catch (error) {
-      // It had ended between the list and the signal.
+      // The process may have exited since it was listed.
       if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
     }
   }
   await gone;
 }
 
-/** Waits until a service runs that was started again at least `restarts` times. */
+/** Waits until a service is running and has restarted at least `restarts` times. */
 export async function restarted({ window }: RunningApp, kind: ServiceKind, restarts = 1): Promise<ServiceView[]> {
   return until(
     `the restart of ${kind}`,

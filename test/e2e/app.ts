@@ -1,6 +1,4 @@
-/**
- * The app under test: the real one, in a real window, with a folder of its own for everything that it keeps.
- */
+/** Starts the real app for a test, with its own data folder. */
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,22 +8,21 @@ import { _electron, type ElectronApplication, type Page } from '@playwright/test
 import { ask } from './bridge.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
-/** Where this run keeps its things; scripts/e2e.mjs names one that the throwaway user owns. */
+/** The temporary folder of this run. scripts/e2e.mjs provides a folder that the test user owns. */
 const folder = process.env.VOUCHSAFE_E2E_FOLDER ?? tmpdir();
 const screenshots = join(folder, 'screenshots');
 const executable = join(process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(project, 'node_modules/electron/dist'), 'electron');
-/** Only root, for whom Chromium has no sandbox, runs without. */
+/** Chromium's sandbox does not work for root. */
 const hasSandbox = process.getuid?.() !== 0;
 
-/** How to start the app. */
 interface LaunchOptions {
-  /** Folder of an earlier start, to go on with it; a new one unless given. */
+  /** The data folder of an earlier start. The default is a new folder. */
   readonly userData?: string;
-  /** `none` takes the system's keyring away. */
+  /** `none` starts the app without the system's keyring. */
   readonly keyring?: 'system' | 'none';
-  /** Further words of the command line, such as a deep link. */
+  /** Additional command-line arguments, such as a deep link. */
   readonly words?: readonly string[];
-  /** A program to start in place of the app's own, and what to add to its environment. */
+  /** A program to start instead of the app's entry point. */
   readonly program?: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -35,28 +32,28 @@ export interface RunningApp {
   readonly app: ElectronApplication;
   readonly window: Page;
   readonly userData: string;
-  /** What main and the services wrote to the terminal. */
+  /** Returns the terminal output of main and the services. */
   readonly output: () => string;
-  /** Ends it as a user does. */
+  /** Quits the app normally. */
   close(): Promise<void>;
 }
 
-/** A new folder of this run. */
+/** Creates a temporary folder. */
 export function newFolder(): string {
   return mkdtempSync(join(folder, 'user-data-'));
 }
 
-/** What a start came to that opened no window which could be driven. */
+/** An app process that Playwright does not control. */
 interface BareStart {
-  /** What it has written to the terminal so far. */
+  /** Returns the terminal output so far. */
   readonly output: () => string;
-  /** Resolves with its exit code; null when it was ended from outside. */
+  /** Resolves to the exit code, or to null if the process was killed. */
   readonly ended: Promise<number | null>;
-  /** Ends it from outside. */
+  /** Kills the process. */
   end(): void;
 }
 
-/** Starts the program as a desktop does, with nobody to drive it: for a second start, or one that fails. */
+/** Starts the app without Playwright, to test a second instance or a failing start. */
 export function startBare(userData: string, options: Omit<LaunchOptions, 'userData'> = {}): BareStart {
   const child = spawn(executable, [...(hasSandbox ? [] : ['--no-sandbox']), ...words(userData, options)], { env: environmentFor(options) });
   let text = '';
@@ -84,7 +81,7 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
     executablePath: executable,
     args: words(userData, options),
     chromiumSandbox: hasSandbox,
-    // The theme is the app's to choose, also in the secret window, which follows the system's colours.
+    // Turn off Playwright's colour scheme emulation, so the app chooses the theme of both windows.
     colorScheme: null,
     env: environmentFor(options),
     timeout: 60_000,
@@ -97,18 +94,18 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
   app.process().stderr?.on('data', hear);
   const window = await app.firstWindow();
   await window.waitForLoadState('domcontentloaded');
-  // Nobody touches the virtual desktop's mouse: Vouchsafe would lock itself in the middle of a long test.
+  // Turn off the auto-lock. The virtual desktop is always idle, so the app would lock during a long test.
   await ask(window, 'app.settings', { autoLockMinutes: 0 });
   return { app, window, userData, output: () => text, close: () => app.close() };
 }
 
-/** Takes a picture of the main window, or of another, for people to look at, as it is on the screen: zoomed, where it is zoomed. */
+/** Saves a screenshot of `page` or the main window, at its current zoom, for manual review. */
 export async function picture(app: ElectronApplication, name: string, page?: Page): Promise<void> {
   mkdirSync(screenshots, { recursive: true });
   const window =
     page === undefined ? await app.evaluateHandle(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]) : await app.browserWindow(page);
   const png = await window.evaluate(async (shown) => {
-    // A window that nothing covers or uncovers may show its last frame: it is asked for a new one.
+    // Force a repaint, because the window may still show an old frame.
     shown?.webContents.invalidate();
     await new Promise((resolve) => setTimeout(resolve, 150));
     return (await shown?.webContents.capturePage())?.toPNG().toString('base64') ?? '';
@@ -116,7 +113,7 @@ export async function picture(app: ElectronApplication, name: string, page?: Pag
   writeFileSync(join(screenshots, `${name}.png`), Buffer.from(png, 'base64'));
 }
 
-/** Removes what an app kept. */
+/** Deletes an app's data folder. */
 export function remove(userData: string): void {
   rmSync(userData, { recursive: true, force: true });
 }

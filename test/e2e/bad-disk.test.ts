@@ -1,4 +1,4 @@
-/** A disk that is full: the app says so, keeps what it had, and goes on when there is room. */
+/** Tests a full disk. The app must report it, keep its data, and work again once there is space. */
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -26,7 +26,7 @@ describe('a full disk', () => {
     remove(join(smallDisk as string, 'user-data'));
   });
 
-  /** Leaves this much room. */
+  /** Fills the disk until only `bytesLeft` bytes are free. */
   function fill(bytesLeft: number): void {
     const { bavail, bsize } = statfsSync(smallDisk as string);
     const file = openSync(filler, 'w');
@@ -39,7 +39,7 @@ describe('a full disk', () => {
   }
   const makeRoom = () => rmSync(filler, { force: true });
 
-  test('a network that does not fit: nothing of it stays, and with room it is made', async () => {
+  test('creating a network fails without leftovers, and succeeds once there is space', async () => {
     const { window, app } = running;
     await ask(window, 'lock.begin', { withPassphrase: false });
     fill(300_000);
@@ -57,7 +57,7 @@ describe('a full disk', () => {
     expect((await ask(window, 'dataset.list', {})).length).toBe(1);
   });
 
-  test('an import that does not fit: said with its code, no half of it stays, and it succeeds with room', async () => {
+  test('an import fails with an error and without leftovers, and succeeds once there is space', async () => {
     const { window, app } = running;
     const before = await ask(window, 'dataset.list', {});
     const profile = (await ask(window, 'app.get', {})).activeProfile ?? '';
@@ -84,7 +84,7 @@ describe('a full disk', () => {
     expect(list(datasets).length).toBe(folders.length + 1);
   });
 
-  test('settings that cannot be kept are not changed, and what was kept is read again', async () => {
+  test('settings that cannot be saved stay unchanged, and the saved settings still load', async () => {
     const { window } = running;
     const path = join(smallDisk as string, 'user-data', 'installation.json');
     const kept = readFileSync(path, 'utf8');

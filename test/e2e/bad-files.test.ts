@@ -1,4 +1,4 @@
-/** Files that are none, or not what they should be: the window says so in words, nothing of them stays, and the next good one is taken. */
+/** Tests invalid files. The window must explain the problem, keep nothing, and accept the next valid file. */
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,14 +26,14 @@ afterAll(async () => {
   remove(folder);
 });
 
-/** A file of this test. */
+/** Writes a test file and returns its path. */
 function file(name: string, content: string | Uint8Array): string {
   const path = join(folder, name);
   writeFileSync(path, content);
   return path;
 }
 
-/** Goes to a screen over the first one, so that it begins anew. */
+/** Opens a screen by way of Home, which resets the screen's state. */
 async function go(route: string): Promise<void> {
   const to = (target: string) =>
     running.window.evaluate((hash) => {
@@ -44,7 +44,7 @@ async function go(route: string): Promise<void> {
   await to(route);
 }
 
-/** The import screen without a file. */
+/** Opens the import screen with no file selected. */
 async function openImport(): Promise<void> {
   await go('/datasets/import');
   const other = running.window.getByRole('button', { name: 'Other files', exact: true });
@@ -54,7 +54,7 @@ async function openImport(): Promise<void> {
   await zone.waitFor();
 }
 
-/** A good file is taken, and the list has as many datasets as before. */
+/** Asserts that a valid file is still accepted, and that the number of datasets is unchanged. */
 async function goesOn(datasets: number): Promise<void> {
   const { window } = running;
   await openImport();
@@ -64,7 +64,7 @@ async function goesOn(datasets: number): Promise<void> {
   expect((await ask(window, 'dataset.list', {})).length).toBe(datasets);
 }
 
-describe('data', () => {
+describe('invalid data files', () => {
   test.each([
     ['an empty folder', () => mkdir('a folder'), 'FILE_NO_DATA', /no file with data/],
     [
@@ -78,10 +78,10 @@ describe('data', () => {
       /binary.*CSV/s,
     ],
     ['an empty file', () => file('empty.csv', ''), 'FILE_EMPTY', /empty/],
-    ['only the names of columns', () => file('names.csv', 'time,level\n'), 'DATASET_EMPTY', /no rows/],
+    ['a header without rows', () => file('names.csv', 'time,level\n'), 'DATASET_EMPTY', /no rows/],
     ['a row that is too long', () => file('longer.csv', 'a,b\n1,2\n3,4,5\n'), 'DATASET_CSV_MALFORMED', /Line 3 .* 3 cells, .* 2 columns/],
     ['a quote that is never closed', () => file('quote.csv', 'a,b\n1,2\n"3,4\n5,6\n'), 'DATASET_CSV_MALFORMED', /quote/],
-  ])('%s', async (_, make, code, words) => {
+  ])('refuses %s', async (_, make, code, words) => {
     const { window } = running;
     const before = (await ask(window, 'dataset.list', {})).length;
     await openImport();
@@ -91,7 +91,7 @@ describe('data', () => {
     await goesOn(before);
   });
 
-  test('a file that loses a column between the look and the import', async () => {
+  test('refuses a file that loses a column between the preview and the import', async () => {
     const { window } = running;
     const before = (await ask(window, 'dataset.list', {})).length;
     await openImport();
@@ -107,8 +107,8 @@ describe('data', () => {
   });
 });
 
-describe("a network's file", () => {
-  /** A good file of a network: that of the sample. */
+describe('invalid network files', () => {
+  /** Returns the sample's valid network file. */
   const good = (): Record<string, unknown> => JSON.parse(readFileSync(path, 'utf8'));
   let path = '';
   beforeAll(async () => {
@@ -121,12 +121,12 @@ describe("a network's file", () => {
   };
 
   test.each<[string, () => string, string, RegExp]>([
-    ['no JSON', () => 'this is a letter, not a network\n', 'NETWORK_FILE_MALFORMED', /network/],
-    ['JSON of something else', () => '{"name":"a","version":"1.0.0"}', 'NETWORK_FILE_MALFORMED', /network/],
+    ['plain text', () => 'this is a letter, not a network\n', 'NETWORK_FILE_MALFORMED', /network/],
+    ['unrelated JSON', () => '{"name":"a","version":"1.0.0"}', 'NETWORK_FILE_MALFORMED', /network/],
     ['a changed name under the old signature', () => changed(good(), 'name'), 'NETWORK_FILE_SIGNATURE_INVALID', /sign/],
-    ["another's key beside the signature", () => withSigner(good(), otherKey()), 'NETWORK_FILE_SIGNATURE_INVALID', /sign/],
-    ['a megabyte of it', () => JSON.stringify({ ...good(), more: 'x'.repeat(1 << 20) }), 'NETWORK_FILE_MALFORMED', /far larger/],
-  ])('%s', async (name, make, code, words) => {
+    ['a replaced signer', () => withSigner(good(), otherKey()), 'NETWORK_FILE_SIGNATURE_INVALID', /sign/],
+    ['an oversized file', () => JSON.stringify({ ...good(), more: 'x'.repeat(1 << 20) }), 'NETWORK_FILE_MALFORMED', /far larger/],
+  ])('refuses %s', async (name, make, code, words) => {
     const { window } = running;
     const before = (await ask(window, 'app.get', {})).profiles.length;
     await go('/welcome');
@@ -142,7 +142,7 @@ describe("a network's file", () => {
   });
 });
 
-test('two files where one is wanted', async () => {
+test('refuses two files where one is expected', async () => {
   const { window } = running;
   await go('/welcome');
   await window.getByRole('button', { name: /^Join a network/ }).click();

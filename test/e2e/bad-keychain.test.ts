@@ -1,6 +1,6 @@
 /**
- * The system's keychain is reset, or gone, between two starts: the app says that the sealing key cannot be read, keeps the
- * sealed key as it is, and offers the way back over a backup or the 24 words.
+ * Tests a keychain that is reset or missing after a restart. The app must report it, keep the sealed key unchanged, and offer a restore
+ * from a backup or the recovery phrase.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -46,7 +46,7 @@ afterAll(async () => {
   remove(backupFolder);
 });
 
-test('without a keychain the key stays locked, and comes back with it', async () => {
+test('the app stays locked without the keychain, and unlocks when the keychain is back', async () => {
   const before = kept();
   running = await launch({ userData, keyring: 'none' });
   await running.window.getByRole('button', { name: 'Unlock' }).click();
@@ -60,7 +60,7 @@ test('without a keychain the key stays locked, and comes back with it', async ()
   await running.close();
 });
 
-test('after a reset nothing opens the key, nothing overwrites it, and a backup brings the profile back', async () => {
+test('after a keychain reset the sealed key is unreadable but kept, and a backup restores the profile', async () => {
   const before = kept();
   expect(resetKeyring()).toBeGreaterThan(0);
   running = await launch({ userData });

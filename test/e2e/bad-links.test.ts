@@ -1,4 +1,4 @@
-/** Links from outside, good and bad, and a second start of the app on the same data: nothing happens without a yes, and nothing gets lost. */
+/** Tests deep links and a second instance of the app. No link is lost, and none is followed without the user's confirmation. */
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,16 +12,16 @@ import { publishRequirement, type Sample, trySample } from './sample-trade.ts';
 
 const id = `0x${'ab'.repeat(32)}`;
 const nonsense: readonly (readonly [string, string])[] = [
-  ['an unknown thing', 'vouchsafe://wallet/1'],
-  ['a step in place of a thing', `vouchsafe://requirement/${id}/pay`],
+  ['an unknown kind of item', 'vouchsafe://wallet/1'],
+  ['an action after the id', `vouchsafe://requirement/${id}/pay`],
   ['a malformed id', 'vouchsafe://requirement/0x12'],
-  ['digits of another script', 'vouchsafe://offer/٣'],
-  ['a name that looks like another', 'vouchsafe://оffer/1'],
-  ['a character that turns the text around', 'vouchsafe://offer/1\u202e'],
+  ['a non-ASCII digit', 'vouchsafe://offer/٣'],
+  ['a look-alike letter', 'vouchsafe://оffer/1'],
+  ['a right-to-left override', 'vouchsafe://offer/1\u202e'],
   ['a zero byte, escaped', 'vouchsafe://offer/1%00'],
-  ['a way out of its path', 'vouchsafe://offer/../../settings'],
-  ['a host of the web', 'vouchsafe://example.org/offer/1'],
-  ['somebody before the host', 'vouchsafe://someone:secret@offer/1'],
+  ['a path traversal', 'vouchsafe://offer/../../settings'],
+  ['a web host', 'vouchsafe://example.org/offer/1'],
+  ['a user name with a password', 'vouchsafe://someone:secret@offer/1'],
   ['a port', 'vouchsafe://offer:80/1'],
   ['a fragment with a route', 'vouchsafe://offer/1#/settings'],
   ['no host', 'vouchsafe:'],
@@ -43,13 +43,13 @@ afterAll(() => running.close());
 const question = () => running.window.getByRole('dialog').filter({ hasText: 'Open this link?' });
 const route = () => running.window.evaluate(() => location.hash);
 
-/** Opens a link as the system does: by a second start, which hands it over and leaves. */
+/** Opens a link as the system does: a second instance forwards it and exits. */
 async function openLink(link: string): Promise<void> {
   const second = startBare(running.userData, { words: [link] });
   expect(await second.ended, second.output()).toBe(0);
 }
 
-/** What the box says that a refused link brings. */
+/** Returns the text of the message box for a refused link. */
 async function refusal(): Promise<string> {
   const [said, ...more] = await until('a box', boxes, (texts) => texts.length > 0, 30_000);
   expect(more).toEqual([]);
@@ -57,7 +57,7 @@ async function refusal(): Promise<string> {
 }
 
 describe('before there is a profile', () => {
-  test('the link that started the app is asked about, and an invitation leads to joining', async () => {
+  test('asks before following the link that started the app, and opens the join screen for an invitation', async () => {
     const { window } = running;
     await question().waitFor();
     expect(await question().textContent()).toMatch(/Harbour data.*changes nothing/);
@@ -66,7 +66,7 @@ describe('before there is a profile', () => {
     await window.getByRole('heading', { name: 'Join a network' }).waitFor();
   });
 
-  test('a link to a thing says that a profile comes first', async () => {
+  test('a link to an item reports that a profile is needed', async () => {
     await openLink('vouchsafe://offer/17');
     expect(await refusal()).toMatch(/needs a profile.*nothing was changed.*Join the network.*LINK_NEEDS_PROFILE/s);
     expect(await question().count()).toBe(0);
@@ -81,12 +81,12 @@ describe('with a profile', () => {
     sample = await trySample(window);
     requestId = await publishRequirement(window, sample);
     await ask(window, 'profile.switch', { profileId: sample.owner });
-    // The first start was left in its middle, where the invitation had led.
+    // Reload, because the invitation left the window in the middle of the first-start screens.
     await window.reload();
     await window.getByRole('navigation').waitFor();
   });
 
-  test.each(nonsense)('%s is refused in words, and leads nowhere', async (_, link) => {
+  test.each(nonsense)('%s is refused with a message, and the screen does not change', async (_, link) => {
     const before = await route();
     await openLink(link);
     expect(await refusal()).toMatch(/does not recognise this link.*not followed, and nothing was changed.*a new one.*LINK_INVALID/s);
@@ -94,7 +94,7 @@ describe('with a profile', () => {
     expect(await route()).toBe(before);
   });
 
-  test('a good one is followed after a yes, and not after a no', async () => {
+  test('a valid link is followed only after confirmation', async () => {
     const { window } = running;
     const before = await route();
     await openLink(`vouchsafe://requirement/${requestId}`);
@@ -113,7 +113,7 @@ describe('with a profile', () => {
   test.each([
     ['requirement', () => `vouchsafe://requirement/${id}`, 'REQUIREMENT_UNKNOWN'],
     ['trade', () => 'vouchsafe://offer/987654321', 'OFFER_UNKNOWN'],
-  ])('a well-formed one to a %s that does not exist says so', async (_, link, code) => {
+  ])('a link to an unknown %s shows an error', async (_, link, code) => {
     const { window } = running;
     await openLink(link());
     await question().getByRole('button', { name: 'Open it' }).click();
@@ -123,7 +123,7 @@ describe('with a profile', () => {
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
   });
 
-  test('an invitation takes no file but that of its signer', async () => {
+  test('an invitation accepts only a network file from its signer', async () => {
     const { window } = running;
     const [network] = (await ask(window, 'app.get', {})).networks;
     const path = join(running.userData, 'networks', network?.id ?? '', 'network.json');
@@ -146,7 +146,7 @@ describe('with a profile', () => {
     await window.getByRole('navigation').getByRole('link', { name: 'Home', exact: true }).click();
   });
 
-  test('one that comes while locked waits for the unlock', async () => {
+  test('a link that arrives while the app is locked waits for the unlock', async () => {
     const { window } = running;
     await ask(window, 'lock.lock', {});
     await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
@@ -157,7 +157,7 @@ describe('with a profile', () => {
     await window.getByRole('navigation').waitFor();
   });
 
-  test('a second start brings the first to the front, and leaves', async () => {
+  test('a second instance brings the first to the front and exits', async () => {
     await running.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.hide());
     const second = startBare(running.userData);
     expect(await second.ended, second.output()).toBe(0);

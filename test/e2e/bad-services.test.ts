@@ -1,6 +1,6 @@
 /**
- * Services that die at each start, that find their state damaged, or that have another time: the window says so, everything
- * else goes on, and with the cause away the service comes back with all that it had.
+ * Tests services that keep crashing, have damaged files or have a wrong clock. The window must report the problem while the rest keeps
+ * working. Once the cause is fixed, the service must recover with all its data.
  */
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,13 +30,13 @@ afterAll(() => running.close());
 const stateOf = async (id: string) => (await ask(running.window, 'app.services', {})).find((service) => service.id === id);
 const open = (screen: string) => running.window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click();
 
-describe('a service that ends at each start', () => {
-  test("a person's vault: left alone after four times, said so, and started again by a button", async () => {
+describe('a service that crashes at each start', () => {
+  test('a vault is reported as failing after four crashes, and a button restarts it', async () => {
     const { window, app } = running;
     const id = `vault-${sample.owner}`;
     const before = await ask(window, 'dataset.list', {});
     expect(await killAtEachStart(running, id)).toBe(4);
-    // Said above every screen, also one that still shows what it knew before. Whatever a window asks of it starts nothing.
+    // The error appears above every screen, even a screen with cached data. Calls from the window do not restart the vault.
     await open('My data');
     expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*Your saved data is safe.*Settings, Services/s);
     await picture(app, 'service-failing');
@@ -60,7 +60,7 @@ describe('a service that ends at each start', () => {
     await window.getByRole('alert').filter({ hasText: 'SERVICE_FAILING' }).first().waitFor({ state: 'detached' });
   });
 
-  test('the process that reads files: what is under way fails in words, the rest goes on', async () => {
+  test('a failing data process causes a clear error, and other features keep working', async () => {
     const { window } = running;
     expect(await killAtEachStart(running, 'data')).toBe(4);
     const { token } = await ask(window, 'file.sample', {});
@@ -75,7 +75,7 @@ describe('a service that ends at each start', () => {
     expect((await ask(window, 'file.inspect', { file: token })).rows).toBeGreaterThan(20_000);
   });
 
-  test('a proxy: the network says that it runs in part, and its button starts it again', async () => {
+  test('a failing proxy shows the network as partly running, and a button restarts it', async () => {
     const { window } = running;
     const id = `proxy-${network}-1`;
     await killAtEachStart(running, id);
@@ -92,8 +92,8 @@ describe('a service that ends at each start', () => {
   });
 });
 
-describe('a damaged state', () => {
-  /** Writes other bytes over the middle of a file; gives what puts it right again. */
+describe('damaged files', () => {
+  /** Overwrites the middle of a file. Returns a function that restores the file. */
   function damage(path: string): () => void {
     const good = readFileSync(path);
     const bad = Buffer.from(good);
@@ -101,25 +101,25 @@ describe('a damaged state', () => {
     writeFileSync(path, bad);
     return () => writeFileSync(path, good);
   }
-  /** The largest file of a folder whose name ends so. */
+  /** Returns the largest file in `folder` with the suffix `end`. */
   const largest = (folder: string, end: string) =>
     readdirSync(folder)
       .filter((name) => name.endsWith(end))
       .map((name) => join(folder, name))
       .toSorted((one, other) => statSync(other).size - statSync(one).size)[0] as string;
 
-  test("a validator's, the second time: its group says so and changes nothing, the chain goes on with the others, and the good files bring it back", async () => {
+  test('a ledger that is damaged twice stops only its group, which recovers once the files are restored', async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
     const damaged = 'validator-1-1';
     await ask(window, 'ownNetwork.stop', { networkId: network });
     const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
-    // After the first damage, a validator copies its ledger again by itself.
+    // Simulate earlier damage, because a validator repairs the first damage automatically.
     mkdirSync(`${ledger}-damaged`);
     const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
     await handsAt(window).become('Operator');
     await window.getByRole('button', { name: 'Start', exact: true }).click();
-    // A group's process is a while in starting where the machine has much to do.
+    // A group's process starts slowly on a busy machine.
     expect(await alertOf(window, 'LEDGER_STORE_CORRUPT', 300_000)).toMatch(/ledger|chain/);
     await picture(app, 'ledger-damaged');
     await until(
@@ -127,7 +127,7 @@ describe('a damaged state', () => {
       () => ask(window, 'app.services', {}),
       (services) => services.every(({ id, state }) => state === (id === group ? 'failing' : 'running')),
     );
-    // Clients ask another validator, and the three other groups order what is sent to them.
+    // Clients switch to another validator, and the three other groups keep committing transactions.
     const { pseudonyms } = await ask(window, 'identity.get', {});
     await ask(window, 'ownNetwork.fund', { networkId: network, address: pseudonyms[0]?.address ?? '', amount: '5' });
     const { online, blockNumber } = await ask(window, 'network.status', {});
@@ -146,7 +146,7 @@ describe('a damaged state', () => {
     );
   });
 
-  test("a person's identity: that profile says so, the others work, and the good file brings it back", async () => {
+  test('a damaged identity blocks only its profile, which recovers once the file is restored', async () => {
     const { window, app } = running;
     const id = `vault-${sample.owner}`;
     await handsAt(window).become('Ada');
@@ -169,7 +169,7 @@ describe('a damaged state', () => {
     expect((await ask(window, 'dataset.list', {})).length).toBeGreaterThan(0);
   });
 
-  test('what the app remembers of itself: kept under another name, and an empty one begun', async () => {
+  test('a damaged installation file is renamed, and the app starts empty', async () => {
     const other = await launch();
     await ask(other.window, 'app.settings', { theme: 'dark' });
     await other.close();
@@ -195,7 +195,7 @@ describe('a clock that is an hour off', () => {
   let validator: Validator | undefined;
   afterAll(() => validator?.stop());
 
-  /** The sample's chain, answered for by this process with another time. */
+  /** Serves the sample's chain from this process, with its time shifted by `offsetMs`. */
   async function chainAt(offsetMs: number): Promise<void> {
     await validator?.stop();
     const home = join(running.userData, 'networks', network, 'validator-1-1');
@@ -207,7 +207,7 @@ describe('a clock that is an hour off', () => {
       clock: { nowMs: () => Date.now() + offsetMs },
     });
   }
-  test('an idle chain is no wrong clock, however old its newest block is', async () => {
+  test('an idle chain with an old last block causes no clock warning', async () => {
     const { window } = running;
     await ask(window, 'ownNetwork.stop', { networkId: network });
     await chainAt(0);
@@ -220,7 +220,7 @@ describe('a clock that is an hour off', () => {
     expect(blockSeconds).toBeLessThan(Date.now() / 1000);
   });
 
-  test('a chain that is an hour ahead is seen, said, and no hindrance once it is right', async () => {
+  test("warns while the chain's clock is an hour ahead, and works once it is corrected", async () => {
     const { window, app } = running;
     await chainAt(3_600_000);
     await window

@@ -1,9 +1,9 @@
-/** Asks the app through its own bridge, for what a test needs but does not test. */
+/** Calls the app through its IPC bridge, for steps that a test need not perform on the screen. */
 import type { Page } from '@playwright/test';
 import { english } from '../../core/base/sentence.ts';
 import type { Answer, ChannelName, RequestOf, ResponseOf } from '../../electron/ipc-contract.ts';
 
-/** Calls a channel as the window does; an error fails the test with its code and its words. */
+/** Calls a channel as the window does. On failure, throws an error with the code and the message. */
 export async function ask<Name extends ChannelName>(window: Page, channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
   const answer = await window.evaluate(
     ([name, value]) => {
@@ -14,13 +14,13 @@ export async function ask<Name extends ChannelName>(window: Page, channel: Name,
   );
   const checked = answer as Answer<ResponseOf<Name>>;
   if (checked.ok) return checked.value;
-  // Where a fault of the program happened stands in the log, not in the answer.
+  // The stack of a bug is only in the log, so add the log to the error.
   const log = checked.error.code === 'PROGRAM_FAULT' ? (await ask(window, 'app.logs', { service: null })).slice(-10) : [];
   const lines = log.map(({ service, text }) => `\n  ${service}: ${text}`).join('');
   throw new Error(`${channel}: ${checked.error.code}: ${english(checked.error.what)} ${english(checked.error.remedy)}${lines}`);
 }
 
-/** Asks again and again until the answer satisfies `wanted`, and gives it. */
+/** Polls until the result satisfies `wanted`, and returns that result. */
 export async function until<Value>(
   what: string,
   question: () => Promise<Value>,

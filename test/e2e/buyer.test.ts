@@ -1,4 +1,4 @@
-/** A buyer's story by mouse and keyboard: from the catalogue to a file in a folder of his own. Each step builds on the one before it. */
+/** Tests a buyer's path by mouse and keyboard, from the catalogue to a saved file. Each test depends on the previous test. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
@@ -90,7 +90,7 @@ test('the buyer finds the dataset in the catalogue and asks for it', async () =>
   await sees('Request published');
 });
 
-test('he compares two offers, and buys one only after agreeing to its terms', async () => {
+test('the buyer compares two offers, and can buy only after agreeing to the terms', async () => {
   const { window } = running;
   const requestId = (await ask(window, 'requirement.mine', {}))[0]?.requestId ?? '';
   await hands.become('Ada');
@@ -115,7 +115,7 @@ test('he compares two offers, and buys one only after agreeing to its terms', as
   await window.getByRole('heading', { name: 'few-rows.csv' }).waitFor({ timeout: PATIENCE_MS });
 });
 
-test('the chart shades what he asked for, and zooms in and out', async () => {
+test('the chart shades the requested range, and zooms in and out', async () => {
   const described = () => running.window.getByRole('img', { name: /lies between/ }).getAttribute('aria-label');
   await tab('Chart');
   await sees('Asked for: 50 to 110');
@@ -127,7 +127,7 @@ test('the chart shades what he asked for, and zooms in and out', async () => {
   await expect.poll(described, { timeout: 60_000 }).toBe(whole);
 });
 
-test('he saves the data with a note, and finds it in its folder', async () => {
+test('the buyer saves the data with a note, and opens its folder', async () => {
   const { app, window } = running;
   const path = join(newFolder(), 'press.csv');
   await tab('Origin & terms');
@@ -139,7 +139,7 @@ test('he saves the data with a note, and finds it in its folder', async () => {
   expect(readFileSync(path, 'utf8').trim().split('\n')).toHaveLength(601);
   const note = readFileSync(`${path}.about.txt`, 'utf8');
   for (const part of [TERMS, 'Price in coins: 5', 'Every value between 50 and 110', 'as the offer stated']) expect(note).toContain(part);
-  // The file manager belongs to the desktop, like the dialogs.
+  // A test cannot drive the system's file manager, so record the call instead.
   const shown = await app.evaluateHandle(({ shell }) => {
     const paths: string[] = [];
     shell.showItemInFolder = (item) => void paths.push(item);
@@ -169,7 +169,7 @@ test('the history shows the payment, and a copy of the request shows what was pa
   expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
 });
 
-test('closing the request ends the other offer, and owners see the request no more', async () => {
+test('closing the request ends the other offer, and hides the request from owners', async () => {
   const { window } = running;
   await hands.open('My requests');
   await hands.choose(/hydraulic press/);
@@ -189,7 +189,7 @@ test('closing the request ends the other offer, and owners see the request no mo
   await expect.poll(states, { timeout: PATIENCE_MS, interval: 1000 }).toEqual(['paid', 'unsold']);
 });
 
-test('an entry that the owner takes back is gone', async () => {
+test('a catalogue entry disappears when the owner takes it back', async () => {
   await openTermsOfPress();
   await hands.press('More for this entry');
   await running.window.getByRole('menuitem', { name: 'Take the entry back' }).click();
@@ -201,6 +201,6 @@ test('an entry that the owner takes back is gone', async () => {
   expect(await ask(running.window, 'catalogue.list', {})).toEqual([]);
 });
 
-test('axe found nothing on the way, and nothing overflowed', () => {
+test('all visited screens pass axe, and nothing overflows', () => {
   expect(faults).toEqual([]);
 });

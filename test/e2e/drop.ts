@@ -1,9 +1,9 @@
-/** Drops files on the window as a file manager does: Chromium gets their paths, and the page makes files of them. */
+/** Drops files on the window as a file manager does. Chromium gets their paths, and the page receives `File` objects. */
 import type { Page } from '@playwright/test';
 
-/** Drops what lies at `paths` on the zone of that name. */
+/** Drops the files at `paths` on the drop zone with the text `zone`. */
 export async function drop(window: Page, zone: string, ...paths: string[]): Promise<void> {
-  // The zone's own label is for the keyboard and as small as a point; its words stand in the middle of where one drops.
+  // Aim at the zone's visible text. Its labelled element exists only for keyboard users and is too small to hit.
   const target = window.locator('p').filter({ hasText: zone }).first();
   await target.scrollIntoViewIfNeeded();
   const box = await target.boundingBox();

@@ -1,4 +1,4 @@
-/** The second language: what core and the shell say comes in German wherever it is said, and follows the settings at once. */
+/** Tests that messages from core and main appear in German as soon as the language setting changes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -32,14 +32,14 @@ test('the menu and the tray follow the language of the settings', async () => {
   await ask(window, 'app.settings', { language: 'de' });
 });
 
-test('a link that leads nowhere is answered in German', async () => {
+test('an invalid link shows a German error', async () => {
   const boxes = await readMessageBoxes(running.app);
   expect(await startBare(running.userData, { words: ['vouchsafe://wallet/1'] }).ended).toBe(0);
   const [said] = await until('a box', boxes, (texts) => texts.length > 0, 30_000);
   expect(said).toMatch(/^Den geöffneten Link kennt Vouchsafe nicht\.\n.*es wurde nichts geändert\. Bitten Sie den Absender/);
 });
 
-test('the secret window asks, and says what is wrong, in German', async () => {
+test('the secret window shows its question and its errors in German', async () => {
   const { app, window } = running;
   await window.getByRole('button', { name: /^Mit Beispieldaten/ }).click();
   await window.getByText('Der Schlüsselbund und eine Passphrase').click();
@@ -84,13 +84,13 @@ test('errors and notices are German', async () => {
     (said) => said.some((text) => text.startsWith('Ein Angebot')),
     120_000,
   );
-  // Ada may have heard of the request before.
+  // Check only the last notification, because Ada may have been notified of the request earlier.
   expect(notices.slice(-1)).toEqual([
     'Ein Angebot ist angekommen: Die Daten erfüllen Ihre Anfrage: Der Nachweis wurde geprüft. Sie können sie kaufen.',
   ]);
 
   await shell.followNotice();
-  // The offer itself, in the profile of the buyer.
+  // The notification opens the offer in the buyer's profile.
   await window.getByRole('button', { name: 'Kaufen' }).waitFor();
   expect((await ask(window, 'app.get', {})).activeProfile).toBe(consumer);
   await picture(app, 'german-offer');

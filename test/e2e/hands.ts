@@ -1,27 +1,27 @@
-/** What a person does in the window: press, go to a screen, become another profile, agree to a question. */
+/** Performs user actions in the window: pressing buttons, opening screens, switching profiles and confirming dialogs. */
 import type { Locator, Page } from '@playwright/test';
 
-/** The hands of whoever sits before `window`. */
+/** Returns the actions for `window`. */
 export function handsAt(window: Page) {
-  /** What is pressed, be it a button or a link that looks like one. */
+  /** Finds a button, or a link that looks like a button. */
   const button = (name: string): Locator =>
     window.getByRole('button', { name, exact: true }).or(window.getByRole('link', { name, exact: true }));
   return {
     button,
     press: (name: string) => button(name).first().click(),
-    /** Goes to a screen by the rail. */
+    /** Opens a screen from the navigation rail. */
     open: (screen: string) => window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click(),
-    /** Opens the entry of a list whose words match. */
+    /** Opens the list row whose text matches. */
     choose: (entry: RegExp) => window.getByRole('row', { name: entry }).click(),
     /** Opens a menu and chooses one of its entries. */
     async pick(menu: string, entry: string): Promise<void> {
       await button(menu).first().click();
       await window.getByRole('menuitem', { name: new RegExp(`^${entry}`) }).click();
     },
-    /** Presses the button in the question that is open. */
+    /** Presses a button in the open confirmation dialog. */
     agree: (name: string) =>
       window.getByRole('alertdialog').or(window.getByRole('dialog')).getByRole('button', { name, exact: true }).click(),
-    /** Fills fields by keyboard alone, each named by its label. */
+    /** Fills in fields with the keyboard. The keys of `fields` are their labels. */
     async type(fields: Readonly<Record<string, string>>): Promise<void> {
       for (const [label, text] of Object.entries(fields)) {
         await window.getByRole('textbox', { name: label, exact: true }).focus();
@@ -29,7 +29,7 @@ export function handsAt(window: Page) {
         await window.keyboard.type(text);
       }
     },
-    /** Switches to another profile, or to "Operator", in the title bar, unless it is the active one. */
+    /** Switches to a profile or to "Operator" in the title bar. Does nothing if it is already active. */
     async become(name: string): Promise<void> {
       if (await window.getByRole('button', { name: `Profile ${name}; switch`, exact: true }).isVisible()) return;
       await window.getByRole('button', { name: /^Profile .*; switch$/ }).click();

@@ -1,4 +1,4 @@
-/** Importing files: what is shown of them before, and files of many rows, which are read piece by piece while the window goes on. */
+/** Tests the import: the preview, folders, and large files, which are streamed while the window stays responsive. */
 
 import { once } from 'node:events';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ afterAll(async () => {
   remove(folder);
 });
 
-/** The import screen without a file. */
+/** Opens the import screen with no file selected. */
 async function openImport(): Promise<void> {
   await running.window.evaluate(() => {
     location.hash = '#/datasets/import';
@@ -39,7 +39,7 @@ async function openImport(): Promise<void> {
   await zone.waitFor();
 }
 
-/** Readings of a pump every ten minutes; `more` changes some of them. */
+/** Writes a file with one pump reading every ten minutes. `more` can override single rows. */
 function pumpFile(name: string, more: (row: number) => string | undefined = () => undefined): string {
   const rows = Array.from({ length: 500 }, (_, row) => {
     const time = new Date(Date.UTC(2026, 0, 1, 0, 10 * row)).toISOString().slice(0, 16).replace('T', ' ');
@@ -52,7 +52,7 @@ function pumpFile(name: string, more: (row: number) => string | undefined = () =
   return path;
 }
 
-test('a file is shown before it is imported: its first rows, those that do not fit, and figures of each column', async () => {
+test('the preview shows the first rows, the rows with problems, and statistics for each column', async () => {
   const { window } = running;
   await openImport();
   await drop(
@@ -75,7 +75,7 @@ test('a file is shown before it is imported: its first rows, those that do not f
   await window.getByRole('row', { name: /^temperature .*Number/ }).waitFor();
 });
 
-test('sheet, range, time, sensor and kind can be changed, and the dataset follows', async () => {
+test('changes to sheet, range, time, sensor and column type apply to the dataset', async () => {
   const { window } = running;
   const sheet = (...lines: string[]) =>
     lines
@@ -122,7 +122,7 @@ test('sheet, range, time, sensor and kind can be changed, and the dataset follow
   await window.getByRole('button', { name: 'Remove the preset' }).click();
 });
 
-test('files of a folder are imported one after another, each read like the last one with its columns', async () => {
+test("a folder's files are imported in turn, and files with the same columns reuse the settings", async () => {
   const { window } = running;
   const names = ['tank 2.csv', 'tank 10.csv', 'notes.md', 'sub/tank 11.csv'];
   mkdirSync(join(folder, 'tanks', 'sub'), { recursive: true });
@@ -226,7 +226,7 @@ test('new files of a watched folder become datasets that can be offered, and wai
   await window.getByText('No folder is watched').waitFor();
 });
 
-test('ten million rows are read without holding them, while the window goes on', async () => {
+test('ten million rows are read in bounded memory, while the window stays responsive', async () => {
   const { window } = running;
   const path = await rows('large.csv', 10_000_000, 'reading\n', (row) => `${row % 1000}\n`);
   await openImport();
@@ -237,7 +237,7 @@ test('ten million rows are read without holding them, while the window goes on',
   await until(
     'the look at ten million rows',
     async () => {
-      // Another screen's data, and the memory of every process of the app.
+      // Check that other calls are still answered, and measure the memory use.
       await ask(window, 'dataset.list', {});
       questions++;
       largestKilobytes = Math.max(largestKilobytes, await memoryKilobytes());
@@ -253,7 +253,7 @@ test('ten million rows are read without holding them, while the window goes on',
   rmSync(path);
 });
 
-test('a long reading and a long import are ended by a press, and leave nothing', async () => {
+test('a long preview and a long import can be cancelled, and leave nothing behind', async () => {
   const { window } = running;
   const before = (await ask(window, 'dataset.list', {})).length;
   const path = await rows('cancelled.csv', 3_000_000, 'reading\n', (row) => `${row % 1000}\n`);
@@ -276,7 +276,7 @@ test('a long reading and a long import are ended by a press, and leave nothing',
   rmSync(path);
 });
 
-/** A file of many rows, written piece by piece. */
+/** Writes a large file in chunks. */
 async function rows(name: string, count: number, head: string, row: (at: number) => string): Promise<string> {
   const path = join(folder, name);
   const stream = createWriteStream(path);
@@ -292,7 +292,7 @@ async function rows(name: string, count: number, head: string, row: (at: number)
   return path;
 }
 
-/** Working set of the app's largest process. */
+/** Returns the working set size of the app's largest process. */
 function memoryKilobytes(): Promise<number> {
   return running.app.evaluate(({ app }) => Math.max(...app.getAppMetrics().map(({ memory }) => memory.workingSetSize)));
 }

@@ -1,4 +1,4 @@
-/** The session's keyring, spoken to as any program of the desktop does: over D-Bus. */
+/** Accesses the test session's keyring over D-Bus. */
 import { execFileSync } from 'node:child_process';
 
 const service = 'org.freedesktop.secrets';
@@ -7,7 +7,7 @@ function send(object: string, method: string, ...values: string[]): string {
   return execFileSync('dbus-send', ['--session', '--print-reply', `--dest=${service}`, object, method, ...values], { encoding: 'utf8' });
 }
 
-/** Takes every entry out of the keyring, as a reset does. Gives how many there were. */
+/** Deletes every entry of the keyring, as a reset does. Returns the number of entries. */
 export function resetKeyring(): number {
   const found = send('/org/freedesktop/secrets', 'org.freedesktop.Secret.Service.SearchItems', 'dict:string:string:');
   const items = [...found.matchAll(/object path "([^"]+)"/g)].map(([, path]) => path as string);

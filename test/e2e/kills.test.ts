@@ -1,6 +1,6 @@
 /**
- * Processes that are ended by force, each in the middle of its work, and then the whole app: what is here afterwards is what
- * was finished, the work goes on, and nothing half-done looks done.
+ * Kills single processes during their work, and then the whole app. Finished work must survive, interrupted work must resume, and
+ * partial results must never look complete.
  */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,12 +37,12 @@ describe('kill -9', () => {
   afterAll(() => running.close());
 
   const tasks = () => ask(running.window, 'app.tasks', {});
-  /** Waits until a task of this kind is at a step. */
+  /** Waits until a task of this kind satisfies `isThere`. */
   const at = (kind: string, isThere: (task: TaskView) => boolean) =>
     until(`a step of ${kind}`, tasks, (all) => all.some((task) => task.kind === kind && task.state === 'running' && isThere(task)));
   const become = (profileId: string) => ask(running.window, 'profile.switch', { profileId });
 
-  test('the data process, in an import: the step says so, nothing half-imported is there, and it can be repeated', async () => {
+  test('the data process during an import: the import fails without leftovers and can be repeated', async () => {
     const { app, window } = running;
     await become(sample.owner);
     const before = await ask(window, 'dataset.list', {});
@@ -55,7 +55,7 @@ describe('kill -9', () => {
     await killService(app, 'data');
     const outcome = await importing;
     expect(outcome).toContain('SERVICE_ENDED');
-    expect(outcome).toContain('repeat the step');
+    expect(outcome).toContain('Repeat the step');
     await restarted(running, 'data');
     expect(await ask(window, 'dataset.list', {})).toEqual(before);
     const { datasetId: imported } = await ask(window, 'dataset.import', request);
@@ -65,7 +65,7 @@ describe('kill -9', () => {
     );
   });
 
-  test('the vault, while it shares a dataset: it goes on by itself', async () => {
+  test('the vault while it publishes a dataset: publishing resumes automatically', async () => {
     const { app, window } = running;
     datasetId = await importFewRows(running, 'Few rows');
     const sharing = interrupted(ask(window, 'dataset.publish', { datasetId }));
@@ -78,7 +78,7 @@ describe('kill -9', () => {
     await until('the end of every task', tasks, (all) => all.every(({ endedAtMs }) => endedAtMs !== null));
   });
 
-  test('the prover, in a proof: it is proved again', async () => {
+  test('the prover during a proof: the proof is repeated', async () => {
     const { app, window } = running;
     await become(sample.consumer);
     const publishing = interrupted(requireFewRows(window));
@@ -95,7 +95,7 @@ describe('kill -9', () => {
     expect(await ask(window, 'requirement.mine', {})).toHaveLength(1);
   });
 
-  test('the chain, the PKG and the proxies, while a dataset is shared: the network comes back, and it goes on', async () => {
+  test('the validators, the PKG and the proxies while a dataset is published: they restart and publishing resumes', async () => {
     const { app, window } = running;
     await become(sample.owner);
     await ask(window, 'catalogue.add', { datasetId, title: 'Few rows', keywords: [] });
@@ -110,7 +110,7 @@ describe('kill -9', () => {
     expect(await ask(window, 'dataset.activity', { datasetId: other }), 'recorded once').toHaveLength(1);
   });
 
-  test('one group of validators, until it is left alone: the trade goes on with the others, and a restart brings it up to them', async () => {
+  test('one validator group, repeatedly: trading continues, and the group catches up after a restart', async () => {
     const { app, window } = running;
     const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     const group = `validator-${networkId}-1`;
@@ -122,7 +122,7 @@ describe('kill -9', () => {
     await recorded(window, more);
     const { recordedInBlock } = await ask(window, 'dataset.get', { datasetId: more });
     expect(await ask(window, 'dataset.activity', { datasetId: more }), 'recorded once').toHaveLength(1);
-    // Whatever is sent while nobody of the group is there is final without it.
+    // Transactions become final even while the whole group is down.
     await record(window, await importFewRows(running, 'Rows that three groups record', 46));
     expect((await ask(window, 'app.services', {})).find(({ id }) => id === group)?.state).toBe('failing');
     await picture(app, 'killed-group');
@@ -135,7 +135,7 @@ describe('kill -9', () => {
       );
   });
 
-  test("the operator's process: the step says so, and its next one is answered", async () => {
+  test("the operator's process: the current call fails, and the next call succeeds", async () => {
     const { app, window } = running;
     const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     const { pseudonyms } = await ask(window, 'identity.get', {});
@@ -150,7 +150,7 @@ describe('kill -9', () => {
     if (outcome !== 'done') expect(outcome).toContain('SERVICE_ENDED');
     await restarted(running, 'operator');
     await ask(window, 'ownNetwork.fund', { networkId, address, amount: '7' });
-    // Each sum arrives whole, or not at all.
+    // Each transfer arrives in full or not at all.
     await until(
       'the coins',
       async () => String((await balance()) - before),
@@ -158,7 +158,7 @@ describe('kill -9', () => {
     );
   });
 
-  test('the screen of the services tells what was started again', async () => {
+  test('the services screen shows the restarts', async () => {
     const { app, window } = running;
     await window.evaluate(() => {
       location.hash = '/settings/services';
@@ -175,13 +175,13 @@ describe('kill -9', () => {
     expect(services.filter(({ state }) => state !== 'running')).toEqual([]);
   });
 
-  test("the window's own process, while a proof runs: the same screen comes back, and the proof goes on", async () => {
+  test('the renderer during a proof: the same screen reloads, and the proof continues', async () => {
     const { app, window } = running;
     await window.evaluate(() => {
       location.hash = '/datasets';
     });
     await window.getByRole('row', { name: /Few rows/ }).waitFor();
-    // Its answer goes to a page that is no more.
+    // This call never returns, because its page is killed.
     void interrupted(ask(window, 'offer.make', { requestId, datasetId, columns: null }));
     await at('offer.make', ({ progress }) => progress?.step === 'prove');
     const inPage = (code: string) =>
@@ -199,7 +199,7 @@ describe('kill -9', () => {
     expect(answer.value.filter(({ kind, state }) => kind === 'offer.make' && state !== 'failed')).toHaveLength(1);
   });
 
-  /** Ends the app with all its processes, and starts it again as its user would. */
+  /** Kills all of the app's processes and starts the app again. */
   async function killAndStart(): Promise<void> {
     await killApp(running);
     running = await launch({ userData: running.userData });
@@ -210,7 +210,7 @@ describe('kill -9', () => {
     await become(sample.owner);
   }
 
-  test('the whole app, in a proof: the next start goes on with it', async () => {
+  test('the whole app during a proof: the next start resumes the proof', async () => {
     await killAndStart();
     const { window } = running;
     const [offer] = await ask(window, 'offer.list', {});
@@ -223,7 +223,7 @@ describe('kill -9', () => {
     ['commits and encrypts', ['imported', 'committed']],
     ['uploads', ['encrypted']],
     ['records', ['uploaded']],
-  ])('the whole app, while it %s: the next start goes on, and what is ready is on the chain', async (what, steps) => {
+  ])('the whole app while it %s: the next start resumes, and the dataset is recorded', async (what, steps) => {
     const { window } = running;
     const killed = await importFewRows(running, `Rows that it ${what}`, 1500);
     void interrupted(ask(window, 'dataset.publish', { datasetId: killed }));
@@ -231,13 +231,13 @@ describe('kill -9', () => {
     await killAndStart();
     const begun = await ask(running.window, 'dataset.get', { datasetId: killed });
     expect(begun.state === 'ready', 'it is ready only when it is recorded').toBe(begun.state === 'ready' && begun.recordedInBlock !== null);
-    // The network starts beside it, and may be later.
+    // The network may still be starting.
     expect([undefined, 'SERVICE_UNREACHABLE', 'CHAIN_UNREACHABLE']).toContain(begun.obstacle?.code);
     await recorded(running.window, killed);
     expect(await ask(running.window, 'dataset.activity', { datasetId: killed }), 'recorded once').toHaveLength(1);
   });
 
-  test('after all of it the trade is finished', async () => {
+  test('the trade completes after all these crashes', async () => {
     const { window } = running;
     const [offer] = await ask(window, 'offer.list', {});
     const offerId = offer?.offerId ?? '';

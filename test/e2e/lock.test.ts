@@ -1,4 +1,4 @@
-/** The lock in the real window: how it closes, what a closed one shows, answers and lets go on, and how it opens. */
+/** Tests locking and unlocking in the real window, and checks the screen, the calls and the processes while the app is locked. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -12,9 +12,9 @@ import { buy, importFewRows, offered, record, recorded, requireFewRows } from '.
 
 const passphrase = 'correct horse battery';
 const id = `0x${'11'.repeat(32)}`;
-/** Kinds of processes that hold what is somebody's. */
+/** The kinds of processes that hold a user's keys or data. */
 const personal: readonly ServiceKind[] = ['vault', 'operator', 'data', 'prover'];
-/** Names that stand on the screens of the open lock. */
+/** Names that are visible only while the app is unlocked. */
 const names = ['Ada', 'Carl', 'Machine temperature', 'Sample network', 'few-rows.csv', 'Secret rows'];
 
 describe('the lock', () => {
@@ -39,7 +39,7 @@ describe('the lock', () => {
   afterAll(() => running.close());
 
   const lockedScreen = () => running.window.getByRole('heading', { name: 'Vouchsafe is locked' });
-  /** Waits until the lock is closed, and every process that holds something of a person has ended. */
+  /** Waits until the app is locked and all processes with user data have exited. */
   async function locked(): Promise<void> {
     await lockedScreen().waitFor({ timeout: 120_000 });
     await until(
@@ -58,7 +58,7 @@ describe('the lock', () => {
     await window.getByRole('navigation').first().waitFor();
   }
 
-  test('the button locks: nothing of anybody is on the screen, and nothing is answered', async () => {
+  test('the button locks the app, which hides user data and refuses calls', async () => {
     const { app, window } = running;
     await window.getByRole('navigation').getByRole('link', { name: 'My data', exact: true }).click();
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
@@ -72,7 +72,7 @@ describe('the lock', () => {
       const answer = ask(window, channel as ChannelName, request as never);
       await expect(answer, channel).rejects.toThrow('LOCKED');
     }
-    // Whatever was asked for, nothing was started to answer it.
+    // None of these calls may have started a process.
     await locked();
     const rest = [
       await ask(window, 'app.tasks', {}),
@@ -82,7 +82,7 @@ describe('the lock', () => {
     expect(names.filter((name) => JSON.stringify(rest).includes(name))).toEqual([]);
   });
 
-  test('while locked the network of this machine goes on, and one of its services that dies waits for the unlock', async () => {
+  test('the local network keeps running while locked, and a crashed service restarts after the unlock', async () => {
     const { app, window } = running;
     const networks = await ask(window, 'app.get', {});
     expect(networks.networks).toMatchObject([{ state: 'running' }]);
@@ -98,7 +98,7 @@ describe('the lock', () => {
     expect(await blockNumber(running.userData)).toBeGreaterThan(0);
   });
 
-  test('a wrong passphrase is told, goes on being told, and the right one opens all the same', async () => {
+  test('each wrong passphrase shows an error, and the correct passphrase still unlocks', async () => {
     const { app, window } = running;
     await window.getByRole('button', { name: 'Unlock' }).click();
     const page = await secretPage(app);
@@ -116,7 +116,7 @@ describe('the lock', () => {
     await picture(app, 'unlock-wrong');
     expect(await lockedScreen().isVisible()).toBe(true);
     await answered(page, () => typePassphrase(page, passphrase));
-    // The screen that was left is there again, with what was on it.
+    // The previous screen returns with its content.
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
     await until(
       'the PKG',
@@ -126,37 +126,40 @@ describe('the lock', () => {
     );
   });
 
-  test('the tray locks', async () => {
+  test('the tray menu locks the app', async () => {
     await pressInTray('Lock now');
     await locked();
     await unlock();
   });
 
-  test.each(['suspend', 'lock-screen'] as const)('the system’s %s locks, even over an open question', async (event) => {
-    const { app, window } = running;
-    await window.evaluate(() => {
-      location.hash = '/settings';
-    });
-    const change = ask(window, 'lock.changePassphrase', {});
-    const question = await secretPage(app);
-    const closed = question.waitForEvent('close');
-    await app.evaluate(({ powerMonitor }, name) => powerMonitor.emit(name), event);
-    await closed;
-    expect(await change).toEqual({ changed: false });
-    await locked();
-    await unlock();
-  });
+  test.each(['suspend', 'lock-screen'] as const)(
+    'the system’s %s event locks the app, even while the secret window is open',
+    async (event) => {
+      const { app, window } = running;
+      await window.evaluate(() => {
+        location.hash = '/settings';
+      });
+      const change = ask(window, 'lock.changePassphrase', {});
+      const question = await secretPage(app);
+      const closed = question.waitForEvent('close');
+      await app.evaluate(({ powerMonitor }, name) => powerMonitor.emit(name), event);
+      await closed;
+      expect(await change).toEqual({ changed: false });
+      await locked();
+      await unlock();
+    },
+  );
 
-  test('nobody at the keyboard for the minutes of the setting locks', async () => {
+  test('the app locks after the configured idle time', async () => {
     const { window } = running;
-    // The virtual desktop has no keyboard that anybody touches: its idle time is real.
+    // The virtual desktop gets no input, so its real idle time triggers the lock.
     await ask(window, 'app.settings', { autoLockMinutes: 1 });
     await locked();
     await ask(window, 'app.settings', { autoLockMinutes: 0 });
     await unlock();
   });
 
-  test('a proof that runs when it is locked goes on with the unlock, and the trade is finished', async () => {
+  test('a proof that locking interrupts resumes after the unlock, and the trade completes', async () => {
     const { window } = running;
     await ask(window, 'profile.switch', { profileId: consumer });
     const requestId = await requireFewRows(window);
@@ -185,7 +188,7 @@ describe('the lock', () => {
     const offerId = offer?.offerId ?? '';
     await offered(window, offerId);
     await buy(window, consumer, offerId);
-    // What it was for a while is not shown as running for ever.
+    // The interrupted task must not stay listed as running.
     await until(
       'the end of every task',
       () => ask(window, 'app.tasks', {}),
@@ -193,7 +196,7 @@ describe('the lock', () => {
     );
   });
 
-  test('readings are proved while it is locked, by processes that end with the last proof', async () => {
+  test('readings are proved while the app is locked, and the processes exit after the last proof', async () => {
     const { app, window, userData } = running;
     await ask(window, 'profile.switch', { profileId: owner });
     const datasetId = await importFewRows(running, 'Many rows', 20_000);
@@ -222,7 +225,7 @@ describe('the lock', () => {
     await recorded(window, datasetId);
   });
 
-  /** Presses an entry of the tray's menu, which the desktop draws and no test can click: its own action runs. */
+  /** Calls the handler of a tray menu item directly, because a test cannot click the system's tray. */
   async function pressInTray(label: string): Promise<void> {
     const { app, window } = running;
     await app.evaluate(({ Menu }) => {
@@ -233,7 +236,7 @@ describe('the lock', () => {
         return menu;
       };
     });
-    // Any change of the installation draws the tray anew.
+    // Changing any setting rebuilds the tray menu.
     await ask(window, 'app.settings', { theme: 'light' });
     await app.evaluate((_, text) => {
       const menu = Reflect.get(globalThis, 'trayMenu') as Electron.Menu;
@@ -244,7 +247,7 @@ describe('the lock', () => {
   }
 });
 
-/** Number of the newest block of the network that runs here, asked as any other machine would ask. */
+/** Returns the local network's newest block number, over JSON-RPC. */
 async function blockNumber(userData: string): Promise<number> {
   const folder = join(userData, 'networks');
   const [network] = readdirSync(folder);
@@ -264,7 +267,7 @@ const networkId = 'network1';
 const file = 'token001';
 const words: RequirementWordsView = { version: 2, slots: [{ asks: 'a', kind: 'text', claims: [] }], keywords: [] };
 
-/** What is somebody's, with a request for each channel: none of these is answered while locked. */
+/** One request for each channel that involves user data. All must be refused while the app is locked. */
 const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock.${string}` | 'file.dropped'>]: RequestOf<Name> } = {
   'profile.create': { name: 'Eve', realName: 'Eve', contact: 'e', roles: ['owner'], network: { own: networkId }, restore: false },
   'profile.switch': { profileId: 'profile1' },

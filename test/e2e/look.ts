@@ -1,6 +1,6 @@
 /**
- * A look at what a window shows, as its users may see it: in both themes, in the smallest window, at twice the size of text,
- * and in German, which is longer. Axe must find nothing, nothing may lie beyond an edge, and a picture of each is kept.
+ * Checks a window in both themes, at its smallest size, at 200 % zoom, and in German, whose texts are longer. Each variant must pass
+ * the axe accessibility check and must not overflow. A screenshot of each is saved.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,14 +12,14 @@ const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 type Seen = Pick<RunningApp, 'app' | 'window'>;
 const smallest = { width: 1024, height: 700 };
 
-/** Looks at the main window, whatever it shows; the answer is what is wrong, each with the name. */
+/** Checks the main window's current content. Returns the problems, each labelled with `name`. */
 export async function lookAt({ app, window }: Seen, name: string): Promise<string[]> {
   const frame = await app.browserWindow(window);
   await frame.evaluate((main, { width, height }) => main.setContentSize(width, height), smallest);
   return look({ app, window }, name, window);
 }
 
-/** Looks at the secret window in its own size; its language is the one that it was opened in. */
+/** Checks the secret window, without changing its size or language. */
 export function lookAtSecret({ app, window }: Seen, name: string, page: Page): Promise<string[]> {
   return look({ app, window }, name, page);
 }
@@ -59,13 +59,13 @@ async function zoom(app: ElectronApplication, page: Page, factor: number): Promi
   await (await app.browserWindow(page)).evaluate(({ webContents }, value) => webContents.setZoomFactor(value), factor);
 }
 
-/** Nothing is being loaded or drawn any more. */
+/** Waits until loading and drawing have finished. */
 export async function settled(window: Page): Promise<void> {
   await window.waitForFunction(() => document.querySelector('[aria-busy="true"]') === null, undefined, { timeout: 120_000 });
   await window.waitForTimeout(250);
 }
 
-/** What axe finds in a page. */
+/** Returns the accessibility violations that axe finds. */
 async function accessibilityFaults(window: Page): Promise<string[]> {
   await window.evaluate(axe);
   return window.evaluate(async () => {
@@ -76,9 +76,9 @@ async function accessibilityFaults(window: Page): Promise<string[]> {
       }[];
     }
     const runner = Reflect.get(window, 'axe') as { run(context: { readonly exclude: readonly string[] }): Promise<Result> };
-    // What is read aloud for seconds may name an element that was there when its reading began.
+    // Skip screen reader announcements. They stay for seconds, and may refer to an element that is already gone.
     const { violations } = await runner.run({ exclude: ['[data-live-announcer]'] });
-    // A list whose entries are gone through from the field above it needs no focus of its own.
+    // A list need not be focusable if the focused field controls it.
     const led = document.activeElement?.getAttribute('aria-controls') ?? null;
     const isLed = (id: string, html: string) => id === 'scrollable-region-focusable' && led !== null && html.includes(`id="${led}"`);
     return violations.flatMap(({ id, nodes }) =>
@@ -90,8 +90,8 @@ async function accessibilityFaults(window: Page): Promise<string[]> {
 }
 
 /**
- * Elements beyond an edge of the window, a page that can be scrolled sideways, words cut off in a button or a title, and
- * what lies over the page (a dialog, the drawer) with a part that cannot be reached.
+ * Returns layout problems: elements outside the window, horizontal scrolling, clipped buttons or titles, and unreachable parts of
+ * overlays.
  */
 function overflows(window: Page): Promise<string[]> {
   return window.evaluate(() => {
@@ -101,13 +101,13 @@ function overflows(window: Page): Promise<string[]> {
     if (scrollWidth > edge) faults.push(`the page is ${scrollWidth} wide in ${edge}`);
     for (const element of document.querySelectorAll('h1, h2, button, a, input, label, p')) {
       const { left, right, width } = element.getBoundingClientRect();
-      // Inside a table that scrolls by itself, and for screen readers only, elements may lie beyond the edge.
+      // Elements may lie outside the window if they are in a scrolling table, or exist only for screen readers.
       const scrolls = element.closest('[data-scrolls], [role="grid"], [role="table"]') !== null;
       if (width <= 1 || scrolls) continue;
       if (right > edge + 1 || left < -1)
         faults.push(`${told(element)} reaches from ${Math.round(left)} to ${Math.round(right)} of ${edge}`);
       const { overflowX, color } = getComputedStyle(element);
-      // A title in a narrow rail is a line for the eye, and words for the ear.
+      // Ignore transparent text. The narrow navigation rail draws its titles as lines, and keeps their text for screen readers.
       const cuts = ['hidden', 'clip'].includes(overflowX) && !color.endsWith(', 0)');
       if (cuts && element.matches('h1, h2, button, label') && element.scrollWidth > element.clientWidth + 1)
         faults.push(`${told(element)} cuts its words off: ${element.scrollWidth} in ${element.clientWidth}`);
@@ -131,7 +131,7 @@ function overflows(window: Page): Promise<string[]> {
           holder = holder.parentElement;
         if (holder === over && (rect.bottom > floor + 1 || rect.top < -1)) faults.push(`${told(element)} cannot be reached`);
       }
-      // What is over the page and scrolls must leave something to be seen of what it scrolls.
+      // A scrolling area in an overlay must be tall enough to show some content.
       for (const holder of over.querySelectorAll('*'))
         if (
           ['auto', 'scroll'].includes(getComputedStyle(holder).overflowY) &&

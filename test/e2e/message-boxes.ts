@@ -1,7 +1,7 @@
-/** The system's own boxes, which nobody can read or press from outside: what the app puts into them, and the user's answer. */
+/** Replaces the system's message boxes and save dialog, which a test cannot read or click. */
 import type { ElectronApplication } from '@playwright/test';
 
-/** From now on the user presses OK at once; gives a function that tells what the boxes have said since it was last asked. */
+/** Answers all further message boxes with OK. The returned function yields the texts that were shown since its last call. */
 export async function readMessageBoxes(app: ElectronApplication): Promise<() => Promise<string[]>> {
   await app.evaluate(({ dialog }) => {
     const said: string[] = [];
@@ -14,7 +14,7 @@ export async function readMessageBoxes(app: ElectronApplication): Promise<() => 
   return () => app.evaluate(() => (Reflect.get(globalThis, 'saidInBoxes') as string[]).splice(0));
 }
 
-/** From now on the user saves to this path wherever the app asks. */
+/** Answers all further save dialogs with `path`. */
 export async function saveTo(app: ElectronApplication, path: string): Promise<void> {
   await app.evaluate(({ dialog }, filePath) => {
     Reflect.set(dialog, 'showSaveDialog', async () => ({ canceled: false, filePath }));

@@ -1,13 +1,13 @@
 /**
- * From a cold start to the payment, by the checklist alone: the test presses its buttons, and types and presses what its texts quote.
- * Each step is timed and told; none is asserted, since a machine may be slow.
+ * Follows the app's checklist from the first start to a payment, using only its buttons and the values that it quotes. The duration of
+ * each step is printed but not asserted, because machines differ.
  */
 import type { Locator } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { handsAt } from './hands.ts';
 
-/** What the contract and the proofs take at most, on a machine with much to do. */
+/** The timeout for transactions and proofs on a busy machine. */
 const PATIENCE_MS = 900_000;
 
 let running: RunningApp;
@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-/** Follows the checklist to a step, through another profile if it says so. Gives the words that the step quotes. */
+/** Follows the checklist to a step, switching profiles if it says so. Returns the quoted strings in the step's text. */
 async function reach(guide: Locator, step: number): Promise<string[]> {
   const onHome = guide.getByText(`${step - 1} of 5 done`);
   const button = guide.getByRole('button').first();
@@ -35,7 +35,7 @@ async function reach(guide: Locator, step: number): Promise<string[]> {
   return (await guide.getByText('“').innerText()).match(/(?<=“)[^”]+/g) ?? [];
 }
 
-test('a newcomer takes data from Ada to Carl', async () => {
+test("a newcomer sells Ada's data to Carl", async () => {
   const { window, app } = running;
   const begun = performance.now();
   const times: string[] = [];

@@ -1,4 +1,4 @@
-/** Without a network an owner goes on working: imports, encrypts, tries and proves. What waits is shown, and goes out when the network is back. */
+/** Tests that an owner can import, encrypt, check and prove while offline. Pending steps are shown, and sent when the network is back. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
@@ -25,14 +25,14 @@ describe('with the network stopped', () => {
     await ask(window, 'profile.switch', { profileId: sample.owner });
     ready = await importFewRows(running, 'Recorded rows');
     await record(window, ready);
-    // What the owner has seen of the chain is what can be tried without it.
+    // Load the request now, because only requests that were seen online are available offline.
     expect(await ask(window, 'requirement.open', {})).toHaveLength(1);
     networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     await ask(window, 'ownNetwork.stop', { networkId });
   }, 600_000);
   afterAll(() => running.close());
 
-  test('the window says that it is offline, and what is here can be looked at', async () => {
+  test('the window shows that it is offline, and local data stays readable', async () => {
     const { window } = running;
     await window.getByRole('banner').getByText('offline', { exact: true }).waitFor();
     expect(await ask(window, 'network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
@@ -56,7 +56,7 @@ describe('with the network stopped', () => {
     await picture(running.app, 'offline-dataset');
   });
 
-  test('an owner tries the requirement, and proves', async () => {
+  test('an owner checks a dataset against the request, and makes the proof', async () => {
     const { window } = running;
     expect(await ask(window, 'offer.dryRun', { requestId, datasetId: ready, columns: null })).toMatchObject({ holds: true });
     const steps: string[] = [];
@@ -73,14 +73,14 @@ describe('with the network stopped', () => {
     expect(steps, 'it was proved').toContain('prove');
   });
 
-  test('what waits is shown in the tasks, in the outbox and at home', async () => {
+  test('pending steps appear in the tasks, in the outbox and on Home', async () => {
     const { window } = running;
     const waiting = await until(
       'the outbox',
       () => ask(window, 'outbox.list', {}),
       (steps) => steps.filter(({ method }) => method === 'waiting-for-network').length === 2,
     );
-    // In the order in which it was asked for.
+    // The steps are listed in the order in which they were started.
     expect(waiting.map(({ name }) => name)).toEqual([`dataset-${fresh}`, `offer-${offerId}`]);
     await window.getByRole('button', { name: /tasks|Tasks/ }).click();
     const drawer = window.getByRole('complementary', { name: 'Tasks' });
@@ -92,7 +92,7 @@ describe('with the network stopped', () => {
     await window.getByText('2 steps wait to be sent', { exact: false }).waitFor();
   });
 
-  test('when the network is back everything goes out by itself, in order, and the trade is finished', async () => {
+  test('when the network is back, pending steps are sent in order and the trade completes', async () => {
     const { window } = running;
     await ask(window, 'ownNetwork.start', { networkId });
     await recorded(window, fresh);

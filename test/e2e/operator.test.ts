@@ -1,7 +1,6 @@
 /**
- * Whoever runs a network sees it survive: a group is stopped and the rest makes blocks, two are and it does not, and says so; a port that
- * somebody else has is named; a block is checked; validators come and go, and one that breaks the rules is found out; and the log is
- * saved without what tells who somebody is.
+ * Tests the operator's screens: sending coins, stopping groups, verifying blocks, changing validators, seeing misbehaviour and saving
+ * logs.
  */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -48,13 +47,13 @@ describe('an operator', () => {
     await settled(running.window);
   }
   const says = (window: Page, words: string) => window.getByText(words, { exact: true }).first().waitFor({ timeout: 120_000 });
-  /** Coins arrive only in a block that is final. */
+  /** Sends coins, which succeeds only if the network finalises a block. */
   async function giveCoins(): Promise<void> {
     const { pseudonyms } = await ask(running.window, 'identity.get', {});
     await ask(running.window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
   }
 
-  test('has screens of its own, and is told that other computers cannot join the sample', async () => {
+  test('has separate screens, and is told that other computers cannot join the sample', async () => {
     const { window } = running;
     await hands.become('Operator');
     await says(window, 'Network is working');
@@ -102,7 +101,7 @@ describe('an operator', () => {
     await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
   });
 
-  test('sees who leads each group and what the network can bear', async () => {
+  test("sees each group's leader and how many failures the network tolerates", async () => {
     const { window } = running;
     await goTo('/validators');
     await says(window, 'Network is working');
@@ -118,14 +117,14 @@ describe('an operator', () => {
       .getByRole('row', { name: /^Validator 1/ })
       .click();
     await window.getByRole('dialog', { name: 'Group 2, Validator 1' }).waitFor();
-    // Of three.
+    // This group has exactly three validators.
     await says(window, 'A group has at least 3 validators. This one can be replaced, but not removed.');
     expect(await window.getByRole('button', { name: 'Remove', exact: true }).count()).toBe(0);
     expect.soft(await lookAt(running, 'operator-member')).toEqual([]);
     await window.keyboard.press('Escape');
   });
 
-  test('stops a group and sees the others go on, stops another and is told that nothing does, and starts both again', async () => {
+  test('sees the chain continue with one group stopped and halt with two, then restarts both', async () => {
     const { window } = running;
     await goTo('/validators');
     await hands.pick('Actions for group 2', 'Stop group 2');
@@ -144,13 +143,13 @@ describe('an operator', () => {
     expect.soft(await lookAt(running, 'operator-no-blocks')).toEqual([]);
     const late = giveCoins();
     await hands.press('Start group 3');
-    // What was handed in meanwhile becomes final.
+    // The transaction that was sent during the halt becomes final.
     await late;
     await hands.press('Start group 2');
     await says(window, 'Network is working');
   });
 
-  test('is told when something else has the port of a group, and starts it when the port is free', async () => {
+  test("is told when a group's port is in use, and starts the group once the port is free", async () => {
     const { window } = running;
     await goTo('/validators');
     const { groups } = await ask(window, 'ownNetwork.validators', { networkId });
@@ -171,13 +170,13 @@ describe('an operator', () => {
     expect(await window.getByText('LEDGER_PORT_TAKEN').count()).toBe(0);
   });
 
-  test('opens a block, sees what is in it, and why it is final with nothing but the genesis document', async () => {
+  test('opens a block, sees its transactions, and verifies it from the genesis document', async () => {
     const { window } = running;
     await giveCoins();
     await goTo(`/network/${networkId}/blocks`);
     expect.soft(await lookAt(running, 'operator-blocks')).toEqual([]);
     const blocks = window.getByRole('grid', { name: 'Blocks', exact: true });
-    // That of the coins, by its gas: a slow machine may have changed the view since, which makes an empty block.
+    // Find the transfer's block by its gas. On a slow machine, a view change may have added an empty block since.
     await blocks.getByRole('row').filter({ hasText: '21,000' }).first().focus();
     await window.keyboard.press('Enter');
     await says(window, 'It is final: 3 of 4 groups signed it');
@@ -200,7 +199,7 @@ describe('an operator', () => {
     expect.soft(await lookAt(running, 'operator-pace')).toEqual([]);
   });
 
-  test('runs one more validator, which follows the chain, and saves what an operator needs to take it in', async () => {
+  test('runs one more validator, which follows the chain, and saves its validator file', async () => {
     const { window, app } = running;
     await goTo('/network/validators');
     await says(window, 'You run none yet');
@@ -216,7 +215,7 @@ describe('an operator', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(validator?.listed);
   });
 
-  test('adds a member by its file, is told that it votes twice, and puts the validator that follows in its place', async () => {
+  test('adds a validator from its file, is told that it votes twice, and replaces it', async () => {
     const { window, app } = running;
     const network = join(running.userData, 'networks', networkId);
     const place = { home: join(newFolder(), 'liar'), lock: { key: new Uint8Array(32).fill(9) } };
@@ -259,7 +258,7 @@ describe('an operator', () => {
     await window.getByText(/^It votes in group 4/).waitFor({ timeout: 60_000 });
   });
 
-  test('lets a member go where its group has more than it must, and puts a new one in the place of another', async () => {
+  test('removes a validator from a group above the minimum size, and replaces another validator', async () => {
     const { window } = running;
     const open = async (group: number, member: number) => {
       const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
@@ -298,7 +297,7 @@ describe('an operator', () => {
     expect.soft(await lookAt(running, 'operator-block-of-change')).toEqual([]);
   });
 
-  test('reads what the services wrote, and saves it without what tells who somebody is', async () => {
+  test('reads the logs of the services, and saves them without identifying data', async () => {
     const { window, app } = running;
     await goTo(`/network/${networkId}/services`);
     const log = window.getByRole('region', { name: 'Lines of the log', exact: true });

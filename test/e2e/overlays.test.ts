@@ -1,6 +1,6 @@
 /**
- * What stands before the screens and what lies over them, looked at in every way (look.ts): the pages of the first start, the
- * closed lock, the secret window, the palette, menus, the tasks drawer, and the questions before what is not taken back.
+ * Checks accessibility and layout (look.ts) outside the regular screens. It covers the first start, the lock screen, the secret window,
+ * the palette, menus, the tasks drawer and confirmation dialogs.
  */
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
@@ -14,11 +14,11 @@ import { answered, choosePassphrase, secretPage, typePassphrase } from './secret
 import { importFewRows, offered, record, recorded } from './small-trade.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
 
-/** What a busy machine may take for the longest steps. */
+/** The timeout for the longest steps on a busy machine. */
 const PATIENCE_MS = 280_000;
 const passphrase = 'correct horse battery';
 
-describe('before and over the screens', () => {
+describe('accessibility and layout of overlays', () => {
   let running: RunningApp;
   let hands: ReturnType<typeof handsAt>;
   let faults: string[];
@@ -33,7 +33,7 @@ describe('before and over the screens', () => {
   afterAll(() => running.close());
 
   const look = async (name: string) => void faults.push(...(await lookAt(running, name)));
-  /** Opens the secret window by `asking`, looks at it, and closes it unanswered. */
+  /** Opens the secret window with `asking`, checks it, and closes it unanswered. */
   async function lookAtQuestion(name: string, asking: () => Promise<unknown>): Promise<void> {
     const asked = asking();
     const page = await secretPage(running.app);
@@ -44,10 +44,10 @@ describe('before and over the screens', () => {
     faults.push(...(await lookAtSecret(running, name, page)));
     await answered(page, () => page.getByRole('button').first().click());
   }
-  /** Looks at the open question, and does not agree to it. */
+  /** Checks the open confirmation dialog, then cancels it. */
   async function lookAndCancel(name: string): Promise<void> {
     const { window } = running;
-    // The menu from which a question came may still be fading, and is a dialog to its makers.
+    // Find the dialog by its Cancel button. A menu that is still fading out also has the role `dialog`.
     const cancel = window.getByRole('button', { name: 'Cancel', exact: true });
     const question = window.getByRole('dialog').or(window.getByRole('alertdialog')).filter({ has: cancel });
     await question.waitFor();
@@ -68,7 +68,7 @@ describe('before and over the screens', () => {
     }, route);
     await settled(running.window);
   }
-  /** Does the work of a test and expects that no look found anything. */
+  /** Runs `work` and asserts that its checks found no problems. */
   async function withoutFaults(work: () => Promise<void>): Promise<void> {
     faults = [];
     await work();
@@ -110,7 +110,7 @@ describe('before and over the screens', () => {
       carl = profiles.find(({ name }) => name === 'Carl')?.id ?? '';
     }));
 
-  test('the lock, the palette, the menu of profiles and a link from outside', () =>
+  test('the lock screen, the palette, the profile menu and a deep link', () =>
     withoutFaults(async () => {
       const { app, window, userData } = running;
       await window.getByRole('button', { name: 'Lock now' }).click();
@@ -125,7 +125,7 @@ describe('before and over the screens', () => {
       await answered(page, () => typePassphrase(page, passphrase));
       await window.getByRole('navigation').first().waitFor();
 
-      // The lock forgets what has ended.
+      // Locking has cleared the finished tasks.
       await window.getByRole('button', { name: 'Show tasks' }).click();
       await window.getByText('Nothing is running').waitFor();
       await look('tasks-empty');
@@ -149,7 +149,7 @@ describe('before and over the screens', () => {
       await lookAndCancel('ask-link');
     }));
 
-  test('the questions of settings and of one’s own network', () =>
+  test('the dialogs of the settings and of a local network', () =>
     withoutFaults(async () => {
       const { window } = running;
       const { press } = hands;
@@ -172,7 +172,7 @@ describe('before and over the screens', () => {
       await lookAndCancel('ask-remove-dataset');
     }));
 
-  test('a second profile, and the ways back, with their phrases', () =>
+  test('the screens for adding and restoring a profile', () =>
     withoutFaults(async () => {
       const { app, window } = running;
       const { press } = hands;
@@ -229,7 +229,7 @@ describe('before and over the screens', () => {
     }),
   );
 
-  test('the questions of a trade, and its tasks', () =>
+  test('the dialogs and tasks of a trade', () =>
     withoutFaults(async () => {
       const { window } = running;
       const { press } = hands;

@@ -1,4 +1,4 @@
-/** An owner's story: get my data in, see who wants it, get paid. The screens on the way are looked at in every way (look.ts). */
+/** Tests an owner's path: import data, find requests, get paid. Each visited screen is checked for accessibility and layout (look.ts). */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
@@ -70,7 +70,7 @@ test('an imported file opens with its chart, statistics and gaps', async () => {
   await look('dataset');
 });
 
-test('only requests that match notify the owner and count on Home and in the rail', async () => {
+test('only matching requests notify the owner and are counted on Home and in the navigation', async () => {
   const shell = await hearShell(running.app);
   await hands.become('Carl');
   await publish('Low pressure', 'outlet', 'bar', '3');
@@ -99,7 +99,7 @@ test('a request says what each dataset lacks, and one click fixes it', async () 
   await hands.button('Offer').waitFor({ timeout: PATIENCE_MS });
 });
 
-test('the requests of a dataset stay filtered to it, up to the offer', async () => {
+test('the dataset filter stays set from the list of requests to the offer', async () => {
   await search('north', /North pump/);
   await see('Asked for: at most 4 bar');
   await window.getByRole('button', { name: /Request shown in the chart/ }).click();
@@ -115,7 +115,7 @@ test('the requests of a dataset stay filtered to it, up to the offer', async () 
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
 });
 
-test('a notice leaves with its profile', async () => {
+test('a notice disappears when the user switches profiles', async () => {
   const notices = window.getByRole('region', { name: 'Notices' }).getByRole('listitem');
   // A notice under the pointer does not expire.
   await notices.last().hover();
@@ -212,7 +212,7 @@ test('one click copies a dataset with the unit that it lacks, and a buyer receiv
   expect(received).toMatchObject({ rows: source?.rows, fileSha256: source?.fileSha256, columns: [{}, { unit: '[degF]' }] });
 });
 
-test('data that was sold to one buyer alone fits no other request, also as another dataset', async () => {
+test('exclusively sold data matches no other request, even as another dataset', async () => {
   await hands.become('Ada');
   await hands.button('Matching requests 0').waitFor();
   await hands.open('Requests');

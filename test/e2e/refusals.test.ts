@@ -1,4 +1,4 @@
-/** What a person asks for and does not get: the window says why, in words and with a code, and nothing has changed. */
+/** Tests refused actions. The window must show the reason and an error code, and nothing may change. */
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -10,7 +10,7 @@ import { publishRequirement, type Sample, tradeSample, trySample } from './sampl
 const COIN = 10n ** 18n;
 const PATIENCE_MS = 600_000;
 
-describe('what is refused', () => {
+describe('refused actions', () => {
   let running: RunningApp;
   let sample: Sample;
   beforeAll(async () => {
@@ -21,7 +21,7 @@ describe('what is refused', () => {
   });
   afterAll(() => running.close());
 
-  /** Carl's coins. */
+  /** Returns Carl's balance. */
   async function balance(): Promise<bigint> {
     await ask(running.window, 'profile.switch', { profileId: sample.consumer });
     await running.window.getByRole('button', { name: 'Profile Carl; switch', exact: true }).waitFor();
@@ -41,7 +41,7 @@ describe('what is refused', () => {
     expect(await ask(window, 'requirement.mine', {})).toEqual([]);
   });
 
-  test('a price above the balance is warned of, and nothing is paid that is not there', async () => {
+  test('a price above the balance causes a warning, and cannot be paid', async () => {
     const { window } = running;
     const hands = handsAt(window);
     const before = await balance();
@@ -60,7 +60,7 @@ describe('what is refused', () => {
     expect(before - (await balance())).toBeLessThan(COIN / 100n);
   });
 
-  test('data that does not meet a request is named condition by condition, and cannot be offered', async () => {
+  test('data that fails a request shows each failed condition, and cannot be offered', async () => {
     const { window } = running;
     const hands = handsAt(window);
     await ask(window, 'profile.switch', { profileId: sample.consumer });
@@ -81,7 +81,7 @@ describe('what is refused', () => {
     await window.getByText('has no column that measures this', { exact: false }).first().waitFor();
   });
 
-  test('an offer that is not there cannot be bought', async () => {
+  test('an unknown offer cannot be bought', async () => {
     const { window } = running;
     const before = await balance();
     await expect(ask(window, 'purchase.accept', { offerId: '12345' })).rejects.toThrow('OFFER_UNKNOWN');
@@ -100,7 +100,7 @@ describe('what is refused', () => {
     await hands.become('Carl');
   });
 
-  test('received data that somebody changed on the disk is not shown as good', async () => {
+  test('received data that was changed on disk fails the check', async () => {
     const { window } = running;
     const hands = handsAt(window);
     const { offerId } = await tradeSample(window, sample);
@@ -112,7 +112,7 @@ describe('what is refused', () => {
     await window.getByText('Do not rely on this data', { exact: false }).waitFor({ timeout: PATIENCE_MS });
   });
 
-  test('a revoked person is told so, and begins nothing more', async () => {
+  test('a revoked member is informed, and cannot start new trades', async () => {
     const { window } = running;
     const hands = handsAt(window);
     await hands.become('Operator');
@@ -151,14 +151,14 @@ describe('what is refused', () => {
   }
 });
 
-/** Changes a digit in the file of what was received. */
+/** Changes one digit in the received file. */
 function damageReceived(userData: string, offerId: string): void {
   const found = readdirSync(userData, { recursive: true, encoding: 'utf8' }).filter((path) =>
     path.endsWith(join('received', offerId, 'original')),
   );
   expect(found).not.toEqual([]);
   for (const path of found) {
-    // What is received is written to no more, by the program itself.
+    // The app stores received files as read-only.
     chmodSync(join(userData, path), 0o600);
     const text = readFileSync(join(userData, path), 'utf8');
     const digit = text.search(/\d\n$/);

@@ -1,4 +1,4 @@
-/** What was tried can be left again: a sample that is cancelled leaves nothing, and a network goes with the profiles on it. */
+/** Tests that a cancelled sample leaves nothing behind, and that removing a network also removes its profiles. */
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
 
-/** What making a network and two people may take on a machine with much to do. */
+/** The timeout for creating a network and two profiles on a busy machine. */
 const PATIENCE_MS = 280_000;
 
 let running: RunningApp;
@@ -18,11 +18,11 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-/** Neither the app nor its folder knows of a network or a profile. */
+/** Asserts that no network or profile remains, in the app or on disk. */
 async function expectNothingLeft(): Promise<void> {
   const { networks, profiles, activeProfile } = await ask(running.window, 'app.get', {});
   expect({ networks, profiles, activeProfile }).toEqual({ networks: [], profiles: [], activeProfile: null });
-  // It is forgotten first, and its folder goes then.
+  // Wait, because a folder is deleted only after it is unregistered.
   await until(
     'the end of the folders',
     async () => ['networks', 'profiles'].flatMap((folder) => readdirSync(join(running.userData, folder))),
@@ -30,7 +30,7 @@ async function expectNothingLeft(): Promise<void> {
   );
 }
 
-test('a sample that is cancelled among its people leaves nothing, and cannot be begun twice at once', async () => {
+test('the sample cannot start twice at once, and cancelling it while it creates profiles leaves nothing', async () => {
   const { window } = running;
   const { press, button } = handsAt(window);
   await window.getByRole('button', { name: /^Try with sample data/ }).click();
@@ -47,7 +47,7 @@ test('a sample that is cancelled among its people leaves nothing, and cannot be 
   await expectNothingLeft();
 });
 
-test('a sample whose app is ended among its people leaves nothing at the next start', async () => {
+test('if the app is killed while the sample creates profiles, the next start removes the leftovers', async () => {
   const { app, window, userData } = running;
   await handsAt(window).press('Set it up');
   await until(
@@ -66,7 +66,7 @@ test('a sample whose app is ended among its people leaves nothing at the next st
   await running.window.getByRole('button', { name: /^Try with sample data/ }).click();
 });
 
-test('a network is removed with the profiles on it, and the first start is back', async () => {
+test('removing a network removes its profiles, and shows the first-start screen again', async () => {
   const { window } = running;
   const { press, become, pick, agree } = handsAt(window);
   await press('Set it up');

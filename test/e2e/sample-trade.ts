@@ -1,28 +1,28 @@
-/** A network, two people and a whole trade on the sample, made through the bridge: the ground on which other tests stand. */
+/** Sets up the sample network, its two profiles and a complete trade through the IPC bridge, as a fixture for other tests. */
 import type { Page } from '@playwright/test';
 import { ask, until } from './bridge.ts';
 
 const COIN = 10n ** 18n;
 
-/** Who and what the sample made. */
+/** The ids that the sample's set-up created. */
 export interface Sample {
   readonly owner: string;
   readonly consumer: string;
 }
 
-/** "Try with sample data", with the keychain and no passphrase. */
+/** Runs "Try with sample data", with the keychain and no passphrase. */
 export async function trySample(window: Page): Promise<Sample> {
   await ask(window, 'lock.begin', { withPassphrase: false });
   return ask(window, 'profile.trySample', {});
 }
 
-/** Publishes a requirement as the consumer that the sample meets, as do as many of its rows. */
+/** Switches to the buyer and publishes a request that the sample meets. */
 export async function publishRequirement(window: Page, { consumer }: Sample, minRows = 1000): Promise<string> {
   await ask(window, 'profile.switch', { profileId: consumer });
   return requireValues(window, minRows);
 }
 
-/** Publishes as the active profile that the values of the sample are wanted, or as many of them. */
+/** Publishes a request for at least `minRows` rows of the sample's values, as the active profile. */
 export async function requireValues(window: Page, minRows: number): Promise<string> {
   const claims = [
     { fact: 'least', atLeast: '0' },
@@ -39,7 +39,7 @@ export async function requireValues(window: Page, minRows: number): Promise<stri
   return requestId;
 }
 
-/** Takes the sample, or other data of that kind, from the owner to the consumer, up to the payment. */
+/** Sells the sample or a similar dataset to the buyer, and waits for the payment. */
 export async function tradeSample(
   window: Page,
   sample: Sample,
@@ -67,7 +67,7 @@ export async function tradeSample(
   return { requestId, datasetId, offerId };
 }
 
-/** Waits until the buyer, whose profile is shown, has received and checked the data, which pays the owner. */
+/** Waits until the buyer has received and checked the data, which pays the owner. The buyer's profile must be active. */
 export async function paid(window: Page, offerId: string): Promise<void> {
   await until(
     'the payment',

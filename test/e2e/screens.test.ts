@@ -1,6 +1,6 @@
 /**
- * Every screen, with the things of a whole trade on it: looked at in every way (look.ts). What lies over screens: overlays.test.ts.
- * Some screens only: `npm run e2e -- screens -t 'home|dataset'`.
+ * Checks the accessibility and layout (look.ts) of every screen after a complete trade. overlays.test.ts covers dialogs and menus.
+ * To check only some screens, run `npm run e2e -- screens -t 'home|dataset'`.
  */
 import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -10,14 +10,14 @@ import { handsAt } from './hands.ts';
 import { lookAt, settled } from './look.ts';
 import { type Sample, tradeSample, trySample } from './sample-trade.ts';
 
-/** What a whole trade may take on a machine with much to do. */
+/** The timeout for a complete trade on a busy machine. */
 const PATIENCE_MS = 900_000;
 /** The entries of the profile switcher. */
 const names = { owner: 'Ada', consumer: 'Carl', operator: 'Operator' } as const;
 
 interface Screen {
   readonly name: string;
-  /** A word after a colon stands for an id of the trade. */
+  /** Parameters that start with a colon are replaced with the trade's ids. */
   readonly route: string;
   readonly as: keyof Sample | 'operator';
 }

@@ -1,4 +1,4 @@
-/** The secret window as its user sees it: what it asks, and what is typed into it. */
+/** Reads and answers the secret window's questions. */
 import { type ElectronApplication, expect, type Page } from '@playwright/test';
 import { until } from './bridge.ts';
 
@@ -16,7 +16,7 @@ export async function secretPage(app: ElectronApplication): Promise<Page> {
   return page;
 }
 
-/** Chooses a new passphrase; the answer is what the window said about why. */
+/** Enters a new passphrase. Returns the window's explanation of why it is needed. */
 export async function choosePassphrase(app: ElectronApplication, passphrase: string): Promise<string> {
   const page = await secretPage(app);
   const text = (await page.getByRole('main').textContent()) ?? '';
@@ -26,7 +26,7 @@ export async function choosePassphrase(app: ElectronApplication, passphrase: str
   return text;
 }
 
-/** Types the passphrase of the lock, or of a backup, into the open question. */
+/** Types the app's passphrase or a backup's passphrase into the secret window. */
 export async function typePassphrase(page: Page, passphrase: string): Promise<void> {
   await page.getByLabel('Passphrase', { exact: true }).fill(passphrase);
   await page.keyboard.press('Enter');

@@ -1,7 +1,7 @@
-/** Answers the window in which secrets are shown and typed, as a person does. */
+/** Enters a passphrase in the secret window. */
 import type { ElectronApplication, Page } from '@playwright/test';
 
-/** The secret window, once it is there. */
+/** Waits for the secret window. */
 async function secretWindow(app: ElectronApplication): Promise<Page> {
   const isSecret = (page: Page) => page.url().includes('/secret.html');
   for (;;) {

@@ -1,4 +1,4 @@
-/** A trade of few rows: its proofs are as small as proofs are, for tests of what happens around them. */
+/** Performs the steps of a trade with a tiny dataset, which keeps the proofs quick. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import { chooseFile } from './system-dialogs.ts';
 
 const sample = fileURLToPath(new URL('../../resources/sample/machine-temperature.csv', import.meta.url));
 
-/** Writes the first rows of the sample to a file of its own. */
+/** Writes the sample's first rows to a new file, and returns its path. */
 function fewRows(rows = 40): string {
   const path = join(newFolder(), 'few-rows.csv');
   writeFileSync(
@@ -22,7 +22,7 @@ function fewRows(rows = 40): string {
   return path;
 }
 
-/** Imports few rows for the active profile. */
+/** Imports a tiny dataset for the active profile. */
 export async function importFewRows({ app, window }: RunningApp, name: string, rows = 40): Promise<string> {
   const { token } = await chooseFile(app, window, 'data', fewRows(rows));
   const { datasetId } = await ask(window, 'dataset.import', {
@@ -34,12 +34,12 @@ export async function importFewRows({ app, window }: RunningApp, name: string, r
   return datasetId;
 }
 
-/** Publishes a requirement that the few rows meet, as the active profile. */
+/** Publishes a request that the tiny dataset meets, as the active profile. */
 export function requireFewRows(window: Page): Promise<string> {
   return requireValues(window, 10);
 }
 
-/** Takes a dataset of the active profile to where it can be offered. */
+/** Publishes a dataset of the active profile, so it can be offered. */
 export async function record(window: Page, datasetId: string): Promise<void> {
   await ask(window, 'dataset.publish', { datasetId });
   await recorded(window, datasetId);
@@ -63,7 +63,7 @@ export async function offered(window: Page, offerId: string): Promise<void> {
   );
 }
 
-/** Buys an offer as `consumer`, up to the payment. */
+/** Buys an offer as `consumer`, and waits for the payment. */
 export async function buy(window: Page, consumer: string, offerId: string): Promise<void> {
   await ask(window, 'profile.switch', { profileId: consumer });
   await ask(window, 'purchase.accept', { offerId });

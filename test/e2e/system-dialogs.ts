@@ -1,17 +1,17 @@
-/** The system's own dialogs for files: they belong to the desktop, so a test says what the user would have chosen in the next one. */
+/** Replaces the system's file dialogs, which a test cannot drive, with prepared answers. */
 import type { ElectronApplication, Page } from '@playwright/test';
 import type { RequestOf } from '../../electron/ipc-contract.ts';
 import type { FileView } from '../../electron/views.ts';
 import { ask } from './bridge.ts';
 
-/** The next dialog that asks for a file gets this one. */
+/** Makes the next open dialog return `path`. */
 export async function willChoose(app: ElectronApplication, path: string): Promise<void> {
   await app.evaluate(({ dialog }, filePath) => {
     dialog.showOpenDialog = async () => ({ canceled: false, filePaths: [filePath] });
   }, path);
 }
 
-/** The next dialog that asks where to save gets this path. */
+/** Makes the next save dialog return `path`. */
 export async function willSaveTo(app: ElectronApplication, path: string): Promise<void> {
   await app.evaluate(({ dialog }, filePath) => {
     dialog.showSaveDialog = async () => ({ canceled: false, filePath });

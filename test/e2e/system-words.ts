@@ -1,15 +1,15 @@
-/** What the app gives to the system to show, which nobody can read from outside: the labels of menu and tray, and notices. */
+/** Captures the texts of the menu, the tray and the notifications, which a test cannot read from the screen. */
 import type { ElectronApplication } from '@playwright/test';
 
-/** From now on hears what the shell shows; the user looks elsewhere, so that notices are wanted. */
+/** Starts capturing. The window reports that it has no focus, so the app shows notifications. */
 export async function hearShell(app: ElectronApplication): Promise<{
-  /** The titles of the application menu. */
+  /** Returns the titles of the application menu. */
   menu(): Promise<string[]>;
-  /** The commands of the tray, as they were set last. */
+  /** Returns the current labels of the tray menu. */
   tray(): Promise<string[]>;
-  /** Titles and texts of the notices so far. */
+  /** Returns the titles and texts of the notifications so far. */
   notices(): Promise<string[]>;
-  /** Clicks on the notice that came last. */
+  /** Clicks the latest notification. */
   followNotice(): Promise<void>;
 }> {
   await app.evaluate(({ BrowserWindow, Notification, Tray }) => {

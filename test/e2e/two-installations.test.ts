@@ -62,7 +62,7 @@ test('the operator makes a network for people on other computers', async () => {
   await setUpProfile(operator, 'Ada', 'Ada Pumps Ltd');
 });
 
-test('the invitation has the file with the authority, a message and a code', async () => {
+test('the invitation has a message, a code, and the network file with its certificate authority', async () => {
   const { app, window } = operator;
   const { become, press } = handsAt(window);
   await become('Operator');
@@ -148,7 +148,7 @@ test('the operator sees who owes what, marks a payment and saves the statement',
   expect(readFileSync(path, 'utf8')).toContain('Carl Analytics GmbH,carl@example.org,5,0,0,-5,-5,0,Invoice 17');
 });
 
-test('a backup brings back the certificates and the marks in a new installation', async () => {
+test('a backup restores the certificates and the marked payments in a new installation', async () => {
   const backup = join(folder, 'network.vouchsafe-backup');
   const passphrase = 'seven pumps hum in the valley tonight';
   const { open, press } = handsAt(operator.window);

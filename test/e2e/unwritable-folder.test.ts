@@ -1,18 +1,18 @@
-/** A folder that may not be written to: the app says so, keeps what it had, and can be closed. */
+/** Tests a read-only data folder. The app must report it, keep its data, and still be able to quit. */
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { launch, newFolder, remove, startBare } from './app.ts';
 import { ask, until } from './bridge.ts';
 
-describe('a folder that may not be written to', () => {
+describe('a read-only data folder', () => {
   const userData = newFolder();
   afterAll(() => {
     chmodSync(userData, 0o700);
     remove(userData);
   });
 
-  test('at the start: it says which folder and why, and ends', async () => {
+  test('at startup, the app reports the folder and the reason', async () => {
     chmodSync(userData, 0o500);
     const start = startBare(userData);
     await until(
@@ -23,13 +23,13 @@ describe('a folder that may not be written to', () => {
     );
     expect(start.output()).toContain(userData);
     expect(start.output()).toMatch(/cannot write to its folder.*EACCES.*check that the folder may be written to/s);
-    // A person reads the same in a box, and presses its button; nobody is there to press it.
+    // The app now waits in an error box that the test cannot click, so kill it.
     start.end();
     await start.ended;
     expect(readdirSync(userData)).toEqual([]);
   });
 
-  test('later: what it remembered stays, and it can still be closed', async () => {
+  test('while running, the app keeps its saved state and can still quit', async () => {
     chmodSync(userData, 0o700);
     const running = await launch({ userData });
     const { window } = running;

@@ -1,4 +1,4 @@
-/** The window opens, sandboxed, from our own protocol, with a keychain that protects something. */
+/** Tests that the window opens from app://, is sandboxed, and uses a secure keychain. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
@@ -24,12 +24,12 @@ test('the renderer is sandboxed and sees no Node', async () => {
   expect(await running.window.evaluate(() => typeof Reflect.get(globalThis, 'process'))).toBe('undefined');
 });
 
-test('what is copied is in the clipboard', async () => {
+test('copied text reaches the clipboard', async () => {
   await ask(running.window, 'app.copy', { text: 'a hash' });
   expect(await running.app.evaluate(({ clipboard }) => clipboard.readText())).toBe('a hash');
 });
 
-test('the page comes back when its process is ended by force', async () => {
+test('the page reloads after its process is killed', async () => {
   const { app } = running;
   const pid = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getOSProcessId() ?? 0);
   const came = app.evaluate(
