@@ -523,8 +523,6 @@ export const secretContract = {
   'secret.give': call('main', z.strictObject({ text: z.string().max(1024).nullable() }), z.strictObject({ problem: said.nullable() })),
 } as const satisfies Record<string, Channel>;
 
-export type SecretChannelName = keyof typeof secretContract;
-
 /** The result of a call: a value or an error. */
 export type Answer<Value> =
   { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: import('./views.ts').ErrorView };

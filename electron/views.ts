@@ -545,7 +545,6 @@ export const originView = z
     terms: termsOfUseView,
   })
   .nullable();
-export type OriginView = z.infer<typeof originView>;
 
 /** The input for the origin note beside a saved file. `conditions` is the request's text as the window shows it. */
 export const noteWordsView = z.strictObject({ language: languageName, conditions: line(40_000) });

@@ -4,16 +4,7 @@ pragma solidity 0.8.37;
 import {Proof} from './IProofVerifier.sol';
 
 /// @title The market of version 1 (paper, sections 6.3 and 6.6 to 6.9)
-/// @notice An offer is one dataset offered once for one requirement. After `dueAt`, anyone may call the function in the last column.
-///
-///   state       waits for          until (dueAt)            then
-///   Proving     owner              the offer's deadline     expire: bond back to the owner
-///   Verified    consumer           the offer's deadline     expire: bond back to the owner
-///   Accepted    owner              grantWindow              refund: price and the owner's bond to the consumer
-///   Granted     consumer or owner  deliverWindow            refund: price to the consumer; see {refund} for the owner's bond
-///   Delivered   consumer           confirmWindow            claim: price and bonds to the owner
-///   Disputed    arbiters           (reserved, never entered)
-///   Paid, Refunded, Expired, Revoked are final: no money is left in the offer.
+/// @notice An offer is one dataset offered once for one requirement.
 ///
 /// Invariants: the contract's balance is the sum of the requirements' escrow, the offers' prices and bonds, and the credits. Money
 /// leaves only by {withdraw}.
@@ -24,6 +15,16 @@ interface ISharingMarket {
     Closed // unused escrow was reclaimed
   }
 
+  /// After `dueAt`, anyone may call the function in the last column.
+  ///
+  ///   state       waits for          until (dueAt)            then
+  ///   Proving     owner              the offer's deadline     expire: bond back to the owner
+  ///   Verified    consumer           the offer's deadline     expire: bond back to the owner
+  ///   Accepted    owner              grantWindow              refund: price and the owner's bond to the consumer
+  ///   Granted     consumer or owner  deliverWindow            refund: price to the consumer; see {refund} for the owner's bond
+  ///   Delivered   consumer           confirmWindow            claim: price and bonds to the owner
+  ///   Disputed    arbiters           (reserved, never entered)
+  ///   Paid, Refunded, Expired, Revoked are final: no money is left in the offer.
   enum OfferState {
     None,
     Proving,

@@ -52,7 +52,6 @@ export const workShape = z.strictObject({
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),
   given: z.array(z.unknown()),
 });
-export type WorkRequest = z.input<typeof workShape>;
 
 /** Validates a method's arguments. */
 export function givenTo(name: FileWorkName, given: readonly unknown[]): unknown[] {
