@@ -19,7 +19,7 @@ export interface ErrorText<Text extends Said = string> {
 }
 
 /**
- * An operating error with a stable code (`AREA_REASON`). `text` holds its `sentences` in English. `message` joins all three, so an
+ * An operating error with a stable code (`AREA_REASON`). `text` is the English version of `sentences`. `message` joins all three, so an
  * uncaught error is still readable.
  */
 export class AppError<Code extends string = string> extends Error {

@@ -71,7 +71,7 @@ export function readingLines({ decisions, questions }: Pick<Reading, 'decisions'
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),
     ...questions.map(
-      ({ about, choices, suggested }) => `? ${english(about)} ${choices.map(english).join(' or ')}; taken for ${english(suggested)}`,
+      ({ about, choices, suggested }) => `? ${english(about)} ${choices.map(english).join(' or ')}; assumed: ${english(suggested)}`,
     ),
   ];
 }

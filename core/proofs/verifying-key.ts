@@ -52,7 +52,7 @@ export function parseVerifyingKey(value: unknown): VerifyingKey {
 export function refuseForgeableKey(deltaEqualsGamma: boolean): void {
   if (!deltaEqualsGamma) return;
   throw new AppError('PROOF_KEY_FORGEABLE', {
-    what: 'The proof key has delta = gamma: its set-up never had a contribution.',
+    what: 'The key is insecure, because nobody added randomness during its set-up (delta = gamma).',
     consequence: 'Anyone could make a proof of anything with it, so it is refused.',
     remedy: "Use keys from a ceremony, or development keys made by this project, and replace the network's keys.",
   });

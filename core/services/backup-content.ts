@@ -167,7 +167,7 @@ async function descriptionIn(home: string): Promise<z.infer<typeof serviceShape>
         what: say`${home} is not the home of a service: its service.json is missing or malformed.`,
         consequence: 'No backup was made.',
         remedy:
-          'Name a folder that `vouchsafe network create` or `vouchsafe validator init` made. If that was interrupted, repeat it first.',
+          'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
       },
       { data: { home }, cause },
     );

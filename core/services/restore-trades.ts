@@ -26,7 +26,7 @@ export async function restoreRequest(participant: Participant, history: ChainHis
   const { chainId, market } = tradeTools(participant, {}, request.market).place;
   const buyer = keys.account.address;
   const salt = await history.saltIn(transactionHash, (words) => tradeRequestId(chainId, market.address, buyer, words) === requestId);
-  if (salt === null) throw notRestorable(say`The chain does not show with which salt it was published.`);
+  if (salt === null) throw notRestorable(say`The salt of the request was not found on the chain.`);
   const { price, deadline, exclusiveUntil, everyReading } = request;
   await documents.save(name, requestWorkSchema, {
     version: 2,
@@ -48,7 +48,7 @@ export async function restoreSale(participant: Participant, { keys, item }: Keye
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
   if (known !== undefined) return { state: known.state, known: true };
   const offer = await trade.offer(item);
-  if (offer === null) throw notRestorable(say`The chain contradicts itself about it: use another node.`);
+  if (offer === null) throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
   const { requestId, datasetId, state } = offer;
   const { words, answer } = await trade.offerWords(item);
   const { requirement } = await requestNamed(participant, requestId);
@@ -69,7 +69,7 @@ export async function restoreBought(participant: Participant, { keys, item }: Ke
   const known = (await documents.load(boughtDocument(offerId), boughtWorkSchema)) !== undefined;
   if (!known) {
     const offer = await trade.offer(item);
-    if (offer === null) throw notRestorable(say`The chain contradicts itself about it: use another node.`);
+    if (offer === null) throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
     const { requestId, datasetId } = offer;
     const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found' });

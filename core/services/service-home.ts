@@ -92,7 +92,8 @@ export async function readServiceDescription(home: string): Promise<ServiceDescr
     {
       what: say`${home} is not the home of a service: its service.json is missing or malformed.`,
       consequence: 'Nothing was started and nothing was changed.',
-      remedy: 'Name a folder that `vouchsafe network create` or `vouchsafe validator init` made. If that was interrupted, repeat it first.',
+      remedy:
+        'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
     },
     { data: { home } },
   );

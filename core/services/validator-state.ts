@@ -75,7 +75,7 @@ async function storedKeys(documents: Documents, home: string): Promise<z.infer<t
         what: say`The home ${home} holds no keys of a validator.`,
         consequence: 'The validator was not started.',
         remedy:
-          'Name a folder that `vouchsafe network create` or `vouchsafe validator init` made. If that was interrupted, repeat it first.',
+          'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
       },
       { data: { home } },
     );

@@ -64,7 +64,8 @@ export async function restoreFirstOffer(home: FirstHome, keyed: Keyed<bigint>, m
 async function offerOnChain({ market }: FirstHome, { keys, item }: Keyed<bigint>): Promise<OfferWork> {
   const offer = await market.marketOffer(item);
   const requirement = offer && (await market.requirement(offer.requestId));
-  if (offer === null || requirement === null) throw notRestorable(say`The chain contradicts itself about it: use another node.`);
+  if (offer === null || requirement === null)
+    throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
   const { requestId, datasetId } = offer;
   const facts = {
     version: 1 as const,
@@ -89,7 +90,7 @@ export async function restoreFirstPurchase(
   const known = before !== undefined;
   if (before === undefined) {
     const offer = await market.marketOffer(offerId);
-    if (offer === null) throw notRestorable(say`The chain contradicts itself about it: use another node.`);
+    if (offer === null) throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
     const { requestId, datasetId } = offer;
     const facts = { version: 1 as const, offerId: offerId.toString(), requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(name, purchaseWorkSchema, { ...facts, state: 'found' });

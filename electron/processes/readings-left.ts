@@ -42,7 +42,7 @@ export class ReadingsLeft {
         for (const facts of datasets)
           await proveAhead(tools, facts, this.#hash, signal).catch((error: unknown) => {
             // The vault makes the missing proofs after the unlock.
-            if (!signal.aborted) this.#log(`proofs of readings wait for the unlock: ${String(error)}`);
+            if (!signal.aborted) this.#log(`could not prove the readings, will retry after unlocking: ${String(error)}`);
           });
       });
       return {};

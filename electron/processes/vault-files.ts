@@ -1,4 +1,4 @@
-/** The vault's client for the data process and the prover. The only key that it sends is the key of a single file. */
+/** The vault's client for the data process and the prover. It sends only per-file keys, never the profile's keys. */
 
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import type { TableWorkshop } from '../../core/adapters/datasets/table-datasets.ts';
@@ -27,7 +27,7 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
   };
 }
 
-/** Returns a stub for each method in `work`, which calls the data process. The argument after those in `takes` holds the options. */
+/** Returns a stub for each method in `work`, which calls the data process. Each call has the arguments listed in `takes`, followed by an options object. */
 function remoteMethods(
   channel: 'files.work' | 'tables.work',
   home: string,

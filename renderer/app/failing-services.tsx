@@ -1,4 +1,4 @@
-/** Shows an error with a restart button above every screen if a service that the profile needs keeps failing. */
+/** If a required service keeps failing, every screen shows an error and a restart button at the top. */
 import type { ServiceView } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
 import { ErrorPanel } from '../ui/index.ts';

@@ -1,8 +1,8 @@
 /**
  * Installs exactly the packages of the lock file. Install scripts never run, since native packages ship their binaries.
- * It compares the result with the lock file itself. `npm ci` fails if a mirror lacks packages for other platforms, and silently skips
- * optional packages that fail to download.
- * The stamp is written last. Without a stamp, the next install starts from an empty folder.
+ * It runs `npm install` and checks the result. `npm ci` would fail if a mirror lacks packages for other platforms, and would
+ * silently skip optional packages that fail to download.
+ * A stamp file, written last, marks the installation as complete. Without a stamp, the next install starts from an empty folder.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
 
 const heartbeatMs = 15_000;
 
-/** Prints `text`, runs `work` and prints the duration. A result of false means failure. For `silent` work it also prints a heartbeat. */
+/** Prints `text`, runs `work` and prints the duration. A result of false means failure. If the work prints nothing (`silent`), prints the elapsed time regularly. */
 export async function step(text, work, { silent = true } = {}) {
   const started = performance.now();
   const seconds = () => `${((performance.now() - started) / 1000).toFixed(1)} s`;
@@ -10,7 +10,7 @@ export async function step(text, work, { silent = true } = {}) {
   const heartbeat = silent ? setInterval(() => console.log(`set-up: ${text}, ${seconds()} so far`), heartbeatMs) : undefined;
   try {
     const result = await work();
-    console.log(`set-up: ${text}: ${result === false ? 'not possible, tried for' : 'done in'} ${seconds()}`);
+    console.log(`set-up: ${text}: ${result === false ? 'failed after' : 'done in'} ${seconds()}`);
     return result;
   } finally {
     clearInterval(heartbeat);

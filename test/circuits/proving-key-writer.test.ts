@@ -71,7 +71,7 @@ it('multiplies the generators of both groups as noble does', () => {
   }
 });
 
-it('refuses a file that is damaged or holds no constraints on BN254', () => {
+it('refuses a file that is not a valid r1cs file for BN254', () => {
   const good = constraintsFile(10, 20);
   const otherWire = Buffer.from(good);
   otherWire.writeUInt32LE(20, 12 + 12 + 4);

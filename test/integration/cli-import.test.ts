@@ -103,5 +103,5 @@ test('an import prints its decisions and assumptions', async () => {
   const output = await does('dataset', 'import', path, '--table', '2', '--zone', 'Europe/Berlin');
   expect(output).toContain('column 2 "depth": number');
   expect(output).toContain('- The file holds 2 tables. Only table 2 (lines 5 to 7) is read.');
-  expect(output).toContain('taken for month first');
+  expect(output).toContain('assumed: month first');
 });

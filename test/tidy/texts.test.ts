@@ -29,7 +29,7 @@ describe('texts', () => {
     expect(different.map(([key]) => key)).toEqual([]);
   });
 
-  test('no text puts a fixed "coins" after an amount, which may be 1', () => {
+  test('no text hard-codes "coins" after an amount, to avoid "1 coins"', () => {
     const texts = ['en', 'de'].flatMap((language) => areas.flatMap((area) => Object.values(catalogue(language, area))));
     expect(texts.filter((text) => /\}\} coins?\b/i.test(String(text)))).toEqual([]);
   });

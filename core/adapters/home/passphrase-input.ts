@@ -179,7 +179,7 @@ function tooLong(): AppError {
   return refused(
     'PASSPHRASE_TOO_LONG',
     say`The passphrase is longer than ${passphraseLengthMax} characters.`,
-    say`Check that the right file is connected; its first line is the passphrase.`,
+    say`Check that you passed the right file. Its first line must be the passphrase.`,
   );
 }
 

@@ -109,7 +109,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     });
   }
 
-  /** Drops transactions that cannot be executed. The ledger finds them by building a trial block. */
+  /** Drops transactions that cannot be executed. The ledger detects such transactions while it builds a trial block. */
   sift(): void {
     this.#next(async () => {
       const { ledger } = this.#options;

@@ -10,7 +10,7 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
-/** Returns each column's name with its unit. Set `includesZone` for formats whose times carry no zone. */
+/** Returns each column's name with its unit. `includesZone` adds the zone to the time column's name. */
 export function exportedNames(columns: readonly Column[], includesZone: boolean): readonly string[] {
   const names = new Set<string>();
   for (const { title, unit, kind } of columns) {

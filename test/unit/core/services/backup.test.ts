@@ -109,7 +109,7 @@ describe('a backup', () => {
     expect(statSync(at('restored', 'datasets', dataset, 'original')).mode & 0o777).toBe(shownMode(0o400));
     expect(existsSync(at('restored', 'unknown.txt'))).toBe(false);
   });
-  test('removes only the leftovers of a killed restore', async () => {
+  test('the clean-up after an interrupted restore removes only its partial files', async () => {
     const left = at('.0123456789.restoring.partial');
     mkdirSync(join(left, 'datasets', dataset), { recursive: true });
     writeFileSync(join(left, 'datasets', dataset, 'original'), 'in clear', { mode: 0o400 });
@@ -196,7 +196,7 @@ describe('a backup', () => {
     expectNothing();
   });
 
-  test('is not restored with a wrong passphrase, into a folder in use, or after it was cancelled', async () => {
+  test('is not restored if the passphrase is wrong, the folder is in use, or the user cancels', async () => {
     await save();
     expect(await codeOf(restoreBackup(at('backup'), 'another passphrase', at('restored'), otherLock))).toBe('BACKUP_WRONG_PASSPHRASE');
     expect(await codeOf(rehearseBackup(at('backup'), 'another passphrase'))).toBe('BACKUP_WRONG_PASSPHRASE');
@@ -210,7 +210,7 @@ describe('a backup', () => {
     expect(existsSync(at('restored', 'network.json'))).toBe(true);
   });
 
-  test('is refused without leftovers if its chunks are changed, missing, added, reordered or from another backup', async () => {
+  test('is refused and leaves no files if its chunks are changed, missing, added, reordered or from another backup', async () => {
     await save();
     const whole = readFileSync(at('backup'));
     await saveBackup(home, at('other'), passphrase, { cost });

@@ -161,7 +161,7 @@ describe('the PKG', () => {
     expect(JSON.stringify(world.events)).not.toContain('Lovelace');
   });
 
-  it('refuses enrolment before approval, for unapproved roles, and of a pseudonym that is taken', async () => {
+  it('refuses enrolment if the application is pending, a role is not approved, or the pseudonym is taken', async () => {
     const { client, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     expect(await codeOf(client.enrol(applicant, applicationId, [{ keys, roles: entityRoles.arbiter }]))).toBe('PKG_ROLES_NOT_APPROVED');
@@ -174,7 +174,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(second, secondId, [{ keys, roles: 1 }]))).toBe('PKG_PSEUDONYM_TAKEN');
   });
 
-  it('gives all enrolments of a quarter the same expiry, and lets a changed enrolment expire a quarter later', async () => {
+  it('uses one expiry date per quarter, and adds three months when an enrolment changes', async () => {
     const { client, applicant, applicationId } = await approved();
     const expiryAt = async (time: string, keys = freshPseudonym(), roles = 1) => {
       world.clock.offsetMs = Date.parse(time) - Date.now();
@@ -242,7 +242,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.apply(freshKeySigner(), person))).toBe('REQUEST_RATE_LIMITED');
   });
 
-  it('has a client that refuses an enrolment for another account and a key for other parameters', async () => {
+  it('the client refuses an enrolment with the wrong signer, and a key that does not match the parameters', async () => {
     const { service, client, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     const suspicious = world.pkgClient(service.url, freshPseudonym().account.address);

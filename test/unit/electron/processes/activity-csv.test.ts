@@ -18,7 +18,7 @@ const entry: ActivityView = {
 };
 const network = { name: 'Harbour, "north"', chainId: 31337 };
 
-test('every entry is one row, for any text', () => {
+test('writes one row per entry, even if a field contains commas or quotes', () => {
   const [row, ...others] = parse(activityCsv(network, [entry]), { columns: true }) as Record<string, string>[];
   expect(others).toEqual([]);
   expect(row).toEqual({
