@@ -1,6 +1,7 @@
 /**
- * Builds the pages, the sandboxed preload scripts, the icons and main. Services run from source (docs/building.md).
- * A running app keeps working: each folder is replaced only when it is complete. Old chunks stay for a day, except with `--package`.
+ * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (docs/building.md). A build
+ * does not break a running app: it replaces a folder only when the new version is complete. Old chunks are kept for a day, because that
+ * app may still load them. `--package` removes them at once.
  */
 import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,7 +61,7 @@ function buildIcons(): void {
 
 export async function buildPreloadScripts(): Promise<void> {
   const dir = begin(folders.preload);
-  /** Gives the bridge only the channel names. Building the schemas would delay the page's first frame. */
+  /** Replaces ipc-contract.ts with its channel names in the preload scripts. Building its schemas would delay the page's first frame. */
   const namesOfContract = {
     name: 'names-of-contract',
     load: (id: string) =>
@@ -133,7 +134,7 @@ function settle(folder: string, parts?: string): void {
   rmSync(`${folder}.old`, { recursive: true, force: true });
 }
 
-/** The set-up rebuilds only when a known input changes, so it must know every source file of main. */
+/** Checks that the set-up script lists every source file of main. A change to an unlisted file would not trigger a rebuild. */
 async function requireKnownInputs(modules: readonly string[]): Promise<void> {
   const steps = (await import(new URL('../scripts/setup/build-steps.mjs', import.meta.url).href)) as { inputsOf(step: string): string[] };
   const known = new Set(steps.inputsOf('windows').map((file) => join(root, file)));

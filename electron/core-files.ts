@@ -1,4 +1,4 @@
-/** Keeps keys out of Linux core files. A core file without memory still shows where the process crashed. */
+/** Excludes process memory from Linux core dumps, because the memory holds keys. Such a dump still shows where the process crashed. */
 import { writeFileSync } from 'node:fs';
 
 /** Applies to this process and to the children that it starts afterwards. */
@@ -8,6 +8,6 @@ export function keepMemoryOutOfCoreFiles(): void {
     // The value is a bit mask of the memory types to dump.
     writeFileSync('/proc/self/coredump_filter', '0');
   } catch {
-    // A system that forbids this write controls core files itself. The app still works there.
+    // If the system forbids this write, its own core dump settings apply. That is no reason to stop the app.
   }
 }

@@ -11,7 +11,10 @@ export function isHeadless(argv: readonly string[]): boolean {
   return argv.includes(headlessSwitch);
 }
 
-/** Runs the command after `--headless` and exits. Call it first, and do not start the windowed app afterwards. */
+/**
+ * Runs the command after `--headless` and exits. Call this function before Electron is ready, and do not start the windowed app
+ * afterwards.
+ */
 export function runHeadless(argv: readonly string[]): void {
   // This must happen before Electron is ready and connects to the display.
   if (process.platform === 'linux') app.commandLine.appendSwitch('ozone-platform', 'headless');
@@ -40,7 +43,10 @@ export function runHeadless(argv: readonly string[]): void {
     });
 }
 
-/** Resolves to the command's exit status. A prover process exits with its parent. */
+/**
+ * Resolves to the command's exit status. In a prover process the promise never resolves, because the prover runs until its parent
+ * exits.
+ */
 async function run(args: readonly string[]): Promise<number> {
   if (args[0] === proverWord) {
     await import('../core/adapters/proving/prover-process.ts');
@@ -52,7 +58,7 @@ async function run(args: readonly string[]): Promise<number> {
   return Number(process.exitCode ?? 0);
 }
 
-/** The arguments may include these Chromium switches. No command has an option with the same name. */
+/** Returns whether an argument is meant for Chromium instead of the command. No command has an option with one of these names. */
 function isChromiumSwitch(word: string): boolean {
   return word === '--no-sandbox' || word.startsWith('--ozone-platform=');
 }

@@ -1,7 +1,8 @@
 /**
  * Defines every IPC channel of the windows. The bridge, the router, the services and the renderer's client derive from these tables. A
  * message that does not match its schema is refused, in both directions.
- * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase. Only the secret window can use it.
+ * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase. Its channels are available only to the secret
+ * window, which shows and asks for such secrets.
  */
 
 import { z } from 'zod';
@@ -189,7 +190,10 @@ export const contract = {
   // Files
   /** Returns an empty list if the user cancels. Only the kind `data` allows several files. */
   'file.choose': call('main', z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'pem', 'backup']) }), z.array(fileView)),
-  /** Only the bridge may call this. It gets the dropped file's `path` from Electron. */
+  /**
+   * Only the preload script may call this channel, so a page cannot pass a path of its choice. Electron supplies the dropped file's
+   * `path`.
+   */
   'file.dropped': call('main', z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
   'file.saveStatement': call(
@@ -425,7 +429,10 @@ export const contract = {
 
   // Running a validator in an existing network
   'validator.list': call('main', nothing, z.array(joinedValidatorView).max(100)),
-  /** Creates and starts a validator. It follows the chain at once, and votes after the network's operator has added it. */
+  /**
+   * Creates and starts a validator. A new validator starts syncing the chain at once, but votes only after the network's operator has
+   * added it.
+   */
   'validator.join': task(
     'main',
     z.strictObject({
@@ -455,7 +462,7 @@ export const events = {
   'app.changed': nothing,
   'services.changed': nothing,
   'tasks.changed': nothing,
-  /** Reports the progress of one task. It is sent more often than `tasks.changed`. */
+  /** Reports the progress of one task. This event is frequent, so it carries the new value and the window need not reload the task list. */
   'task.progress': z.strictObject({ id: localId, progress: progressView }),
   /** Data of the active profile or of a local network has changed. The window reloads these topics. */
   'data.changed': z.strictObject({

@@ -193,7 +193,8 @@ export function viewOfError(error: unknown): ErrorView {
       data: {},
     };
   if (isAppError(error)) {
-    // An error can quote long text, such as a contract's reason. The receiver would drop an oversized answer, and the call would hang.
+    // Truncate each sentence, because an error can quote long text, such as a contract's revert reason. The receiver would drop an
+    // oversized answer, and the call would hang.
     const bounded = (sentence: Sentence): Said => {
       const text = english(sentence);
       return text.length > sentenceLengthMax ? text.slice(0, sentenceLengthMax) : plainly(sentence);

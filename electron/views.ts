@@ -81,7 +81,7 @@ export const proofEngine = z.enum(['webassembly', 'snarkjs']);
 
 /** Describes the protection of the sealing key, which encrypts this installation's secrets. */
 export const keychainView = z.strictObject({
-  /** The mode is `none` until the user chooses one at the first start. */
+  /** The mode is `none` until the user chooses a protection at the first start. */
   mode: z.enum(['none', 'keychain', 'keychain-and-passphrase', 'passphrase']),
   /** Name of the system's backend, such as gnome_libsecret. */
   backend: line(60),
@@ -125,7 +125,7 @@ export const settingsView = z.strictObject({
   notifications: z.boolean(),
   updates: z.boolean(),
   startNetworks: z.boolean(),
-  /** Whether proofs of recorded readings continue while the app is locked. They need no key. */
+  /** Whether proofs of recorded readings continue while the app is locked. Such proofs do not need the profile's keys. */
   proveWhileLocked: z.boolean(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
@@ -244,7 +244,7 @@ export type WatchedFolderView = z.infer<typeof watchedFolderView>;
 /** Describes a file before it is imported. docs/data-and-proofs.md explains the decisions and questions. */
 export const inspectionView = z.strictObject({
   file: fileView,
-  /** The names of all columns. They select the matching preset. */
+  /** The names of all columns. These names are used to find a matching preset. */
   header: z.array(line(titleLengthMax)),
   rows: z.int(),
   /** The sheets, tables and columns that the user can choose from. `time` and `sensor` hold column indices. */
@@ -390,7 +390,7 @@ export const matchView = z.strictObject({
   ready: z.boolean(),
 });
 export type MatchView = z.infer<typeof matchView>;
-/** Verdicts on data whose values meet every condition. */
+/** The verdicts that mean a dataset's values meet every condition, even if its column names differ or a unit is missing. */
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
  * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Both are

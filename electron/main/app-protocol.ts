@@ -90,7 +90,10 @@ export function fileOf(address: string, folder: string): string | undefined {
   return file.startsWith(folder + sep) && !path.includes('\0') ? file : undefined;
 }
 
-/** React Aria looks here for the nonce of its style elements. Chromium hides the attribute's value from style sheets. */
+/**
+ * Adds the meta tag from which React Aria reads the nonce for its style elements. Chromium hides `nonce` attributes from CSS, so a
+ * style sheet cannot leak the value.
+ */
 function withNonce(page: string, nonce: string): string {
   return page.replace('<head>', `<head><meta property="csp-nonce" nonce="${nonce}">`);
 }

@@ -36,7 +36,10 @@ export class AutoLock {
     }, lookEveryMs).unref();
   }
 
-  /** Locks once when the screen becomes locked. A desktop that always says "locked" must not lock its user out. */
+  /**
+   * Locks the app only when the screen changes from unlocked to locked. Otherwise a desktop that always reports "locked" would lock the
+   * app at every poll.
+   */
   async lookAtScreen(): Promise<void> {
     const wasLocked = this.#isScreenLocked;
     this.#isScreenLocked = await this.#ports.isScreenLocked();

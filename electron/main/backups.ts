@@ -80,7 +80,7 @@ export class Backups {
     return { networkId: id };
   }
 
-  /** Registers a restored home as a profile. */
+  /** Adds a restored profile folder to the installation, and makes that profile active. */
   async #takeIn(profileId: string, file: string): Promise<{ readonly profileId: string }> {
     const { services, installation, networks, profiles, places } = this.#ports;
     try {

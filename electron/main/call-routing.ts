@@ -1,6 +1,6 @@
 /**
- * Routes a window's call to main or a service, and validates request and answer against the contract. It resolves file tokens, adds the
- * profile's home, and runs slow calls as tasks.
+ * Routes a window's call to main or a service, and validates request and answer against the contract. It replaces file tokens with
+ * paths, adds the profile's folder to the request, and runs slow calls as tasks.
  */
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
@@ -154,7 +154,7 @@ export class CallRouting {
       },
       context,
     );
-    // The data process knows only the path, so main adds the window's token.
+    // The data process knows only the path, so main adds the token by which the window refers to the file.
     return name === 'file.inspect' && chosen !== undefined ? { ...(answer as object), file: chosen } : answer;
   }
 
@@ -229,7 +229,10 @@ function requestOf(name: ChannelName, value: unknown): Record<string, unknown> {
   );
 }
 
-/** A structured clone can hold values that JSON cannot. No valid request has them, so they count as too long. */
+/**
+ * Returns the length of `value` as JSON. IPC can also carry values that JSON cannot encode. For those it returns infinity, so the
+ * request is refused.
+ */
 function jsonLength(value: unknown): number {
   try {
     return (JSON.stringify(value) ?? '').length;

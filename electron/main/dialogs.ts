@@ -21,7 +21,10 @@ export class Dialogs {
     return filePath;
   }
 
-  /** Shows only paths that the user chose in a save dialog. @throws AppError `FILE_MISSING` */
+  /**
+   * Reveals a file in the system's file manager. The path must come from an earlier save dialog.
+   * @throws AppError `FILE_MISSING`
+   */
   showInFolder(path: string): void {
     if (!this.#savedTo.has(path) || !existsSync(path))
       throw new AppError('FILE_MISSING', {

@@ -6,7 +6,7 @@ import { type Sentence, say } from '../../core/base/sentence.ts';
 import type { FileView } from '../views.ts';
 import { newLocalId } from './tasks.ts';
 
-/** Above this limit the oldest token expires. */
+/** The maximum number of tokens. When it is exceeded, the oldest token becomes invalid. */
 const tokensMax = 1000;
 
 /** Chosen files by token. */

@@ -1,7 +1,7 @@
 /**
  * The installation's saved state: profiles, local networks, joined validators, settings and the sealing key. It is one small file,
  * validated on every read.
- * Invariant: the file holds no secret in clear (sealing-key.ts).
+ * Invariant: the file holds no unencrypted secret (sealing-key.ts).
  */
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { z } from 'zod';

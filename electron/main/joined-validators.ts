@@ -1,6 +1,6 @@
 /**
- * Validators that this installation adds to existing networks. Each has its own process, home and keys, and starts on unlock. It
- * follows the chain at once, and votes after the network's operator has added it.
+ * Validators that this installation adds to existing networks. Each has its own process, home and keys, and starts on unlock. A new
+ * validator starts syncing the chain at once, but votes only after the network's operator has added it.
  */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Adapts Electron's safeStorage to {@link SystemKeychain}, and seals under a passphrase in a separate process. */
+/** Adapts Electron's safeStorage to {@link SystemKeychain}, and runs passphrase encryption in a separate process. */
 import { safeStorage } from 'electron';
 import type { PassphraseSealing, SystemKeychain } from './sealing-key.ts';
 import { askOnce } from './short-lived-service.ts';
@@ -9,7 +9,7 @@ const backends: Partial<Record<NodeJS.Platform, string>> = { darwin: 'keychain',
 export function systemKeychain(): SystemKeychain {
   const backend = process.platform === 'linux' ? safeStorage.getSelectedStorageBackend() : (backends[process.platform] ?? 'unknown');
   return {
-    // Linux without a keyring "encrypts" under a password that is in Chromium's source.
+    // `basic_text`, the fallback on Linux without a keyring, is not secure: its password is hard-coded in Chromium.
     available: safeStorage.isEncryptionAvailable() && backend !== 'basic_text' && backend !== 'unknown',
     backend,
     seal: (text) => safeStorage.encryptString(text),

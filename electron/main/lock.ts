@@ -87,7 +87,10 @@ export class Lock {
     });
   }
 
-  /** Erases the key. Closes any open passphrase prompt first, so locking never waits for the user and never undoes a later unlock. */
+  /**
+   * Erases the key from memory. Any open passphrase prompt is closed first. Otherwise this call would queue behind the prompt, and lock
+   * the app right after the user unlocked it.
+   */
   async lock(): Promise<void> {
     if (this.state === 'first-start') return;
     this.#ports.dismiss();
@@ -101,8 +104,9 @@ export class Lock {
   }
 
   /**
-   * Starts an empty installation when the keychain cannot open the key. Deletes nothing: homes stay, and the installation file is
-   * renamed. Returns its new name. @throws AppError `KEY_NOT_LOST`
+   * Starts an empty installation when the keychain cannot open the key. Nothing is deleted: the data folders stay, and the old
+   * installation file is renamed. Returns that file's new name.
+   * @throws AppError `KEY_NOT_LOST`
    */
   startOver(): Promise<string> {
     return this.#inTurn(async () => {

@@ -1,4 +1,7 @@
-/** Keeps proofs running while the app is locked. Vaults hand them to the data process, which exits after the last one. */
+/**
+ * Keeps proofs running while the app is locked. Locking stops the vaults, so they first hand their pending proofs to the data process.
+ * That process is stopped after the last proof.
+ */
 import { english } from '../../core/base/sentence.ts';
 import { viewOfError } from '../link.ts';
 import type { Services } from './supervisor.ts';
@@ -35,7 +38,7 @@ export class LockedProofs {
     if (isLocked()) await this.#services.stopKinds(['data', 'prover']);
   }
 
-  /** Gives the proofs back to the vaults. */
+  /** Stops proving in the data process after an unlock, because the vaults resume the remaining proofs themselves. */
   async takeBack(): Promise<void> {
     await this.#ask('readings.stop');
   }

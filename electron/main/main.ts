@@ -34,8 +34,8 @@ function startAgain([, ...words]: readonly string[]): void {
 }
 
 /**
- * Exits after failing to get the single-instance lock. Either another instance has received our arguments, or the folder is not
- * writable.
+ * Exits after failing to get the single-instance lock. Usually another instance holds the lock and has received our arguments. The lock
+ * also fails if the data folder is not writable, which is reported as an error.
  */
 function leave(): void {
   app
@@ -67,7 +67,8 @@ function openWindows(): void {
   if (process.platform === 'win32') app.setAppUserModelId('org.vouchsafe.app');
   declareAppScheme();
   applyContentRules();
-  // On Linux the package's desktop file registers the scheme. This call would run an external program and delay the start.
+  // On Linux the package's desktop file registers the scheme. There, `setAsDefaultProtocolClient` would run an external program and
+  // delay the start.
   if (app.isPackaged && process.platform !== 'linux') app.setAsDefaultProtocolClient(linkScheme);
   // A link may come before the app is ready to follow it.
   const links: string[] = [];
@@ -88,7 +89,8 @@ function openWindows(): void {
       applySessionRules(session.defaultSession);
       serveApp(session.defaultSession, rendererFolder);
       const frame = openFrame(app.getPath('userData'));
-      // Loading the app's code would delay the first paint, so the page goes first. Its calls wait until the app is ready.
+      // Loading the app's code would delay the first paint, so it loads only after the page has painted. The page's IPC calls wait
+      // until the app is ready.
       const running = Promise.race([frame.painted, delay(paintMsMax)]).then(async () => {
         const { startApp } = await import('./app.ts');
         // If the user closed the window meanwhile, Electron is quitting and the app must not start.

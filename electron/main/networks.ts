@@ -62,7 +62,8 @@ export class Networks {
     const make = async () => {
       await services.start(this.#operator(id, plan.proxies));
       const network = created.parse(await services.call(operatorId(id), 'create', plan, making));
-      // This process has seen the keys of all services. The next operator process holds only its own.
+      // Stop the operator's process, because creating the network left the keys of all services in its memory. After a restart it loads
+      // only its own keys.
       await services.stop(operatorId(id));
       const record: NetworkRecord = { id, ...network, wanted: true, lastBackupAtMs: null };
       installation.update({ networks: [...installation.state.networks, record] });
@@ -122,7 +123,7 @@ export class Networks {
       );
   }
 
-  /** Adds a market of version 2 to a network of version 1. The chain must be running. Returns whether it upgraded. */
+  /** Upgrades a version 1 network by adding a version 2 market. The chain must be running. Returns false if no upgrade was needed. */
   async #upgrade(id: string): Promise<boolean> {
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
     const { services, installation } = this.#ports;

@@ -20,7 +20,7 @@ export interface NoticePorts {
   open(profile: string | null, about: AboutView): void;
 }
 
-/** Keeps open notifications from being garbage-collected, which would lose their clicks. */
+/** Holds a reference to each open notification, because a garbage-collected notification does not report clicks. */
 const shown = new Set<Notification>();
 const shownMax = 20;
 

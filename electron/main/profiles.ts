@@ -1,6 +1,6 @@
 /**
- * Manages profiles. Each is a member's home, with its own vault process while unlocked. If the network cannot enrol a new profile yet,
- * the user can finish that later.
+ * Manages profiles. Each profile has a folder (its home) and, while the app is unlocked, a vault process that holds its keys. If the
+ * network cannot enrol a new profile yet, the user can finish that later.
  * Invariant: main only forwards the recovery phrase between the vault and the secret window, and never keeps it.
  */
 
@@ -50,7 +50,10 @@ export interface ProfilePorts {
   warn(error: AppError): void;
 }
 
-/** A new profile's phrase is generated and shown, entered by the user, or generated without being shown. */
+/**
+ * The source of a new profile's recovery phrase. With `entered`, the user types it. Otherwise it is generated, and only `shown`
+ * displays it.
+ */
 type PhraseWay = 'shown' | 'entered' | 'unseen';
 
 export interface NewProfile {
@@ -272,7 +275,7 @@ export class Profiles {
     const { installation, services, networks, places } = this.#ports;
     const isOnIt = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
     const { profiles, activeProfile } = installation.state;
-    // Switch the active profile first. Otherwise a call from the window would restart its vault.
+    // Switch to another profile first. Otherwise a call from the window would restart the vault of the profile that is being removed.
     if (profiles.some((profile) => profile.id === activeProfile && isOnIt(profile)))
       installation.update({ activeProfile: profiles.find((profile) => !isOnIt(profile))?.id ?? null });
     for (const { id } of profiles.filter(isOnIt)) {

@@ -1,7 +1,7 @@
 /**
- * The sealing key: 32 random bytes that protect every home of this installation. It is stored under the system's keychain, a
- * passphrase, or both (docs/desktop-app.md).
- * Invariant: the key is in clear only in memory, and a key that cannot be opened is never overwritten.
+ * The sealing key: 32 random bytes that protect the secrets of every profile, network and validator in this installation. The stored
+ * key is encrypted with the system's keychain, a passphrase, or both (docs/desktop-app.md).
+ * Invariant: the unencrypted key exists only in memory, and a key that cannot be opened is never overwritten.
  */
 import { randomBytes } from 'node:crypto';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
@@ -19,7 +19,7 @@ export interface SystemKeychain {
   open(sealed: Uint8Array): string;
 }
 
-/** Seals under a passphrase outside main, because Argon2id takes half a second. */
+/** Encrypts and decrypts the key with a passphrase. This runs in another process, because Argon2id would block main for half a second. */
 export interface PassphraseSealing {
   seal(passphrase: string, key: Uint8Array): Promise<Uint8Array>;
   /** @throws AppError `SEALED_WRONG_PASSPHRASE`, `SEALED_DAMAGED` */

@@ -1,6 +1,6 @@
 /**
- * The only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md). Each question gets its own process and
- * uses an in-memory session. Screen captures omit the window where the system supports that.
+ * The only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md). Each prompt gets its own renderer
+ * process and uses an in-memory session. Screen captures omit the window where the system supports that.
  */
 import { BrowserWindow, session } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
@@ -106,7 +106,8 @@ export class SecretWindow {
       if (channel !== 'secret.give') throw new TypeError('no such channel');
       const { text } = secretContract['secret.give'].request.parse(value);
       const problem = text === null ? null : await question.accept(text);
-      // The page gets its answer before its process ends. A question that was closed meanwhile stays unanswered.
+      // Close the window after a short delay, so the page still receives this response. If the window closes during the delay, the
+      // prompt counts as cancelled.
       if (problem === null) setTimeout(() => this.#question === question && question.settle(text !== null), 50);
       return { problem };
     });

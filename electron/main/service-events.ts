@@ -30,8 +30,8 @@ export function eventsOfServices({ installation, services, tasks, window, words,
     // Do not notify the user of an application from a profile that they are setting up here.
     const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
     if (network === undefined || isOwn) return;
-    // The text names nobody, because a locked screen shows notifications too. It appears even if the window has the focus, because only
-    // the operator's screens list applications.
+    // The notification omits the applicant's name, because it can appear on a locked screen. It is shown even if the window has the
+    // focus, because only the operator's screens list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
       title: say`Somebody wants to join`,

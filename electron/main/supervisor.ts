@@ -33,7 +33,10 @@ export interface ServicePlan {
   readonly kind: ServiceKind;
   /** The id of the profile or network that the service belongs to. */
   readonly belongsTo: string | null;
-  /** Called for each start, because the result may hold a key. @throws AppError if the service may not start now, such as while locked */
+  /**
+   * Returns the service's configuration. It may hold a key, so the supervisor asks for it at each start instead of storing it.
+   * @throws AppError if the service may not start now, such as while locked
+   */
   readonly configuration: () => unknown;
   /** The services that this service calls directly. It refers to each peer by `name`. */
   readonly peers: readonly { readonly id: string; readonly name: string }[];
@@ -242,7 +245,7 @@ export class Services {
       },
       (error: unknown) => {
         if (service.process !== child || service.state === 'stopped' || isAppError(error, 'SERVICE_ENDED')) return;
-        // The service reported a startup error, which a restart would only repeat.
+        // Do not restart a service that reported a startup error, because it would fail in the same way.
         this.#giveUp(service, viewOfError(error), error);
         child.kill();
       },
@@ -280,7 +283,8 @@ export class Services {
       this.#giveUp(service, viewOfError(error), error);
       return;
     }
-    // New calls wait for the restart. Calls that wait for the first start keep their promise.
+    // Replace the resolved `ready` promise, so new calls wait for the restart. A pending promise is kept, because callers are already
+    // waiting on it.
     if (service.state === 'running') service.ready = newReady();
     service.restarts++;
     service.state = 'restarting';

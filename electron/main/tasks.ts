@@ -121,7 +121,10 @@ export class Tasks {
     if (records.length > 0) this.#listener.changed();
   }
 
-  /** Cancels main's own tasks, such as a backup, whose process holds a key. A vault's tasks stop and resume with the vault. */
+  /**
+   * Cancels main's own tasks when the app locks, because a task such as a backup runs a process that holds a key. A vault's tasks stop
+   * and resume with the vault.
+   */
   cancelOfMain(): void {
     const ofMain = (kind: string) => Object.hasOwn(contract, kind) && contract[kind as ChannelName].answeredBy === 'main';
     for (const [id, { view, vault }] of this.#tasks) if (vault === null && ofMain(view.kind)) this.cancel(id);

@@ -1,6 +1,6 @@
 /**
- * Updates the packaged app with electron-updater. It installs only signed, newer versions. If updates are off, it checks only on
- * request.
+ * Updates the packaged app with electron-updater. It installs only signed, newer versions. If automatic updates are off, it checks only
+ * when the user asks.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,8 +30,8 @@ export function watchForUpdates(isWanted: () => boolean, log: (line: string) => 
 }
 
 /**
- * Returns true for a signed package with an update address. On Linux it returns false, because updates there have no signature, only a
- * hash from the same server. A .deb would also be installed as root.
+ * Returns true for a signed package with an update address. Always returns false on Linux. Updates there are unsigned, so a compromised
+ * server could deliver a .deb that is installed as root.
  */
 export function updatesItself(): boolean {
   const source = join(process.resourcesPath, 'app-update.yml');

@@ -1,6 +1,6 @@
 /**
- * Stores the window's position. This is only a convenience, so read and write errors are ignored. It runs before the app's code loads
- * and uses no library.
+ * Stores the window's position. This is only a convenience, so read and write errors are ignored. This file imports no library, because
+ * it runs before the window opens and must load quickly.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

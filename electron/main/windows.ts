@@ -54,7 +54,7 @@ export class MainWindow {
     else if (name === 'app.show' || name === 'app.invited') this.#early = [[name, checked]];
   }
 
-  /** Called at the page's first call, which shows that it listens for events. */
+  /** Sends the queued events. Call it at the page's first IPC call, because the page is listening by then. */
   pageIsThere(): void {
     if (this.#isPageThere) return;
     this.#isPageThere = true;
@@ -62,7 +62,7 @@ export class MainWindow {
     this.#early = [];
   }
 
-  /** Reloads the same screen after the page's process has crashed. The page holds no saved data. */
+  /** Reloads the same screen after the page's process has crashed. No saved data is lost, because the page stores none. */
   async #loadAgain(window: BrowserWindow): Promise<void> {
     this.#isPageThere = false;
     const nowMs = Date.now();

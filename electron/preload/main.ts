@@ -7,7 +7,7 @@ contextBridge.exposeInMainWorld('vouchsafe', {
     if (!Object.hasOwn(contract, channel) || channel === 'file.dropped') throw new TypeError(`no channel ${channel}`);
     return ipcRenderer.invoke('call', channel, value);
   },
-  /** Registers a dropped file. A page cannot construct a `File` for a path of its choice. */
+  /** Registers a dropped file. This is safe to expose, because a page cannot construct a `File` for a path of its choice. */
   dropped: (file: File) => ipcRenderer.invoke('call', 'file.dropped', { path: webUtils.getPathForFile(file) }),
   listen: (listener: (event: string, value: unknown) => void) => {
     ipcRenderer.on('event', (_, event: string, value: unknown) => {

@@ -1,6 +1,6 @@
 /**
- * A short-lived process that saves a backup, restores one, or rebuilds a profile's history from its recovery phrase. Other processes
- * may use a home while it is saved.
+ * A short-lived process that saves a backup, restores one, or rebuilds a profile's history from its recovery phrase. The profile or
+ * network can stay in use during a backup.
  */
 import { z } from 'zod';
 import { kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
@@ -37,8 +37,8 @@ runService(async (_, { main }) => ({
       const tell = tellOf(context);
       const watch = { signal: context.signal, onProgress: (progress: Progress) => tell(named('backup', progress)) };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
-      // The user has confirmed overwriting. A network's backup still never replaces a file, which could be another network's only
-      // backup.
+      // A profile's backup may overwrite a file, because the save dialog has asked the user. A network's backup never does, because
+      // that file could be another network's only backup.
       const replaces = !('homes' in opened);
       const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
       // Read the backup back to verify it.

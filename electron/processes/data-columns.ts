@@ -1,4 +1,4 @@
-/** Converts columns to their views. */
+/** Converts dataset columns to the `ColumnView` form that windows receive. */
 
 import type { Column as TableColumn } from '../../core/dataset/table/table.ts';
 import { SCALE_MAX } from '../../core/version-1/constants.ts';

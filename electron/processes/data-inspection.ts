@@ -13,11 +13,11 @@ import { COLUMNS_MAX } from '../../core/dataset/table/constants.ts';
 import { type InspectionView, titleLengthMax, unitLengthMax } from '../views.ts';
 import { clipped } from './data-columns.ts';
 
-/** More digits would suggest a precision that the mean does not have. */
+/** The significant digits shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;
 const FIGURE_LENGTH_MAX = 100;
 
-/** Main adds the file's token. */
+/** An inspection without the file's token, which only main knows and adds later. */
 type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
 
 /** Builds the view of `reading`. The preview reads the file again if a row with a problem is far from the start. */

@@ -1,6 +1,6 @@
 /**
  * The data process parses untrusted files. It imports, encrypts, decrypts and checks data, prepares proofs, and serves rows and charts.
- * It holds no key of a person. Each call brings the file key or seed that it needs.
+ * It never gets a profile's keys. Instead, each call includes the file key or seed that it needs.
  */
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import { inspectTable } from '../../core/adapters/import/inspect.ts';

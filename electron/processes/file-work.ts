@@ -1,7 +1,7 @@
 /**
  * Lists the methods of `FirstDatasets` (version 1) that a vault calls in the data process, with their argument schemas.
- * Invariant: both sides parse the arguments. Extra fields, such as keys, stay in the vault, and malformed folders or ids never reach
- * the disk.
+ * Invariant: both sides parse the arguments. In the vault, parsing strips extra fields such as keys. In the data process, it rejects
+ * malformed paths and ids before any file is touched.
  */
 import { z } from 'zod';
 import { hexOfLength } from '../../core/sharing/enrolment.ts';

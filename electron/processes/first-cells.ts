@@ -1,4 +1,7 @@
-/** Reads the cells of a dataset of version 1. Numbers and times come from its stored integers, and text from the original file. */
+/**
+ * Reads the cells of a dataset of version 1. Numbers and times are decoded from the dataset's stored integers. Text is read from the
+ * original file.
+ */
 
 import type { TransferOptions } from '../../core/sharing/service-ports.ts';
 import { readStored, storedValues, viewOf } from '../../core/version-1/canonical-column.ts';

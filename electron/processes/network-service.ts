@@ -10,7 +10,7 @@ import { runService, type StartedService, type Surroundings } from './service-pr
 
 const configSchema = z.strictObject({
   homes: z.array(z.string().min(1).max(4096)).min(1).max(64),
-  /** Unlocks the homes. */
+  /** The key that decrypts the secrets in the services' folders (`homes`). */
   key: z.instanceof(Uint8Array),
   /** Set for a joining validator, which creates its home at the first start. */
   joining: z.unknown().optional(),

@@ -26,7 +26,7 @@ import { storageViews } from './operator-storage.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { path } from './work-shapes.ts';
 
-/** The share of the progress bar for creating missing proving keys. */
+/** If proving keys must be created first, that step takes this fraction of the progress bar. */
 const provingKeysPart = 0.7;
 /** The number of blocks per page. */
 const blocksPage = 50;

@@ -1,4 +1,7 @@
-/** Continues proofs of readings while the app is locked (docs/desktop-app.md). They need a dataset's readings and seed, but no key. */
+/**
+ * Keeps proving datasets' readings while the app is locked (docs/desktop-app.md). This is possible because a proof needs only the
+ * readings and the dataset's seed, not the profile's keys.
+ */
 import { z } from 'zod';
 import { proveAhead } from '../../core/adapters/datasets/readings-ahead.ts';
 import { TableDatasets } from '../../core/adapters/datasets/table-datasets.ts';

@@ -21,7 +21,7 @@ export interface Surroundings {
 export interface StartedService {
   /** Calls from main. */
   readonly handlers: Handlers;
-  /** Calls from peers. None are allowed by default, because the data process parses untrusted files. */
+  /** Calls from peers. None are allowed by default, because a peer that parses untrusted files could be compromised. */
   readonly peerHandlers?: Handlers;
   /** Stops all work and releases resources before the process exits. */
   stop(): Promise<void>;

@@ -1,4 +1,7 @@
-/** Lists the asynchronous methods of `TableDatasets` that a vault calls in the data process. The invariant of file-work.ts applies. */
+/**
+ * Lists the asynchronous methods of `TableDatasets` that a vault calls in the data process. As in file-work.ts, both processes validate
+ * the arguments.
+ */
 
 import { z } from 'zod';
 import type { TableDatasets } from '../../core/adapters/datasets/table-datasets.ts';

@@ -1,4 +1,4 @@
-/** Waits for the operator's decision, enrols after an approval, and tells the user. */
+/** Polls a profile's membership application. Once the operator approves it, the vault enrols the profile and notifies the user. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';

@@ -114,7 +114,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     'offer.get': async ({ offerId }) => ((await isFirst(offerId)) ? undefined : await saleGet(vault, offerId)) ?? offerGet(vault, offerId),
     'offer.step': async ({ offerId, step }) => ((await isFirst(offerId)) ? offerStep(vault, offerId, step) : saleTakeBack(vault, offerId)),
     'purchase.fetch': ({ offerId }, context) => goOn(offerId, {}, context),
-    // Buying also confirms once the data is checked. In version 1 the user confirms separately.
+    // In version 2, a purchase is confirmed automatically once the data passes its checks. In version 1 the user confirms separately.
     'purchase.accept': async ({ offerId, terms, described }, context) => {
       if (described !== undefined) await noteOfferRead(participant, offerId, described as Hex);
       if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);

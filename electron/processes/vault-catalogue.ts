@@ -14,7 +14,7 @@ import type { Vault } from './vault-context.ts';
 import { knownRequest } from './vault-requests.ts';
 import type { Answers } from './vault-service.ts';
 
-/** The number of recent requests that a buyer gets as templates and for comparing prices. */
+/** The maximum number of recent requests to list. Buyers use them as templates and to compare prices. */
 const PAST_REQUESTS_MAX = 200;
 
 export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answers, `${'catalogue' | 'terms' | 'market'}.${string}`>> {

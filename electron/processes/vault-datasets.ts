@@ -74,7 +74,7 @@ export async function datasetCopy(vault: Vault, datasetId: Hex, requestId: Hex):
   return viewOf(vault, work, 0);
 }
 
-/** Starts encrypting and recording a dataset. The agenda finishes the work. */
+/** Starts encrypting and recording a dataset. The agenda, the vault's queue of background work, runs the remaining steps. */
 export async function datasetPublish(vault: Vault, datasetId: Hex, context: CallContext): Promise<DatasetView> {
   requireUpgraded(vault.participant);
   // Data of version 1 is imported again as a new dataset.
@@ -112,7 +112,8 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
     ...(file ?? noFile),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
-    // A failed download of proving keys does not block a ready dataset, because an offer retries it. The task list shows that failure.
+    // A failed download of proving keys does not block a ready dataset, because the download is retried when the owner makes an offer.
+    // The task list shows that failure.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(vault, name(datasetId)),
     removable: await isRemovable(vault.participant, work),
     owner: work.owner,

@@ -29,7 +29,7 @@ export async function requirementGet(vault: Vault, requestId: Hex): Promise<Requ
   return viewOfPublished(vault, requirement);
 }
 
-/** Takes back the money that no offer has locked. */
+/** Returns a requirement's unused funds to the buyer. Money that is locked for an offer stays locked. */
 export async function requirementReclaim(vault: Vault, requestId: Hex): Promise<{ blockNumber: number }> {
   const { blockNumber } = await reclaimEscrow(vault.participant, requestId);
   return { blockNumber };

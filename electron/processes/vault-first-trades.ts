@@ -80,7 +80,7 @@ export async function offerStep(vault: Vault, offerId: string, step: TradeStep):
   return { blockNumber };
 }
 
-/** Continues a purchase as far as the user has agreed. */
+/** Continues a purchase. It stops before accepting or confirming, unless the user has approved that step. */
 export async function purchaseGoOn(
   vault: Vault,
   offerId: string,

@@ -1,6 +1,6 @@
 /**
- * Caches chain reads until the next block, because windows repeat their calls. Failed reads are not cached, and final results stay
- * cached.
+ * Caches chain reads until the next block, because windows repeat their calls. Failed reads are not cached, and offers that have ended
+ * stay cached, because they cannot change.
  */
 
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -74,7 +74,10 @@ export class ChainMemory {
     return this.once(`credit ${account}`, () => this.#participant.credit(account));
   }
 
-  /** Not cached. New blocks are noticed seconds late, and a user who just got coins must see them. */
+  /**
+   * The balance is not cached. The vault notices a new block only after some seconds, and a user who just received coins must see them
+   * at once.
+   */
   balance(account: Hex): Promise<bigint> {
     return this.#participant.market.balance(account);
   }

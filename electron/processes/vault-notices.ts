@@ -46,7 +46,7 @@ export class VaultNotices {
     this.#tell = tell;
   }
 
-  /** Checks every trade and request. The first check only records their states. */
+  /** Checks every trade and request. The first check sends no notifications, because there are no earlier states to compare with. */
   async look(vault: Vault): Promise<void> {
     await this.#lookAtTrades(vault);
     const { participant } = vault;

@@ -20,7 +20,7 @@ export async function paymentList(vault: Vault): Promise<PaymentView[]> {
   for (const offer of (await offerList(vault)).filter(mayBePaid)) {
     const held = await chain.offer(offer.offerId);
     if (held?.state !== 'paid') continue;
-    // The payment is the last `Offer*` event. Only the event that ends access can come later.
+    // The payment is the last `Offer*` event. It may not be the last event overall, because the buyer's access can be revoked later.
     const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
     assert(paid !== undefined, 'a paid offer must have events');
     payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });

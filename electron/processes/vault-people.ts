@@ -175,7 +175,7 @@ async function areRevoked({ participant, chain }: Vault): Promise<boolean> {
 /** Returns the application's status, or its last known status if the PKG is unreachable. */
 async function applicationStatus({ participant }: Vault, isRevoked: boolean): Promise<z.infer<typeof statusSchema>> {
   const known = await participant.documents.load(statusDocument, statusSchema);
-  // An enrolled profile relies on the chain. It asks the PKG only for the reason of a revocation.
+  // Once a profile is enrolled, the chain shows whether it is revoked. The PKG is then asked only for the reason for a revocation.
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   try {

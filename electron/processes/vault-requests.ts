@@ -91,7 +91,7 @@ export async function requestCheck({ participant }: Vault, words: RequirementWor
   return { problem: (await requirementProblem(participant, words))?.sentences.what ?? null };
 }
 
-/** Saves a request and starts publishing it. The agenda finishes the work. */
+/** Saves a request and starts publishing it. The agenda, the vault's queue of background work, runs the remaining steps. */
 export async function requestPublish(
   vault: Vault,
   asked: {

@@ -57,7 +57,7 @@ export async function saleDryRun(
   return trialView(tryColumns(requirement, known, columns ?? columnsAsked(requirement, known)), known);
 }
 
-/** Offers a dataset. The agenda then follows the trade to its end. */
+/** Offers a dataset. The agenda, the vault's queue of background work, runs the remaining steps of the sale. */
 export async function saleMake(
   vault: Vault,
   { requestId, datasetId, columns }: { readonly requestId: Hex; readonly datasetId: Hex; readonly columns: readonly number[] | null },
@@ -98,7 +98,7 @@ export async function saleGet(vault: Vault, offerId: string): Promise<OfferView 
   return (await viewsOf(vault, [offerId]))[0];
 }
 
-/** Continues a purchase as far as the user has agreed. */
+/** Continues a purchase. It stops before accepting or confirming, unless the user has approved that step. */
 export async function boughtGoOn(
   vault: Vault,
   offerId: string,
@@ -155,7 +155,7 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
   };
 }
 
-/** It is enough that the folder exists: it gets its final name only after the data is complete and checked. */
+/** Checking that the folder exists is enough, because the folder gets its final name only after the data is complete and checked. */
 function isReceived({ participant }: Vault, offerId: string): boolean {
   return existsSync(participant.receivedFolder(offerId));
 }

@@ -1,7 +1,7 @@
 /**
  * The vault holds one profile's keys and runs its workflows, also in the background. The data process handles heavy work and untrusted
  * files.
- * Invariant: no answer contains a key. Only main can ask for the recovery phrase, for the secret window.
+ * Invariant: no answer contains a key. Only main can ask for the recovery phrase, which it shows in the secret window.
  */
 import { z } from 'zod';
 import { onSlowService } from '../../core/adapters/http/slow-services.ts';
@@ -120,7 +120,8 @@ async function serve(
   const shown = new Map<string, Shown>();
   const notices = new VaultNotices((notice) => main.tell('notice', notice));
   const fault = (error: unknown) => log(`fault: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
-  // Agenda steps finish their own transactions. A pending payment has no agenda step, so `finishOutbox` completes it.
+  // Most interrupted transactions are resumed by the agenda step that sent them. A payment has no agenda step, so `finishOutbox`
+  // resumes it.
   const closing = new AbortController();
   let wasOnline = false;
   let finishing = Promise.resolve();
@@ -164,7 +165,7 @@ async function serve(
       return known;
     },
   };
-  // Finish crash recovery before anything uses the files.
+  // Opening the tables cleans up after a crash, so it must finish before anything uses the files.
   await participant.tables;
   agenda.begin();
   awaitAdmission(vault, main, log, closing.signal).catch(fault);

@@ -73,7 +73,7 @@ async function goOnTrading(
     return 'done';
   }
   if (kind === 'requirement') {
-    // Drafts of version 1 wait for the user.
+    // Without a request document, this is a version 1 draft. Such a draft is published only when the user asks.
     if ((await participant.documents.list(requestDocument(id))).length === 0) return 'done';
     begin('prove');
     await publishRequest(participant, id as Hex, watch);
@@ -103,7 +103,10 @@ export interface Shown {
   readonly state: Work['state'];
 }
 
-/** Builds a report for the tasks drawer if something changed. It omits idle checks, and work that already appears as a window's call. */
+/**
+ * Builds a report for the tasks drawer if something changed. Returns undefined for a step that has reported no progress. It does the
+ * same for work that a window started, which main already lists as a task.
+ */
 export function workOf(participant: Participant, name: EntryName, view: EntryView | null, shown: Map<string, Shown>): Work | undefined {
   const id = workId(participant, name);
   const before = shown.get(id);

@@ -242,7 +242,7 @@ export interface Task<Name extends ChannelName> extends Action<Name> {
 }
 
 /**
- * Wraps a long-running action. Read its progress with {@link useRunning}. The hooks are separate so that progress updates do not
+ * Wraps a long-running action. Read its progress with {@link useRunning}. Progress has its own hook so that progress updates do not
  * re-render the component that started the task.
  */
 export function useTask<Name extends ChannelName>(channel: Name): Task<Name> {

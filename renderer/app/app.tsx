@@ -58,7 +58,8 @@ function NoApp({ error, onRetry }: { readonly error: Error | null; readonly onRe
 
 function Content({ app }: { readonly app: AppView }) {
   const isEmpty = app.lock === 'first-start' || (app.profiles.length === 0 && app.networks.length === 0);
-  // Keep the first-start screen open until setup has finished. A network or profile already exists before the last step.
+  // Keep the first-start screen open until setup has finished. `isEmpty` is not enough, because setup creates a network or profile
+  // before its last step.
   const [isBeginning, setBeginning] = useState(false);
   if (app.lock === 'locked') return <LockedScreen />;
   if (isEmpty || isBeginning) {

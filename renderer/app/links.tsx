@@ -34,7 +34,7 @@ export function Links({
   const [next, setNext] = useState<{ readonly route: string; readonly profile: string } | null>(null);
   useEvent('app.show', ({ about, profile }) => {
     const route = routeOf(about);
-    // Deep links cannot point to a membership application, so this needs no confirmation.
+    // Only deep links need confirmation. A membership application is always opened from a notification, so show it at once.
     if (about.kind === 'application') navigate(route);
     else if (profile === null) setAsked({ route, invitation: null });
     else setNext({ route, profile });

@@ -82,7 +82,7 @@ export function screensFor(trader: ProfileView | null): readonly Screen[] {
   };
   return screens.flatMap((each): Screen[] => {
     if (shown[each.group]) return [each];
-    // An owner has a history too, and reaches it from Home.
+    // The rail lists the activity screen only for buyers. Keep it available for owners, who open it from Home.
     return each.name === 'activity' && trader !== null ? [{ ...each, group: 'unlisted' }] : [];
   });
 }

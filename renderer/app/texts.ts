@@ -25,7 +25,8 @@ await i18next.use(initReactI18next).init({
   interpolation: { escapeValue: true, escape: isolated },
 });
 
-// `{{price, coins}}` gives "1 coin" or "2.5 coins". No verb of the sentence may depend on the amount.
+// `{{price, coins}}` gives "1 coin" or "2.5 coins". Only the noun is pluralized, so the rest of the sentence must fit both singular and
+// plural.
 i18next.services.formatter?.add(
   'coins',
   (amount: string, language = 'en') => `${amount} ${resources[language]?.ui?.[amount === '1' ? 'coin' : 'coins']}`,

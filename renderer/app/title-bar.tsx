@@ -115,7 +115,7 @@ function NetworkState() {
         onPress={() => navigate('/settings/network')}
       >
         <span className={classNames(styles.light, standing !== null && styles[standing])} />
-        {/* The space keeps the two labels apart. The visible text must be part of the accessible name. */}
+        {/* The visible text must match the accessible name, so the two labels need a space between them. */}
         <span className={styles.networkName}>{profile?.networkName}</span>{' '}
         {(standing === 'offline' || standing === 'halted') && <span className={styles.faint}>{t(`network.${standing}-short`)}</span>}
       </AriaButton>

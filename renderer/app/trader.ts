@@ -1,6 +1,6 @@
 /**
- * Tracks whether the window is in trader mode or operator mode. The route decides, so a link to an operator's screen also switches the
- * mode.
+ * Tracks whether the window is in trader mode or operator mode. The mode is derived from the route, so a link to an operator's screen
+ * also switches the mode.
  */
 import { createContext, useContext, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';

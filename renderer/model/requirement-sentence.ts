@@ -121,7 +121,7 @@ function slotClauses(
   return parts.length > 0 ? parts : [say('any', { column })];
 }
 
-/** Formats `text` as a count, percentage, time or measurement, depending on the claim's fact. The default is the claim's bound. */
+/** Formats `text` as a count, percentage, time or measurement, depending on the claim's fact. `text` defaults to the claim's bound. */
 export function figureText(claim: Claim, unit: string, language: string, text = boundOf(claim)): string {
   const { fact } = claim;
   if (fact === 'mostFrequent' || !/\d/.test(text)) return text;

@@ -19,7 +19,7 @@ export interface ChartProps {
   readonly axis: 'time' | 'row';
   /** The x values: Unix milliseconds or row numbers. */
   readonly at: readonly number[];
-  /** Omit it to draw `maximum` as a single line. */
+  /** Omit `minimum` to draw `maximum` as a single line. */
   readonly minimum?: readonly (number | null)[];
   readonly maximum: readonly (number | null)[];
   readonly unit?: string;
@@ -108,7 +108,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       t(axis === 'time' ? 'chart.time' : 'table.row'),
       ...(minimum === undefined ? [label] : [t('chart.maximum'), t('chart.minimum')]),
     ];
-    // A value between two gaps draws no line, so sparse series also show points.
+    // A single value between two gaps would be invisible in a line chart, so sparse series also show points.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
     const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight - LEGEND_HEIGHT) });
     const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();

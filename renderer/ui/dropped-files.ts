@@ -5,7 +5,7 @@ import { say } from '../../electron/language.ts';
 import type { FileView } from '../../electron/views.ts';
 import { CallError, dropFile } from '../api/client.ts';
 
-/** Dropping more files than this is probably a mistake. */
+/** A drop with more files than this is refused, because it is probably a mistake. */
 const FILES_MAX = 500;
 
 /** Registers a single dropped file. Throws the CallError `FILE_NOT_ONE`, or an error from the main process. */

@@ -1,6 +1,9 @@
 /** Keyboard navigation for tables. */
 
-/** Returns the row that a navigation key moves to, or undefined for other keys. The caller must clamp the result. */
+/**
+ * Returns the row that a navigation key moves to, or undefined for other keys. The result can lie outside the table, so the caller must
+ * clamp it.
+ */
 export function rowOfKey(key: string, current: number, page: number, last: number): number | undefined {
   const rows: Readonly<Record<string, number>> = {
     ArrowDown: current + 1,

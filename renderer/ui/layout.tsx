@@ -153,7 +153,7 @@ export interface DetailPaneProps {
   readonly actions?: ReactNode;
   readonly onClose: () => void;
   readonly children: ReactNode;
-  /** Set it if the content has its own scrollbar, as a table does. */
+  /** Makes the content fill the available space. Use this if the content has its own scrollbar, as a table does. */
   readonly fills?: boolean;
 }
 

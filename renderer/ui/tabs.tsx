@@ -9,7 +9,7 @@ export interface TabContent {
   readonly label: string;
   readonly count?: number;
   readonly content: ReactNode;
-  /** Set it if the content has its own scrollbar, as a table does. */
+  /** Makes the content fill the available space. Use this if the content has its own scrollbar, as a table does. */
   readonly fills?: boolean;
 }
 export interface TabsProps {

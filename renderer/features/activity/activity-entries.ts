@@ -79,7 +79,10 @@ export function activityText(entry: ActivityEntry, names: readonly string[]): st
   return [newest.event, newest.transactionHash, String(newest.blockNumber), ...Object.values(newest.fields), ...names].join(' ');
 }
 
-/** Returns the address in an event field, or null if it holds none. Events use checksum case, but people are looked up in lower case. */
+/**
+ * Returns the address in an event field, or null if it holds none. The result is in lower case, because events use mixed-case checksum
+ * addresses and the list of people does not.
+ */
 export function accountIn(name: string, value: string | undefined): string | null {
   const account = value?.toLowerCase() ?? '';
   return accountFields.has(name) && /^0x[0-9a-f]{40}$/.test(account) ? account : null;

@@ -1,6 +1,6 @@
 /**
- * Shows one block of a network hosted here: header, transactions and finality certificate. Checking the certificate trusts only the
- * genesis document.
+ * Shows one block of a network hosted here: header, transactions and finality certificate. The certificate is verified starting from
+ * the genesis document, so the validator that serves it need not be trusted.
  */
 import { ChevronLeft, ChevronRight, ShieldCheck } from 'lucide-react';
 import type { BlockDetailView, BlockProofView } from '../../../electron/views.ts';

@@ -149,7 +149,7 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
 
 /**
  * Builds a preset from the user's choices. It stores only units that the user changed, and lists columns only if some are excluded.
- * Later files then keep their own units and extra columns.
+ * This way, the preset does not override the units of later files or drop their extra columns.
  */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
   const units = columns.flatMap(({ name: column, unit }, place) => {

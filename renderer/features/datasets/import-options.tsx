@@ -1,4 +1,4 @@
-/** Fields that change how a file is read. Each change reads the file again. */
+/** Fields that change how a file is read. After each change, the file is parsed again. */
 import { useState } from 'react';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../../../core/dataset/import/answers.ts';
 import type { InspectionView } from '../../../electron/views.ts';

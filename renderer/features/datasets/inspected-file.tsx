@@ -47,7 +47,10 @@ function answersOf(said: Said): ReadingAnswers {
   return said.questions.reduce((answers, { choices, chosen }) => withAnswer(answers, choices[chosen]?.answer ?? {}), chosenIn(said));
 }
 
-/** Applies a change of options. If it selects another part of the file, earlier choices about columns do not apply and are reset. */
+/**
+ * Applies a change of options. If the change selects another part of the file, such as another sheet, earlier choices about columns are
+ * reset.
+ */
 function withChange(said: Said, change: Changed): Said {
   const moved = placeAnswers.findIndex((name) => name in change);
   const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'kinds'];

@@ -2,8 +2,8 @@
 import type { IdentityView, PaymentView } from '../../../electron/views.ts';
 
 /**
- * Returns the pseudonyms' total balance in wei, or null while the network is offline. It includes their credit at the market contract,
- * which can also pay deposits and prices.
+ * Returns the pseudonyms' total balance in wei, or null while the network is offline. The total includes their credit at the market
+ * contract, because that credit can also be spent on deposits and purchases.
  */
 export function balanceOf(pseudonyms: IdentityView['pseudonyms']): string | null {
   const parts = pseudonyms.flatMap(({ balance, credit }) => [balance, credit]);

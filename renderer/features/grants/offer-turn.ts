@@ -34,7 +34,7 @@ const reachedBy: Record<ChainState, number> = {
 };
 const ended: ReadonlySet<ChainState> = new Set([...offerOutcomes, ...marketOutcomes]);
 
-/** Returns whether the trade has ended. While the chain is unreachable, the locally stored state decides. */
+/** Returns whether the trade has ended. While the chain is unreachable, the locally stored state is used instead. */
 export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
   return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
 }

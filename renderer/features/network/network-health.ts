@@ -1,7 +1,10 @@
 /** Assesses a network's health from its reachable services, its block production and this computer's clock. */
 import type { NetworkStatusView, ValidatorsView } from '../../../electron/views.ts';
 
-/** A larger clock difference causes a warning. Deadlines use the chain's time, and services reject requests with a wrong timestamp. */
+/**
+ * The user is warned if this computer's clock differs from the chain's by more than this. Deadlines use the chain's time, and services
+ * reject requests with a wrong timestamp.
+ */
 export const CLOCK_TOLERANCE_SECONDS = 120;
 
 /** Selects the UI text `problem.<key>`. */

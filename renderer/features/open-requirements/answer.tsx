@@ -30,7 +30,7 @@ interface Asked {
   readonly words: RequirementWordsView;
 }
 
-/** More datasets would push the next step out of sight. */
+/** The number of datasets listed at first. A longer list would push the next step off the screen. */
 const SHOWN_AT_FIRST = 3;
 
 /** Lists the datasets and preselects the best match. */

@@ -28,7 +28,7 @@ export function MakeOffer({
   const start = () =>
     make.run({ requestId, datasetId, columns: answers.map(({ source }) => source) }).then(
       (offer) => {
-        // Proving takes a while. The user may be on another screen or in another profile by now.
+        // Proving takes a while. If the user has left this screen in the meantime, do not navigate to the offer.
         if (location.hash !== `#${path}`) return;
         toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
         navigate(`/grants/${offer.offerId}`);

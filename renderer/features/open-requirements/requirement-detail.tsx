@@ -54,7 +54,7 @@ function Requirement({ requirement, matches }: { readonly requirement: Requireme
   const t = useTexts('open-requirements');
   const open = useCall('requirement.open', {});
   const { words } = requirement;
-  // Version 1 requests are missing from `requirement.open`, so their matches never load.
+  // Version 1 requests are missing from `requirement.open`, so their matches never load. Show a notice instead of loading forever.
   const closed =
     closedBecause(requirement, Math.floor(Date.now() / 1000)) ?? (matches === undefined && !open.isFetching ? 'no-words' : null);
   return (

@@ -137,8 +137,8 @@ const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confi
 };
 
 /**
- * Returns whether an action has completed. A successful call is not enough, because it also returns while waiting for the network or
- * another party.
+ * Returns whether an action has completed. A successful call is not enough, because the call also returns when the action is still
+ * waiting for the network or another party.
  */
 export function isDone(action: keyof typeof reachedBy, { workState }: Pick<OfferView, 'workState'>): boolean {
   return reachedBy[action].includes(workState);

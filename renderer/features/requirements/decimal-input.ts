@@ -14,7 +14,10 @@ export function decimalMarkOf(language: string): DecimalMark {
   return decimalMark(language) === ',' ? ',' : '.';
 }
 
-/** Parses a decimal number, ignoring spaces and apostrophes. Accepts a point or a comma, unless it could be a thousands separator. */
+/**
+ * Parses a decimal number, ignoring spaces and apostrophes. The decimal separator may be a point or a comma. Input is rejected if that
+ * character could also be a thousands separator.
+ */
 export function readNumber(typed: string, mark: DecimalMark): NumberReading {
   const text = typed
     .trim()

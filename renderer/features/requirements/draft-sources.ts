@@ -68,8 +68,8 @@ export function startFromListing({ title, columns, moreColumns, rows, period, ke
 }
 
 /**
- * Bounds are rounded outwards, so that the example file passes. The file's period is not copied, because the buyer already has that
- * data.
+ * Lower bounds are rounded down and upper bounds up, so that the example file meets them. The file's period is not copied, because the
+ * buyer already has that data.
  */
 export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
   const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);

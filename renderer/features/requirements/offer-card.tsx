@@ -61,8 +61,8 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
             )}
           </div>
           {next !== null && (
-            // The key replaces the button when the action changes. Otherwise a press in progress could trigger the next action, which
-            // may pay.
+            // `key` makes React create a new button when the action changes. Otherwise a press in progress could trigger the next
+            // action, which may be a payment.
             <Button key={next} kind={kind} isDisabled={actions.running} onPress={() => begin(next)}>
               {t(`action.${next}`)}
             </Button>

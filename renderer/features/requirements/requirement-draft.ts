@@ -1,6 +1,6 @@
 /**
- * Holds the fields of the request form as typed, validates them, and converts them to a request. Whether any data could meet the
- * conditions is checked separately, by `requirement.check`.
+ * Holds the fields of the request form as typed, validates them, and converts them to a request. The `requirement.check` call
+ * separately detects conditions that no data could meet.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
 import { ucumOf } from '../../../core/dataset/import/units.ts';
