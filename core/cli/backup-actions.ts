@@ -87,7 +87,7 @@ function contentsOf({ kind, documents, datasets, received, ciphertexts }: Backup
   return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
 }
 
-/** A backup has its own passphrase, because it leaves this machine. */
+/** Selects the source of the backup's passphrase. It is separate from the home's passphrase, because backups are stored elsewhere. */
 function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
   return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
 }

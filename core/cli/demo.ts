@@ -30,7 +30,10 @@ import { printTrial } from './trade-words.ts';
 const SAMPLE = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const OWN_CHAIN_ID = 76401;
 
-/** The passphrase is 18 random bytes, so it needs no slow hash. That saves time, because a network has many homes. */
+/**
+ * The passphrase is 18 random bytes, so it needs no slow hash. The lowest cost saves time, because the passphrase is hashed for each of
+ * the network's many homes.
+ */
 const leastCost: PassphraseCost = { memoryKibibytes: 8, passes: 1, lanes: 1 };
 
 interface DemoOptions {

@@ -16,7 +16,10 @@ import { stateSentences } from './trade-words.ts';
 
 type Step = 'revoke' | 'expire' | 'claim' | 'refund';
 
-/** For each command, `done` lists the offer states that count as success. In the state `early`, the user is told to retry later. */
+/**
+ * For each command, `done` lists the offer states that count as success. If the offer is still in the state given by `early`, the user
+ * is told to retry later.
+ */
 const steps: Record<Step, { readonly done: readonly SaleState[]; readonly early?: SaleState; readonly failure: string }> = {
   revoke: { done: ['unsold'], failure: 'The offer was not taken back.' },
   expire: { done: ['unsold'], early: 'open', failure: 'The offer did not expire.' },
@@ -29,7 +32,7 @@ export async function endSale(participant: Participant, step: Exclude<Step, 'ref
   const offerId = offerIdArgument(text);
   const work = await saleNamed(participant, String(offerId));
   const before = await recordedOffer(participant, offerId);
-  // Do not advance a new draft of an unsold offer, because that would offer the data again.
+  // After an offer has ended unsold, the owner may have drafted it again. Do not advance that draft, because this would publish it.
   if (before.state !== 'unsold' || work.state === 'offered') await advanceSale(participant, work.offerId);
   if (step === 'revoke' && (await recordedOffer(participant, offerId)).state === 'open') await takeBack(participant, work.offerId);
   const offer = await recordedOffer(participant, offerId);

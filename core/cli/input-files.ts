@@ -58,7 +58,7 @@ async function throughPipe(path: string, place: string, signal: AbortSignal): Pr
   const file = await KeyedFile.create(place, key);
   try {
     const source: Readable = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
-    // A read from an idle pipe cannot be aborted, so the signal aborts this stream instead.
+    // A read from an idle pipe cannot be aborted. So read through an intermediate stream, which the signal can abort.
     const pieces = new PassThrough({ signal });
     source.pipe(pieces);
     source.on('error', (error: Error) => pieces.destroy(error));

@@ -1,6 +1,6 @@
 /**
- * Builds the `--json` values that several commands share (docs/scripting.md). Fields are picked explicitly, because the stored records
- * contain secret keys.
+ * Builds the `--json` values that several commands share (docs/scripting.md). Each function copies only selected fields, because a
+ * whole stored record would reveal secret keys.
  */
 import { AppError } from '../base/app-error.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';

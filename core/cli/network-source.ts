@@ -13,7 +13,7 @@ export async function networkOf(home: string): Promise<SignedNetwork> {
   return readNetworkFile(await textFile(join(home, 'network.json'), say`the file of the network in this home`));
 }
 
-/** Placeholder until the chain reports its id. */
+/** A dummy chain id. The provider requires an id even for the request that fetches the real id. */
 const UNKNOWN_CHAIN = 1;
 
 /** Asks an external chain for its id. @throws AppError `CHAIN_UNREACHABLE` */

@@ -73,7 +73,10 @@ export function addResult(fields: object): void {
   Object.assign(result, fields);
 }
 
-/** Adds entries to the list that `--json` prints. A list command must call it even with no entries. */
+/**
+ * Adds entries to the list that `--json` prints. A list command must call this function even with no entries, so that it prints `[]`
+ * instead of `{}`.
+ */
 export function addEntries(more: readonly object[]): void {
   entries = [...(entries ?? []), ...more];
 }

@@ -135,7 +135,7 @@ function printTimeline(timeline: readonly TimelineEntry[]): void {
 /** Prints the person's identity, with its status from the PKG and the chain. */
 async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
   const { applied, chain, market, pseudonyms } = participant;
-  // If the user has not applied yet, bypass `ask`, so that the error ends the command.
+  // `ask` catches errors and continues. Bypass it if the user has not applied yet, because that error must end the command.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
   if (status instanceof AppError) {
     addResult({

@@ -32,7 +32,8 @@ export async function serveUntilStopped(
     isStopped = true;
     stopped.resolve();
   };
-  // A terminal and npm may both forward the same signal. The second one must not kill the process before the services have stopped.
+  // A terminal and npm may both forward the same signal. Use `on` instead of `once`, so that the second signal does not kill the
+  // process before the services have stopped.
   for (const signal of stopSignals) process.on(signal, stop);
   process.once('disconnect', stop);
   printLog();

@@ -23,7 +23,7 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
     ['ignore', 'pipe', 'pipe', 'pipe', 'ipc'],
   );
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  // The pipe breaks if the child dies before reading. Its exit reports that failure.
+  // The pipe breaks if the child dies before reading. Ignore that error, because `ready` reports the child's exit.
   pipe.on('error', () => undefined);
   pipe.end(`${passphrase}\n`);
   return child;

@@ -51,7 +51,7 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
   let participant = await openParticipant(config);
   const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
     if (!isAppError(error)) throw error;
-    // An unusable new network file must not block access to money on the known markets.
+    // If the new network file is unusable, continue with the old file. The user must still be able to reach money on the known markets.
     printError(error);
     return false;
   });

@@ -11,7 +11,10 @@ import { passingErrors } from '../sharing/service-ports.ts';
 
 /** Polling interval for the chain, with and without open entries. */
 const POLL_MS = { open: 2000, quiet: 10_000 };
-/** Deadlines pass without a new block, so a waiting entry is checked at least this often. */
+/**
+ * A waiting entry is checked at least this often. Checking after each block is not enough, because a deadline can pass on an idle
+ * chain.
+ */
 const LOOK_MS = 30_000;
 const RETRY_MS = { first: 2000, most: 60_000 };
 /** The maximum number of retries after the process that runs a step has crashed. */
@@ -78,7 +81,7 @@ export function isDue(
   { state, retryAtMs, lookedAtMs }: { readonly state: EntryState; readonly retryAtMs: number | null; readonly lookedAtMs: number },
   now: { readonly ms: number; readonly newBlock: boolean; readonly backOnline: boolean },
 ): boolean {
-  // After the clock was set back, the elapsed time is unknown.
+  // If the clock was set back, the elapsed time is unknown, so treat the wait as over.
   const isSetBack = now.ms < lookedAtMs;
   if (state === 'waiting-for-other') return now.newBlock || isSetBack || now.ms - lookedAtMs >= LOOK_MS;
   if (state === 'waiting-for-network' && now.backOnline) return true;
@@ -184,7 +187,7 @@ export class Agenda {
     try {
       watch.signal.throwIfAborted();
       let end = await this.#start(item);
-      // A decision made during one run takes effect in the next run.
+      // If the user made a decision during the run, another run starts to apply it. Wait for that run too.
       while (end.kind !== 'error' && item.run !== undefined) end = await item.run.ended;
       if (end.kind === 'error' && verdictOf(end, 0).state !== 'waiting-for-network') throw end.error;
     } finally {
@@ -223,7 +226,7 @@ export class Agenda {
     this.#look();
   }
 
-  /** Stops all runs without pausing their entries. */
+  /** Stops all runs. Their entries are not marked as paused, so they resume at the next start. */
   async close(): Promise<void> {
     this.#closed = true;
     clearTimeout(this.#timer);
@@ -305,7 +308,7 @@ export class Agenda {
     }
     if (verdict.state === 'gone') {
       this.#items.delete(keyOf(item.entry));
-      // If saving fails, the next start finds that the entry is already done.
+      // A failed save is harmless. The entry then runs again after a restart and finds nothing left to do.
       await this.#save().catch(this.#ports.onFault);
       this.#ports.onChange(item.entry, null);
     } else {

@@ -78,7 +78,7 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
     const kind = await kindOfHome(home.folder, documents);
     const inputs: BackupInput[] = [];
     for (const [name, sealed] of documents) {
-      // Detect damage now, while the user still has an earlier backup.
+      // Decrypt each document as a test, so that a damaged home never overwrites a good backup.
       await openDocument(systemSealing, name, { key }, sealed);
       inputs.push({
         path: `documents/${name}`,
@@ -139,7 +139,7 @@ async function copyStopped(network: string, validators: readonly string[], targe
       if (isAppError(error, 'LEDGER_STORE_CORRUPT')) return null;
       throw error;
     });
-    // One intact ledger is enough. If all are damaged, the copy below fails.
+    // Skip a damaged ledger, because one intact ledger is enough. If all are damaged, the copy below fails.
     if (head === null) continue;
     const height = head === undefined ? 0 : decodeHeadRecord(head).height;
     if (height > highest.height) highest = { validator, height };

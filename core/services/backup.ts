@@ -1,6 +1,6 @@
 /**
  * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups. Vote logs are never saved,
- * because a validator with an old log could vote twice. A restored validator asks the others for its votes.
+ * because a validator with an old log could vote twice. A restored validator fetches its votes from its peers.
  * Invariant: a restored home appears under its final name only after all of it is verified.
  */
 

@@ -56,7 +56,7 @@ export async function lastBlocksBefore(source: BlockSource, height: number): Pro
   let reached = 0;
   for (let epoch = 1; ; epoch++) {
     const start = await source.epochStart(epoch);
-    // Start heights must increase. If they do not, stop asking this source. The blocks fetched so far are still verified.
+    // Stop if the start heights do not increase, because a dishonest source could otherwise keep this loop running forever.
     if (start === null || start <= reached || start >= height) return blocks;
     const last = await source.certifiedBlock(start);
     if (last === null) return blocks;

@@ -171,7 +171,8 @@ export async function advanceBuying(
   const { request, requirement } = await requestNamed(participant, work.requestId);
   const { words, answer: proved } = await participant.trade.offerWords(offerId);
   const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
-  // The owner can change the description until the offer is bought. After that, a wrong description must not block delivery.
+  // Check the description on every attempt while the offer is open, because the owner can still change it. Once the offer is bought, a
+  // wrong description must not block delivery.
   if (answer === null && (await participant.trade.offer(offerId))?.state === 'open')
     throw new AppError('OFFER_WORDS_WRONG', {
       what: 'The columns that the owner describes differ from those that were proved.',
@@ -193,7 +194,7 @@ export async function advanceBuying(
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const folder = tables.receivedFolder(id);
-      // The folder gets its final name only when it is complete and checked.
+      // If the folder exists, the data was already unpacked and checked, because the folder gets this name only afterwards.
       if (existsSync(folder)) return null;
       const stated = statedIn((await participant.trade.offerWords(offerId)).words);
       await keepOrigin(participant, id, { owner, requestId, datasetId, stated });

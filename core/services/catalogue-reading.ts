@@ -54,7 +54,7 @@ export async function readEntries(
     else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
   const answered = proxies.filter((proxy) => held.has(proxy)).length;
-  // With so few answers, every proxy that answered may have missed a change.
+  // A change may have reached only `quorum` proxies. Require enough answers to include at least one of those proxies.
   if (answered <= proxies.length - quorum)
     throw new AppError(
       'CATALOGUE_UNREACHABLE',

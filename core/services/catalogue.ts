@@ -92,8 +92,8 @@ async function ownEntry(participant: Participant, dataset: DatasetWork): Promise
 async function replaceEntry(participant: Participant, dataset: DatasetWork, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);
-  // An offline proxy may hold an interrupted change with a serial that we cannot see. Using the current time as the serial supersedes
-  // that change too.
+  // The entry with the highest serial wins. Adding 1 is not enough, because an offline proxy may hold a higher serial from an
+  // interrupted change. So the serial is at least the current time.
   const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
   const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));

@@ -24,7 +24,7 @@ export async function removeDataset(
   await requireUnrecorded(participant, datasetId);
   await stop();
   await requireUnrecorded(participant, datasetId);
-  // The document is removed last. Opening the home removes any files without a document.
+  // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
   await (await participant.tables).remove(datasetId);
   await participant.removeDocument(datasetDocument(datasetId));
 }

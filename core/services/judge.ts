@@ -69,7 +69,7 @@ const WINDOW_SECONDS = 7n * 24n * 3600n;
 const LOOK_MS = 10 * 60 * 1000;
 /**
  * Returns the download timeout per proxy: five minutes plus the transfer time at 250 kB/s. The transfer time is capped at a day, so two
- * stalling proxies cannot make the judge miss the deadline. It is rounded because timers need whole milliseconds.
+ * stalling proxies cannot make the judge miss the deadline. The result is rounded because timers need whole milliseconds.
  */
 const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
 /** The maximum number of owners whose sales are judged at the same time. */
@@ -93,13 +93,13 @@ export class Judge {
   /** Judgements in progress, by offer. */
   readonly #running = new Map<bigint, Promise<Judgement>>();
   /**
-   * Decisions in progress, keyed by the person who owns the data. Each person has at most one, so that nobody can block the judge with
-   * many or huge sales.
+   * Decisions in progress, keyed by the person who owns the data. Only one decision per person runs at a time, so that nobody can block
+   * the judge with many or huge sales.
    */
   readonly #atWork = new Map<string, Promise<void>>();
   /** Owners in the order in which they were last served. The least recently served owner goes next. */
   readonly #served = new Set<string>();
-  /** Sales that could not be judged at the last attempt. They wait for the next poll. */
+  /** Sales that could not be judged at the last attempt. The judge retries them at the next poll. */
   readonly #postponed = new Set<bigint>();
   /** Caches the checks that passed, keyed by {@link judgedOf}. Further offers with the same key need no new download. */
   readonly #passed = new Set<string>();

@@ -99,7 +99,7 @@ export async function ownChainId(home: string): Promise<number> {
   const genesis = await storedGenesis(home);
   if (genesis !== null) return genesis.chainId;
   const drawn = new DataView(systemRandom.bytes(4).buffer).getUint32(0);
-  // Use the upper half of the range, because public chains have small ids.
+  // Pick from the upper half of the id range, to avoid the small ids of public chains.
   return (chainIdMax + 1) / 2 + (drawn >>> 1);
 }
 
@@ -196,8 +196,8 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
 }
 
 /**
- * Restores a lost network file from the PKG's copy. Returns null if the network was never completed. Deploying new contracts instead
- * would cut members off from their data and money.
+ * Restores a lost network file from the PKG's copy. Returns null if the network was never completed. Without this step, `createNetwork`
+ * would deploy new contracts, and members would lose access to their data and money.
  */
 async function restoreNetworkFile(folders: ReturnType<typeof networkFolders>): Promise<Network | null> {
   const copy = join(folders.pkg, 'network.json');

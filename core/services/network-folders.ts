@@ -30,7 +30,7 @@ export function networkFolders(home: string, { proxies, groups }: NetworkShape) 
 
 /**
  * Resolves the folder of the proving keys, which is stored relative to the proxy's home. A path stored by an older version may be
- * stale. In that case the keys are next to the home.
+ * stale. If that path does not exist, this looks for a folder of the same name next to the home.
  */
 export function artifactsOf(home: string, stored: string): string {
   const folder = resolve(home, stored);

@@ -1,7 +1,7 @@
 /**
- * Implements the operator's actions: decide applications, send coins from the treasury, change validators and list blocks.
- * A revocation takes effect only on the chain, so revoking also submits the PKG's signed revocations there. If that is interrupted,
- * revoking again submits the rest.
+ * Implements the operator's actions: decide applications, send coins from the treasury, change validators and list blocks. A revocation
+ * takes effect only on the chain, so revoking also submits the PKG's signed revocations there. After an interruption, revoking again
+ * submits the remaining revocations.
  */
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -279,8 +279,8 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
 }
 
 /**
- * Refuses a change that makes the quorum depend on the new validator, because a halted chain cannot undo the change. The check is
- * skipped if the survey finds no quorum even before the change.
+ * Refuses a change that makes the quorum depend on the new validator. If that validator failed, the chain would halt, and the operator
+ * could not undo the change. The check is skipped if the survey finds no quorum even before the change.
  */
 async function requireBlocksAfter(
   network: Network,

@@ -67,8 +67,8 @@ export async function renewNetworkFile(home: string, known: SignedNetwork, askin
 }
 
 /**
- * Returns the newest acceptable network file. The proxies are asked only if the PKG supplies no file, because a market is unusable
- * until the PKG knows it.
+ * Returns the newest acceptable network file. The PKG's file is preferred, because a new market is unusable until the PKG knows it. The
+ * proxies are asked only if the PKG supplies no file.
  */
 async function newerFile(known: SignedNetwork, { isPkg, signal }: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;

@@ -12,7 +12,7 @@ import { type Resilience, resilienceOf } from '../consensus/resilience.ts';
 import { clockDriftSecondsMax } from '../ledger/limits.ts';
 import type { Network } from '../sharing/network-file.ts';
 
-/** The tolerated lag in blocks. Validators answer at different moments while the chain grows. */
+/** The tolerated lag in blocks. A small lag is normal, because the chain grows while the validators are queried. */
 export const lagMax = 5;
 /** After this timeout a validator counts as unreachable. */
 export const answerMs = 5_000;
@@ -64,7 +64,10 @@ interface MemberStanding {
   readonly peers: readonly MemberPeer[];
   /** Refused connections from callers that are not validators of this network. */
   readonly strangersRefused: number;
-  /** The reason why the validator does not answer, or an error on one of its connections. Errors with reachable peers take priority. */
+  /**
+   * The reason why the validator does not answer, or an error on one of its connections. If several connections have errors, a
+   * connection to a running peer is reported first.
+   */
   readonly fault: ToldFault | null;
 }
 

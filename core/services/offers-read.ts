@@ -1,6 +1,6 @@
 /**
- * Remembers which version of an offer the buyer has read. An owner can replace an open offer under the same id.
- * A purchase can wait and resume much later, so the hash is stored.
+ * Remembers which version of an offer the buyer has read. This is needed because an owner can replace an open offer under the same id.
+ * The offer's hash is saved in the home, because the buyer may resume the purchase much later.
  */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';

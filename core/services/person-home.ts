@@ -1,6 +1,6 @@
 /**
- * Reads a person's home without loading the code for chain, services and proofs. participant-home.ts includes that code and takes ten
- * times as long to load.
+ * Reads a person's home without loading the code for chain, services and proofs. Use it where possible instead of participant-home.ts,
+ * which takes ten times as long to load.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -33,7 +33,8 @@ export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network }> {
   const documents = homeDocuments(store);
-  // The identity is written last. If it is missing, the home belongs to a service or joining was interrupted.
+  // Joining a network writes the identity document last. If it is missing, either joining was interrupted or the home belongs to a
+  // service.
   const identity = await documents.load(identityDocument, identitySchema);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {

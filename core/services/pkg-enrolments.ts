@@ -206,7 +206,8 @@ export class PkgEnrolments {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { applicationId, pseudonyms } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
-    // Anybody can sign as an applicant, so check the approval first. The proofs of possession take a millisecond each to verify.
+    // Check the approval before the proofs of possession, which take a millisecond each to verify. Otherwise anybody could keep the PKG
+    // busy.
     this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {
@@ -323,8 +324,8 @@ function reusable(
 }
 
 /**
- * Returns the expiry of a new enrolment. All enrolments in a calendar quarter (UTC) get the same expiry, so it cannot link a person's
- * pseudonyms. A renewal always gets a later expiry, as the registry requires.
+ * Returns the expiry of a new enrolment. All enrolments in a calendar quarter (UTC) get the same expiry, so the expiry does not reveal
+ * which pseudonyms belong to the same person. A renewal always gets a later expiry, as the registry requires.
  */
 function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
   const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));

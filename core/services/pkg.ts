@@ -112,7 +112,8 @@ export async function startPkg(config: PkgConfig): Promise<RunningService> {
       await judge?.stop();
       database.close();
     });
-    // The judge clears its working folder, so start it only after binding the port. That proves that no other PKG uses this home.
+    // The judge clears its working folder, so start it only after binding the port. If another PKG were running from this home, binding
+    // would have failed.
     await judge?.start();
     return service;
   } catch (error) {

@@ -1,5 +1,6 @@
 /**
- * Changes the proxies of a network (docs/storage-nodes.md). A market's proxies are fixed, so this deploys an additional market.
+ * Changes the proxies of a network (docs/storage-nodes.md). A deployed market's proxies cannot change, so this deploys an additional
+ * market.
  * Invariant: the operator stores the new network file before any service sees it. A retry therefore never publishes two different files
  * with the same serial.
  */

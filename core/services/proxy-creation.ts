@@ -67,7 +67,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     const keys = { signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address };
     const file: ProxyFile = { version: 1, networkSigner: known.signer, proxy: { url, ...keys, ...trusted } };
     await writeFileAtomically(join(home, 'proxy.json'), utf8(`${JSON.stringify(file, null, 2)}\n`));
-    // Written last, because it marks the home as complete.
+    // Write `service.json` last, because it marks the home as complete.
     await writeServiceDescription(home, { version: 1, service: 'proxy', listen, artifactsFolder: 'artifacts' });
     return file;
   } finally {

@@ -41,7 +41,7 @@ interface GrantsOptions {
   readonly keys: ProxyKeys;
   readonly clock: Clock;
   readonly log: ServiceLog;
-  /** Accepts expired pseudonyms too, because a recorded offer outlives an enrolment. */
+  /** Accepts expired pseudonyms too, because a trade must be able to finish after a party's enrolment has expired. */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
@@ -148,7 +148,8 @@ export class ProxyGrants {
     if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the id in the URL`);
     const offer = await this.#requireOffer(context.offerId);
     await this.#requireContext(context, offer, owner);
-    // Decoding a grant's points takes about 100 ms, so the ownership check comes first.
+    // Decode the grant only after the ownership check. Decoding takes about 100 ms, which other members could abuse to overload the
+    // proxy.
     const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const recorded = await this.#requireRecorded(context, grant);
     if (this.#isEnded(offer, recorded) || !recorded.live) throw grantNotLive();
@@ -305,7 +306,7 @@ export class ProxyGrants {
       signature: toHex(signWithRequestKey(keys.signing, deletionStatement(row.grant_hash, deletedAt))),
     };
     database.prepare('UPDATE share_grant SET share_box = NULL, receipt = ? WHERE offer_id = ?').run(JSON.stringify(receipt), row.offer_id);
-    // The share remains in the write-ahead log until the log is truncated.
+    // Truncate the write-ahead log, because it still contains the deleted share.
     database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
     log({ event: 'share-deleted', data: { offerId: row.offer_id } });
     return receipt;

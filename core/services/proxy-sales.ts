@@ -1,7 +1,7 @@
 /**
  * Handles version 2 offers at a proxy (docs/trade.md). Before offering, the owner sends header, file and key share, and gets a receipt.
- * Invariants: the proxy signs the receipt only when all three are stored and match the final chain. It keeps them until the receipt
- * expires in chain time. It makes fragments only for the buyer, and only after the sale is final.
+ * Invariants: the proxy signs the receipt only when all three are stored and match the final chain. It keeps all three until the
+ * receipt expires by the chain's clock. It makes fragments only for the buyer, and only after the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -105,7 +105,7 @@ export class ProxySales {
         return;
       }
       database.prepare('DELETE FROM sale_grant WHERE offer_id = ?').run(row.offer_id);
-      // The share remains in the write-ahead log until the log is truncated.
+      // Truncate the write-ahead log, because it still contains the deleted share.
       database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
       log({ event: 'share-deleted', data: { offerId: row.offer_id } });
     }
@@ -139,7 +139,8 @@ export class ProxySales {
    */
   async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
     const { trade } = this.#options;
-    // Read the time before the offer. An offer that is still unsold after its deadline can never be sold.
+    // Read the time first and the offer second. In the opposite order, a sale just before the deadline could be missed, and its data
+    // deleted.
     const now = await trade.blockSeconds();
     const offer = await trade.offer(BigInt(offer_id));
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
@@ -162,7 +163,8 @@ export class ProxySales {
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
     await requireFreeElsewhere(trade, asked, record.datasetId);
-    // Decoding a grant's points takes about 100 ms, so the ownership check comes first.
+    // Decode the grant only after the ownership check. Decoding takes about 100 ms, which other members could abuse to overload the
+    // proxy.
     const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const named = market.proxies.map(({ signingKey }) => signingKey).join();
     if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)

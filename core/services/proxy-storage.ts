@@ -115,7 +115,7 @@ async function requireWorking(store: BlobStore, scratch: string): Promise<void> 
     throw unusable(say`The storage did not return or delete a test file correctly.`);
 }
 
-/** Lists the files from the database, because the bucket's old credentials may be revoked. */
+/** Lists the proxy's files. It reads the database instead of the bucket, because the bucket's old credentials may have been revoked. */
 function heldFiles(home: string): { readonly sha256: Hex; readonly size: number }[] {
   const path = join(home, 'proxy.sqlite');
   if (!existsSync(path)) return [];

@@ -211,8 +211,8 @@ export class ProxyUploads {
   }
 
   /**
-   * Returns whether an upload has received no data. A missing upload file can also mean that it moved to the blob store just before a
-   * crash, so check there too.
+   * Returns whether an upload has received no data. If the upload's file is missing, this also checks the blob store. The finished file
+   * may have been moved there just before a crash.
    */
   async #isUnbegun(upload: UploadRow): Promise<boolean> {
     const written = await this.#written(upload);
@@ -382,7 +382,7 @@ export class ProxyUploads {
       });
     }
     try {
-      // Another upload may have used the remaining space.
+      // Check the total quota again, because another upload may have used the remaining space.
       if ((await blobs.size(upload.sha256)) === null) this.#requireRoom(upload.size);
     } catch (error) {
       await this.#drop(upload.id);
@@ -405,7 +405,7 @@ export class ProxyUploads {
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
     if (this.#removing.has(ciphertextHash)) return false;
     const size = await this.#options.blobs.size(ciphertextHash);
-    // Check ownership last, because the owner may delete the file while we wait for the bucket.
+    // Call `holds` after the size query, because the owner may delete the file while we wait for the bucket.
     return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
   }
 

@@ -1,4 +1,4 @@
-/** Restores the terms of use of datasets. Otherwise their next offers would have no terms. */
+/** Recovers the terms of use of restored datasets. Without this step, new offers of those datasets would have no terms. */
 import { isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { DatasetWork } from '../sharing/dataset-record.ts';

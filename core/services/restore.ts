@@ -321,8 +321,8 @@ class Restoration {
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
-    // Received data is stored by offer id, so use the dataset id as a stand-in. It cannot collide with a real offer id, which is a
-    // 256-bit hash, because it has at most 248 bits.
+    // Received data is stored by offer id, so use the dataset id as a stand-in. Both kinds of id are long hashes, so a collision is
+    // practically impossible.
     const offerId = BigInt(datasetId).toString();
     if (!existsSync(tables.receivedFolder(offerId))) {
       const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };

@@ -323,7 +323,8 @@ export async function draftSale(
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
-  // These checks are skipped while the chain is offline. The contract checks the enrolment and the dataset's other offers anyway.
+  // The enrolment and exclusivity checks are skipped while the chain is offline. The contract checks the enrolment and this dataset's
+  // other offers when the offer is submitted.
   const unlessOffline = (check: Promise<void>) =>
     check.catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -338,8 +339,8 @@ export async function draftSale(
     });
   if (!breaksExclusive) await unlessOffline(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);
-  // Proofs compare texts by their numeric codes, and two texts can share a code. The proof would then be valid, but the judge would
-  // find the owner at fault.
+  // Proofs compare texts by their numeric codes, and two texts can share a code. If the data has such a colliding text, the proof would
+  // be valid, but the judge would find the owner at fault.
   const { requirement } = await requestNamed(participant, requestId);
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
@@ -361,7 +362,7 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
   // Include copies, because the market cannot detect that the same file was recorded twice.
   const copies = await copiesOf(participant, datasetId);
-  // Settle expired offers first, because the market counts them as open until then.
+  // Settle expired offers first, because the market counts an offer as open until it is settled.
   for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
     const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
     if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
@@ -485,8 +486,8 @@ export async function takeBack(participant: Participant, offerId: string): Promi
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
   const { request } = await requestNamed(participant, work.requestId);
-  // After a crash, the home may not know that the offer was published. Update its state first. Otherwise the final `advanceSale` below
-  // would publish the offer again.
+  // After a crash, the home may not know that the offer was published. Update the stored state of the offer first. Otherwise the final
+  // `advanceSale` below would publish the offer again.
   if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open')
     await advanceSale(participant, offerId);
   await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {

@@ -1,6 +1,6 @@
 /**
- * Pays the starting coins that the operator grants when approving a member. They are sent once the member has enrolled, which may be
- * days later.
+ * Pays the starting coins that the operator grants when approving a member. The coins are sent once the member has enrolled, which may
+ * be days later.
  * Invariant: a transfer is stored before it is sent, so a crash never causes a double payment.
  */
 import { z } from 'zod';

@@ -39,8 +39,9 @@ export async function attachTerms(participant: Participant, datasetId: Hex, type
 }
 
 /**
- * Refuses a version 1 dataset. Offers use a copy with another id, so terms set on the original would not apply. @throws AppError
- * `DATASET_OF_VERSION_1`
+ * Refuses a version 1 dataset. Such a dataset is offered as a version 2 copy with another id, so terms set on the original would not
+ * apply.
+ * @throws AppError `DATASET_OF_VERSION_1`
  */
 export async function requireTable(participant: Participant, datasetId: Hex): Promise<void> {
   if ((await datasetNamed(participant, datasetId)).version === 2) return;
@@ -98,8 +99,9 @@ export async function agreeToTerms(participant: Participant, offerId: string, te
 }
 
 /**
- * Checks that the buyer has agreed to the offer's current terms. Call it just before paying, because an owner can replace an offer with
- * different terms. @throws AppError `TERMS_OF_USE_NOT_AGREED`
+ * Checks that the buyer has agreed to the offer's current terms. Call it just before paying, because the owner can change the terms by
+ * replacing the offer.
+ * @throws AppError `TERMS_OF_USE_NOT_AGREED`
  */
 export async function requireAgreed(participant: Participant, offerId: string, words: string): Promise<void> {
   const { terms } = statedIn(words);

@@ -48,7 +48,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
   if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
     throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Name a host and a port from 1 to 65535.');
-  // An interrupted creation is resumed.
+  // Refuse an existing home, unless an interrupted run of this function left it behind.
   if ((await HomeStore.exists(home)) && !isUnfinishedValidator(home)) throw homeExists(home);
   const store = await HomeStore.openOrCreate(home, lock);
   try {
@@ -56,8 +56,8 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
     const listed = { ...names, host, port };
     await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
     await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
-    // Written last, because it marks the home as complete. The public host may not be a local address, so the listen address can
-    // differ.
+    // Write `service.json` last, because it marks the home as complete. The listen address can differ from `host`, which may be the
+    // address of a router.
     await writeServiceDescription(home, {
       version: 1,
       service: 'validator',

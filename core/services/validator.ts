@@ -70,7 +70,7 @@ export interface Validator {
   stop(): Promise<void>;
 }
 
-/** Keyed by chain id. Validators in one process share a decoder, so each transaction's sender is recovered only once. */
+/** The transaction decoders by chain id. Validators in one process share a decoder, so each transaction's sender is recovered only once. */
 const decoders = new Map<number, TransactionDecoder>();
 
 /**

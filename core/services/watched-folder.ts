@@ -1,7 +1,7 @@
 /**
  * Imports new files from a folder automatically, each with the preset for its columns.
- * Invariant: a file is imported only once. Its name is saved before the next import starts. After an interruption, the watcher looks
- * for the file's dataset before it retries.
+ * Invariant: a file is imported only once. Its name is saved before the next import starts. After an interruption, the watcher retries
+ * an import only if it produced no dataset.
  */
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, parse } from 'node:path';
@@ -200,7 +200,7 @@ export class WatchedFolder {
         this.#set({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
       await this.#know(name, await take(path, parse(name).name, preset, { signal, onProgress }));
     } catch (error) {
-      // An import that `close` aborted runs again at the next start.
+      // An import that `close` aborted does not count as failed. It runs again at the next start.
       if (this.#closing.signal.aborted) return;
       await this.#keep((kept) => ({ ...kept, begun: null }));
       this.#set({ ...file, state: 'failed', error });

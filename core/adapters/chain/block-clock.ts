@@ -21,7 +21,7 @@ export class BlockClock {
     return { number: block.number, seconds: block.timestamp };
   }
 
-  /** Returns the time of the pending block in Unix seconds. The newest block may be old, because an idle chain makes no blocks. */
+  /** Returns the chain's current time in Unix seconds. It reads the pending block, because the newest block of an idle chain may be old. */
   async nowSeconds(): Promise<number> {
     try {
       return Number(await this.#provider.call({ data: ANSWER_BLOCK_TIME, blockTag: 'pending' }));

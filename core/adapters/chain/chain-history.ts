@@ -44,7 +44,10 @@ export interface ChainHistory {
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   sales(owner: Hex): Promise<bigint[]>;
   bought(buyer: Hex): Promise<bigint[]>;
-  /** Searches a transaction's calldata for 32 bytes that satisfy `fits`, or returns null. Salts are published nowhere else. */
+  /**
+   * Searches a transaction's calldata for 32 bytes that satisfy `fits`, or returns null. This recovers the salt of a dataset id or
+   * request id, which only the calldata contains.
+   */
   saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
 }
 
@@ -93,7 +96,7 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
     saltIn: asking(async (transactionHash, fits) => {
       const transaction = await provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);
-      // Try every offset, because another contract may have relayed the signed record.
+      // Try every offset. If another contract relayed the call, the salt can be anywhere in the calldata.
       for (let offset = 4; offset + 32 <= calldata.length; offset++) {
         const salt = toHex(calldata.subarray(offset, offset + 32));
         if (fits(salt)) return salt;

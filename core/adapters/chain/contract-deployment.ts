@@ -1,6 +1,6 @@
 /**
- * Deploys a network's contracts in order: registry, records, verifier, market. The verifier's list of keys is filled and sealed before
- * the market refers to it.
+ * Deploys a network's contracts in order: registry, records, verifier, market. Before the market is deployed, the verifier gets its
+ * verifying keys and is sealed against further changes.
  */
 import { ContractFactory, Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';

@@ -8,7 +8,10 @@ import { chainFailure } from './ethers-transaction-sender.ts';
 
 /** The initial block range of a log query. */
 const LOG_BLOCKS_MAX = 10_000;
-/** Matches the errors for a query with too many blocks or events. Nodes have no common error code for this. */
+/**
+ * Matches the errors for a query with too many blocks or events. We match the message text, because nodes have no common error code for
+ * this.
+ */
 const tooWide =
   /range|(?:blocks?|results|logs|response).*(?:exceed|limit|large)|(?:more than|too many|limited to|at most|max).*(?:block|results|logs)/i;
 
@@ -60,7 +63,7 @@ export async function logsUpTo(provider: ChainProvider, filter: Filter, last: nu
       found.push(await provider.getLogs({ ...filter, fromBlock, toBlock: fromBlock + blocks - 1 }));
       fromBlock += blocks;
     } catch (error) {
-      // Hosted nodes refuse with an HTTP status. Other nodes return a JSON-RPC error.
+      // Look for the reason in two places. Hosted nodes put it in the body of an HTTP error, and other nodes in a JSON-RPC error.
       const { error: refusal, info } = error as { error?: { message?: unknown }; info?: { responseBody?: unknown } };
       if (blocks === 1 || !tooWide.test(String(refusal?.message ?? info?.responseBody).slice(0, 500))) throw error;
       blocksMax = Math.ceil(blocks / 2);

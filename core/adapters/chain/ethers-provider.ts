@@ -23,7 +23,10 @@ const answerMsMax = 60_000;
 /** The timeouts are shorter if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
-/** The wait for a lagging node is bounded, because the previous node may have lied about its height. */
+/**
+ * After a failover, we wait for the new node to reach the previous node's height. The wait is limited, because that height may be
+ * false.
+ */
 const catchUpPollsMax = 50;
 const catchUpPollMs = 200;
 
@@ -37,8 +40,8 @@ function networkFailure(error: unknown): unknown {
 }
 
 /**
- * Waits as long as the `Retry-After` header asks, because ethers misreads its seconds as milliseconds. Returns false without waiting if
- * the request would time out.
+ * Waits as long as the `Retry-After` header asks. We do this ourselves, because ethers reads the header's value as milliseconds instead
+ * of seconds. Returns false without waiting if the request would time out.
  */
 async function waitAsTold(request: FetchRequest, response: FetchResponse): Promise<boolean> {
   const waitMs = 1000 * Number(/^\d+$/.exec(response.headers['retry-after'] ?? '')?.[0] ?? 0);
@@ -48,8 +51,8 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
 }
 
 /**
- * Stays with one node so that reads see earlier writes, and switches to the next when it fails. Caching is off, because nonces go stale
- * with instant blocks. Network detection is off too.
+ * Stays with one node so that reads see earlier writes, and switches to the next when it fails. The response cache of ethers is off,
+ * because it would return outdated nonces on a fast chain. The chain id is passed in instead of detected.
  */
 export class ChainProvider extends JsonRpcProvider {
   readonly #nodes: readonly FetchRequest[];

@@ -72,7 +72,7 @@ export function createEthersTrade(provider: ChainProvider, addresses: ContractAd
     soldOffers: asking(async () => {
       const last = new Map((await events([[topic('Bought'), topic('Ended')]])).map(({ args, event }) => [integer(args.offerId), event]));
       const sold: TradeOffer[] = [];
-      // Read sequentially, because the number of offers is unbounded.
+      // Read the offers one at a time. There can be any number of them, so parallel queries could overload the node.
       for (const [offerId, event] of last) {
         const found = event === 'Bought' ? await offer(offerId) : null;
         if (found?.state === 'sold') sold.push(found);

@@ -1,6 +1,6 @@
 /**
  * Simulates, signs and sends transactions over Ethereum JSON-RPC with ethers. The outbox (core/sharing/outbox.ts) decides what to send,
- * and stores it first.
+ * and stores each transaction before it is sent.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Interface, isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
@@ -38,8 +38,8 @@ const LIMIT_EXCEEDED = -32_005;
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
 
 /**
- * Converts a connection failure, an RPC error or an invalid answer to an AppError. The node may be behind, overloaded, or hidden by a
- * login page. Other errors pass through.
+ * Converts a connection failure, an RPC error or an invalid answer to an AppError. Typical causes are a lagging or overloaded node, or
+ * a login page that answers instead of the node. Other errors pass through.
  */
 export function chainFailure(error: unknown): unknown {
   if (error instanceof AppError) return error;
@@ -226,7 +226,7 @@ export async function waitUntilIncluded(provider: ChainProvider, hash: string): 
 
 /**
  * Sends a signed transaction, resends it if needed, and returns its final receipt. Returns null if another transaction used its nonce.
- * It polls because ethers waits for the next block, which an idle chain may never make.
+ * It polls instead of using `wait()` of ethers. That method waits for the next block, which an idle chain may never make.
  */
 async function finalReceipt(
   provider: ChainProvider,

@@ -12,8 +12,8 @@ const logBlocksMax = 10_000;
 const kinds = ['two-prepares', 'two-commits', 'two-proposals', 'amnesia'] as const;
 
 /**
- * A recorded violation. "Amnesia" means that a validator ignored its own earlier COMMIT, and `height` and `view` then refer to that
- * COMMIT.
+ * A recorded violation. "Amnesia" means that a validator ignored its own earlier COMMIT vote. For amnesia, `height` and `view` refer to
+ * that COMMIT.
  */
 export interface RecordedMisbehaviour {
   /** The signer of the conflicting messages. */

@@ -21,7 +21,10 @@ export interface Segments {
   readonly until: number;
 }
 
-/** Proves segments that have no stored proof. Two jobs run at a time, so the prover can prepare the next witness. */
+/**
+ * Proves segments that have no stored proof. Two jobs run at a time, so that the prover can compute the next witness during the current
+ * proof.
+ */
 export async function proveSegments(
   { tables, prover }: ReadingsTools,
   { datasetId, position, proofs, from, until }: Segments,

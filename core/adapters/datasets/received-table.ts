@@ -1,6 +1,6 @@
 /**
- * Compares a decrypted payload with the chain (docs/trade.md, "The judge"). Buyers run this code before they confirm, and owners before
- * they offer. The judge runs it too, so all three reach the same result.
+ * Compares a decrypted payload with its record on the chain (docs/trade.md, "The judge"). Buyers run this code before they confirm, and
+ * owners before they offer. The judge runs it too, so all three reach the same result.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -25,7 +25,10 @@ import { describeFolder, type TableDocument, tablePaths } from './table-folder.t
 export interface ExpectedTable {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
-  /** The requirement and the positions of the columns that match it. They are needed to compare texts. Null if there is no request yet. */
+  /**
+   * The requirement and the positions of the columns that match it. Both are needed to check that text cells equal the requested texts.
+   * Null if there is no request yet.
+   */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }
 

@@ -1,4 +1,7 @@
-/** Copies a stored table and its original file. The commitment and the proofs are not copied, because they depend on the units. */
+/**
+ * Copies a stored table and its original file. The commitment and the proofs are not copied, because they depend on the columns' units,
+ * which the copy may change.
+ */
 import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';

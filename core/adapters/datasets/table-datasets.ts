@@ -131,7 +131,10 @@ export class TableDatasets {
     return writeTableFolder(datasetPaths.imported(this.#home, datasetId), (room) => fillTable(changed, kept, room), named, signal);
   }
 
-  /** Moves an imported dataset to its final folder. Save its document first. */
+  /**
+   * Moves an imported dataset to its final folder. Save the dataset's document first, because crash recovery uses the document to
+   * recognize a finished import.
+   */
   finishImport(datasetId: Hex): Promise<void> {
     return finishImport(this.#home, datasetId);
   }
@@ -189,7 +192,7 @@ export class TableDatasets {
   async commitment({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions = {}): Promise<Commitment> {
     const folder = this.ownFolder(datasetId);
     const path = join(folder, commitmentName);
-    // The file is written atomically and derived from this folder's table, so it can be reused.
+    // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
     const cached = await readCache(path);
     if (cached !== undefined) return cached as Commitment;
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };

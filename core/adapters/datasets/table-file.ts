@@ -21,7 +21,7 @@ const LENGTH_BYTES = 4;
 /** The uncompressed size of one number or time. */
 const INTEGER_BYTES = 8;
 const INTEGER_FRAME_BYTES_MAX = INTEGER_BYTES * BLOCK_ROWS;
-/** The factor by which incompressible data may grow. */
+/** Compression can make random data slightly larger. A compressed frame may exceed the size limit of its content by this factor. */
 const COMPRESSION_GROWTH = 1.01;
 const FILE_MODE = 0o600;
 

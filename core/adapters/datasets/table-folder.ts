@@ -50,8 +50,8 @@ export interface Original {
 }
 
 /**
- * Writes a table and its original file to a new folder, which is deleted on failure. Files left by a crash are unreadable, because the
- * description holds their keys and is written last.
+ * Writes a table and its original file to a new folder, which is deleted on failure. Both files are encrypted. Their keys are in the
+ * description, which is written last, so files left by a crash cannot be decrypted.
  */
 export async function writeTableFolder(
   folder: string,

@@ -65,7 +65,10 @@ export interface BackupOptions {
 export interface BackupSink {
   /** Called with the validated manifest, before the first file. */
   begin(manifest: BackupManifest): Promise<void>;
-  /** Called for each file. Read `bytes` to the end, because only then does it throw if the content differs from the manifest. */
+  /**
+   * Called for each file. Always read `bytes` to the end. The iterator checks the file's hash after the last byte, and throws if it
+   * differs from the manifest.
+   */
   file(entry: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): Promise<void>;
 }
 
@@ -164,7 +167,7 @@ async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[],
   try {
     yield* tar as AsyncIterable<Uint8Array>;
   } catch (error) {
-    // Prefer the writer's error to that of the aborted stream.
+    // If `fill` failed and aborted the stream, throw the error of `fill`, because it is the real cause.
     await filling;
     throw error;
   } finally {
@@ -224,7 +227,7 @@ async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSea
   };
   for await (const piece of plaintext)
     for (let offset = 0; offset < piece.length; ) {
-      // A full chunk is sealed only when more data arrives, because it could be the last chunk.
+      // The last chunk is sealed with a special flag. So hold back a full chunk until more data shows that it is not the last.
       if (filled === chunkBytes) yield seal(false);
       const part = piece.subarray(offset, offset + chunkBytes - filled);
       chunk.set(part, filled);

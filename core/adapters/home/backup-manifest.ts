@@ -24,7 +24,10 @@ const homeName = '(?:operator|pkg|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][
 /** Matches the LevelDB files of a ledger. */
 const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|log))';
 
-/** The allowed and required files for each kind of home. This excludes absolute paths, `..`, and names that a file system could confuse. */
+/**
+ * The allowed and required files for each kind of home. The patterns reject absolute paths, `..`, and names that a file system could
+ * confuse.
+ */
 const homeKinds = {
   person: {
     paths: pathsOf(documentPath, `datasets/[0-9a-f]{64}/${folderFile}`, `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`, ciphertextPath),
@@ -62,7 +65,7 @@ const fileShape = z.strictObject({
 });
 const facts = {
   createdAtMs: z.int().min(0),
-  /** The key of the documents. A restore seals it under the new home's lock. */
+  /** The key of the documents. A restore encrypts this key with the new home's passphrase or keychain key. */
   homeKey: hash32,
   files: z.array(fileShape).max(filesMax),
 };

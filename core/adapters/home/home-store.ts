@@ -99,8 +99,8 @@ export class HomeStore {
   }
 
   /**
-   * Opens a home for a backup without locking or changing it, so another process may be using it. The returned `snapshot` function may
-   * throw `HOME_BUSY`.
+   * Opens a home read-only for a backup. This takes no lock, so it works while another process uses the home. The returned `snapshot`
+   * function may throw `HOME_BUSY`.
    * @throws AppError `HOME_MISSING`, and the errors of `openDocument`
    */
   static async openForBackup(folder: string, lock: DocumentLock, ports = systemSealing): Promise<Pick<HomeStore, 'folder' | 'snapshot'>> {
@@ -267,7 +267,10 @@ async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
   return documents;
 }
 
-/** Rereads the documents until two reads are equal. Sealing is randomized, so equal reads prove that nothing was written in between. */
+/**
+ * Rereads the documents until two reads are equal. Sealing is randomized, so every save changes a file's bytes. Equal reads therefore
+ * prove that nothing was saved in between.
+ */
 async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Array>> {
   let before = await readDocuments(folder);
   for (let reading = 0; reading < readingsMax; reading++) {

@@ -39,7 +39,10 @@ export async function readPassphrase(request: PassphraseRequest = {}): Promise<s
   return passphrase;
 }
 
-/** Reads a new passphrase. A terminal asks twice, because the input is hidden. Throws like {@link readPassphrase}. */
+/**
+ * Reads a new passphrase. At a terminal the user must type it twice, because typos in hidden input would go unnoticed. Throws like
+ * {@link readPassphrase}.
+ */
 export async function readNewPassphrase(request: PassphraseRequest = {}): Promise<string> {
   for (;;) {
     const passphrase = await readPassphrase(request);

@@ -1,6 +1,6 @@
 /**
- * A service's SQLite database. Writes are fully synchronized, so acknowledged data survives `kill -9` and a power cut. `user_version`
- * holds the format. A newer format is refused, and an older one is migrated.
+ * A service's SQLite database. Every commit is flushed to disk, so acknowledged data survives `kill -9` and a power cut. `user_version`
+ * holds the format version. A newer format is refused, and an older one is migrated.
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';

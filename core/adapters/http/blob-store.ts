@@ -26,8 +26,8 @@ export interface BlobStore {
   /** Removes the blob if it is there. */
   remove(sha256: Hex): Promise<void>;
   /**
-   * Lists all blobs, so that orphans can be removed. Buckets omit this method, because blobs newer than a restored database would look
-   * like orphans.
+   * Lists all blobs, so that orphans can be removed. An orphan is a blob that the database does not list. The S3 store omits this
+   * method. Otherwise, restoring an older database would delete all newer blobs from the bucket.
    */
   list?(): Promise<Hex[]>;
   close?(): void;

@@ -87,7 +87,10 @@ export class BucketBlobStore implements BlobStore {
     this.#client.destroy();
   }
 
-  /** Keeps only the error's name. Members see this error, and the service's message can contain the access key. */
+  /**
+   * Converts an SDK error to an AppError, which members may see. The original message is dropped, because it can contain the access
+   * key.
+   */
   readonly #fail = (error: unknown): never => {
     const { name, code = name } = error as NodeJS.ErrnoException;
     const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;

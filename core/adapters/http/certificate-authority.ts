@@ -1,7 +1,7 @@
 /**
- * Creates a network's certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256).
- * The certificates never expire, like the other keys in the network file. So a restored service needs no renewal.
- * Their form is fixed, so no X.509 library is needed. Only the runtime parses and verifies them.
+ * Creates a network's certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256). The certificates never
+ * expire, so a service restored from an old backup needs no renewal. Their structure is hard-coded, so we encode them without an X.509
+ * library. Parsing and verification are left to Node.
  */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
@@ -42,7 +42,7 @@ function certify(subject: string, extensions: readonly Uint8Array[], issuerKey?:
     privateKeyEncoding: { format: 'pem', type: 'pkcs8' },
   });
   const version3 = element(0xa0, bytesOf('020102'));
-  // The first byte keeps the number positive and its encoding minimal.
+  // The serial number starts with the byte 1. A random first byte could make it negative, or add a leading zero, which DER forbids.
   const serial = element(0x02, Uint8Array.of(1), randomBytes(15));
   const extended = element(0xa3, sequence(...extensions));
   const content = sequence(version3, serial, ecdsaWithSha256, named(authorityName), always, named(subject), publicKey, extended);

@@ -1,6 +1,6 @@
 /**
- * The Fastify server that the services share. It refuses browsers and sends errors as in docs/formats.md. Routes get raw bodies,
- * because signatures cover bytes.
+ * The Fastify server that the services share. It refuses browsers and sends errors as in docs/formats.md. Routes get unparsed bodies,
+ * because a request's signature covers the exact bytes.
  * Invariant: no queue is unbounded. Connections, requests in flight, sizes, times and each client's rate all have limits.
  */
 import { Server as SecureServer } from 'node:https';
@@ -30,8 +30,8 @@ export interface HttpLimits {
   /** The connection limit per client address (see `networkOf`). It keeps one client from locking out the others. */
   readonly addressConnectionsMax: number;
   /**
-   * A request counts once its body is read, so slow senders occupy no slot. On routes that allow more than {@link smallBodyBytesMax},
-   * it counts as soon as its headers arrive.
+   * The limit of requests in flight. A request counts only after its body is read, so slow senders occupy no slot. On routes that allow
+   * bodies above {@link smallBodyBytesMax}, a request counts as soon as its headers arrive.
    */
   readonly requestsInFlightMax: number;
   /** The limit of requests in flight per client address. */

@@ -65,7 +65,7 @@ export function send(destination: Destination, { method, headers, body, signal }
 function trustSystem(): void {
   if (trustsSystem) return;
   trustsSystem = true;
-  // Node reads this variable on Linux only. A file that is missing adds nothing, as in OpenSSL.
+  // Read SSL_CERT_FILE ourselves, because Node honours it only on Linux. A missing file is ignored, as in OpenSSL.
   const file = process.env.SSL_CERT_FILE ?? '';
   const named = existsSync(file) ? readFileSync(file, 'utf8').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) : null;
   setDefaultCACertificates([...new Set([...getCACertificates('default'), ...getCACertificates('system'), ...(named ?? [])])]);

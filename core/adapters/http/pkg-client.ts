@@ -1,4 +1,4 @@
-/** A client of the PKG (docs/formats.md, "PKG over HTTP"). Enrolments and keys are checked before they are given to the caller. */
+/** A client of the PKG (docs/formats.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
 import { verifyTypedData, Wallet } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';

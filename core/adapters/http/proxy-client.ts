@@ -150,7 +150,10 @@ export class ProxyClient {
     return { header: fromHex(stored.header), context: fromHex(stored.context) };
   }
 
-  /** Sends the grant and this proxy's share in a message box (`proxyShareLabel`). The grant must be final on chain. */
+  /**
+   * Sends the grant and this proxy's share of the re-encryption key. `shareBox` is that share, encrypted for the proxy with the label
+   * `proxyShareLabel`. The grant must be final on chain.
+   */
   async putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
       method: 'PUT',
@@ -171,7 +174,8 @@ export class ProxyClient {
   }
 
   /**
-   * Fetches this proxy's re-encryption fragment and checks its signature. The proof inside is checked later, by `open`.
+   * Fetches this proxy's re-encryption fragment and checks its signature. The fragment's proof is checked later, when the buyer
+   * combines the fragments.
    * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
    */
   async fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {

@@ -4,7 +4,7 @@ import { type RateLimit, TokenBucket } from '../../base/token-bucket.ts';
 
 export type { RateLimit } from '../../base/token-bucket.ts';
 
-/** Above this number, the least recently used client is evicted. */
+/** If there are more clients than this, the least recently used client is evicted. */
 const clientsMax = 10_000;
 
 export class RateLimiter {

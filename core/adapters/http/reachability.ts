@@ -16,7 +16,7 @@ const answerMs = 10_000;
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`, `HOST_NOT_REACHED`
  */
 export async function requireReachable(host: string, port: number, files?: CertificateFiles): Promise<void> {
-  // Use a temporary certificate authority, because the network's own is created only after this check.
+  // Use a temporary certificate authority, because the network's real authority is created only after this check.
   const trial = makeAuthority();
   const token = randomBytes(16).toString('hex');
   const server = createServer(readCertificate(files ?? issueCertificate(trial, host)), (_, response) =>

@@ -1,7 +1,7 @@
 /**
  * Signs and verifies requests (docs/formats.md, "Signed requests"), using RFC 9421 with Ed25519 and the Content-Digest of RFC 9530.
- * Invariant: a signature covers exactly the components that the format lists. They include `@authority`, so one service cannot replay a
- * request to another.
+ * Invariant: a signature covers exactly the components that the format lists. One component is the target host (`@authority`), so one
+ * service cannot replay a request to another.
  */
 import { createHash } from 'node:crypto';
 import { httpbis } from 'http-message-signatures';

@@ -79,7 +79,8 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
   }
   if ((await sha256Of(partial)) !== sha256) {
     await rm(partial, { force: true });
-    // Another service or a power cut may have corrupted the earlier part. Download the whole file before blaming this service.
+    // Another service or a power cut may have corrupted the earlier part. Download the whole file again before reporting this service
+    // as faulty.
     if (kept > 0) return downloadAlone(connection, download);
     throw new AppError(
       'DOWNLOAD_HASH_MISMATCH',

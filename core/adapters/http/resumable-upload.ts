@@ -1,6 +1,6 @@
 /**
- * Uploads a ciphertext over tus 1.0.0, signing each request. The upload's URL derives from its owner and hash, so it resumes after a
- * crash without local state.
+ * Uploads a ciphertext over tus 1.0.0, signing each request. The upload's URL is derived from the file's owner and hash, so an upload
+ * can resume after a crash without local state.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { DetailedError, type HttpRequest, type HttpResponse, type HttpStack, Upload } from 'tus-js-client';
@@ -39,7 +39,7 @@ export async function uploadFile(connection: ServiceConnection, upload: FileUplo
 function run(connection: ServiceConnection, upload: FileUpload, handle: FileHandle): Promise<void> {
   upload.signal?.throwIfAborted();
   return new Promise((resolve, reject) => {
-    /** The error of the last request. tus-js-client would keep only its message. */
+    /** The error of the last request. We save the error here, because tus-js-client would pass on only the message. */
     let failure: unknown;
     const tus = new Upload(Buffer.alloc(0), {
       endpoint: connection.addressOf('/v1/uploads'),
@@ -111,7 +111,10 @@ function fileSource(handle: FileHandle, bytes: number) {
   };
 }
 
-/** Routes tus-js-client through the signed connection. Its onBeforeRequest hook cannot sign, because it does not see the chunk. */
+/**
+ * Routes tus-js-client through the signed connection. We cannot sign in the library's onBeforeRequest hook, because the hook has no
+ * access to the request body.
+ */
 function signedHttpStack(connection: ServiceConnection, upload: FileUpload, onFailure: (error: unknown) => void): HttpStack {
   return {
     getName: () => 'signed',

@@ -25,7 +25,7 @@ const rereadMs = 3_600_000;
 
 /** Returns the options for a TLS server. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export function readCertificate(source: ServiceCertificate): CertificatePair & { readonly minVersion: 'TLSv1.3' } {
-  // Always include the minimum TLS version, because setting a new certificate resets it.
+  // Always include the minimum TLS version, because Node resets that setting when the server gets a new certificate.
   const minVersion = 'TLSv1.3';
   if ('cert' in source) return { ...source, minVersion };
   const { certificate, privateKey } = source;

@@ -174,7 +174,7 @@ export class ServiceConnection {
     // Our services always give a reason. A 5xx without one comes from a gateway whose service is down.
     if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
     if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
-    // Attribute the message to the service, because an untrusted service could ask the user to do anything.
+    // Name the service as the source of the message. Otherwise a malicious service's instructions would look like our own.
     const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;
     return new AppError(error.code, { ...error, what }, { data: { service: english(this.serviceName), status: answer.status } });
   }

@@ -1,4 +1,4 @@
-/** Notifies the user of slow services, because the steps that wait for them report no progress. */
+/** Notifies the user when a service is slow to answer. Without this notice, the program would appear to hang. */
 import type { Sentence } from '../../base/sentence.ts';
 
 let listener: (notice: Sentence) => void = () => undefined;

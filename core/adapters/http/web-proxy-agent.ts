@@ -11,7 +11,7 @@ import type { Duplex } from 'node:stream';
 import { english, type Sentence, say } from '../../base/sentence.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
-/** This timeout is shorter than the callers' timeouts, so that the error can point to the web proxy. */
+/** The timeout for opening a tunnel. It expires before the callers' own timeouts, so the user gets an error that names the web proxy. */
 const tunnelMs = 8_000;
 
 /** A connection that failed at the web proxy. */

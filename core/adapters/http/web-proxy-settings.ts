@@ -5,11 +5,11 @@ import { hostname, networkInterfaces } from 'node:os';
 import { systemClock } from '../system/system-clock.ts';
 
 interface WebProxySettings {
-  /** With or without a scheme. Empty where there is no proxy. */
+  /** The web proxy's address, with or without a scheme. Empty if there is no proxy. */
   readonly address: string;
   /** Hosts that are reached directly: names, `*` patterns, IPv4 ranges, and `<local>` for names without a dot. */
   readonly exceptions: readonly string[];
-  /** Whether a proxy script (PAC) is set. It takes precedence where it can run. */
+  /** Whether a proxy script (PAC) is set. If this process can run the script, its result overrides `address`. */
   readonly hasScript?: boolean;
 }
 
@@ -24,7 +24,7 @@ interface System {
 type ScriptRunner = (url: string) => Promise<string>;
 
 const none: WebProxySettings = { address: '', exceptions: [] };
-/** Laptops move between networks while the app runs. */
+/** The system's settings are read again after this time, because a laptop can change networks while the app runs. */
 const rereadMs = 60_000;
 const found = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim() ?? '';
 const listOf = (text = '') => text.match(/[^\s,;']+/g) ?? [];
@@ -72,7 +72,7 @@ let last: { readonly atMs: number; readonly settings: Promise<WebProxySettings> 
 let runScript: ScriptRunner | undefined;
 let skippedScript = false;
 
-/** Only Chromium can run a proxy script, so the app's processes register it here. Electron's Node has no Chromium. */
+/** Registers the function that runs proxy scripts. Running a script needs Chromium, which the app has but Electron in Node mode lacks. */
 export function runProxyScriptsWith(runner: ScriptRunner): void {
   runScript = runner;
 }
@@ -87,7 +87,7 @@ function systemSettings(): Promise<WebProxySettings> {
   if (system === undefined) return Promise.resolve(none);
   if (last === undefined || Math.abs(systemClock.nowMs() - last.atMs) > rereadMs) {
     const [program, ...words] = system.command;
-    // A system without the program prints nothing, and has no such settings.
+    // Errors are ignored. If the program is not installed, the output is empty, which means that no proxy is set.
     const printed = new Promise<string>((resolve) =>
       execFile(program, words, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
     );
@@ -133,7 +133,7 @@ function matches(host: string, exception: string): boolean {
     const parts = exception.replace(/^\./, '').split('*');
     return new RegExp(`${isIPv4(host) ? '^' : '(?:^|\\.)'}${parts.map((part) => part.replace(/\W/g, '\\$&')).join('.*')}$`).test(host);
   }
-  // macOS leaves zeros out: 169.254/16.
+  // Pad the address to four parts, because macOS omits trailing zeros, as in 169.254/16.
   const first = `${start}.0.0.0`.split('.', 4).join('.');
   if (!isIPv4(first) || !isIPv4(host)) return false;
   const range = new BlockList();

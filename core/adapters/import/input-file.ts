@@ -1,4 +1,4 @@
-/** Checks the input files of an import, and provides the original that the dataset keeps. */
+/** Checks the input files of an import, and provides the original file that is stored with the dataset. */
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';

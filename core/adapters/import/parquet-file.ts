@@ -20,7 +20,7 @@ import { KeyedFile } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
 const SAMPLE_ROWS = 1000;
-/** The limit is high because pyarrow writes groups of a million rows. */
+/** The size limit of one row group. It is high because pyarrow writes groups of a million rows. */
 const GROUP_BYTES_MAX = 1_000_000_000n;
 const BILLION = 1_000_000_000n;
 
@@ -99,7 +99,7 @@ function afterElement(schema: readonly SchemaElement[], index: number): number {
   return next;
 }
 
-/** Returns the fixed offsets in the pandas metadata, in minutes east of UTC. Columns with a named zone are reported in UTC. */
+/** Returns each column's UTC offset from the pandas metadata, in minutes east of UTC. Columns with a named zone are reported in UTC. */
 function zonesOf({ key_value_metadata }: FileMetaData): ReadonlyMap<string, number> {
   const text = key_value_metadata?.find(({ key }) => key === 'pandas')?.value ?? '{}';
   const zones = new Map<string, number>();
@@ -132,7 +132,7 @@ function textOfValue({ type, converted_type, logical_type, scale }: SchemaElemen
         ? isoTime({ seconds: Math.floor(nanos / 1e9), nanos: nanos % 1e9 }, null).slice(11)
         : String(value);
     }
-    // The library scales a DECIMAL in floating point, which adds noise after 15 digits.
+    // The library scales a DECIMAL in floating point, which is exact to only 15 digits. Round to 15 digits to remove the error.
     if (typeof value === 'number' && scale) return String(Number(value.toPrecision(15)));
     if (typeof value === 'number') return type === 'FLOAT' ? shortest(value) : String(value);
     if (typeof value === 'object') return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));

@@ -19,7 +19,7 @@ import type { SourceFile } from './input-file.ts';
 
 /** The size limit for each XML file of the workbook whose content is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
-/** A higher compression ratio indicates a zip bomb. */
+/** A file with a compression ratio above this limit is refused as a zip bomb. */
 const RATIO_MAX = 300;
 const RATIO_FREE_BYTES = 20_000_000;
 const COLUMNS_MAX = 16_384;
@@ -68,7 +68,7 @@ export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise
     const mark = answers.decimalMark ?? decimals.mark;
     const first = await sample(mark);
     if (first.length === 0) throw noRows();
-    // Empty cells at the end of a row are not in the file.
+    // Pad all rows to the same width, because Excel omits empty cells at the end of a row.
     const width = Math.max(...first.map(({ cells }) => cells.length));
     const padded = (cells: readonly string[]) =>
       cells.length < width ? [...cells, ...new Array<string>(width - cells.length).fill('')] : cells;

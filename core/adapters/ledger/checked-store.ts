@@ -39,7 +39,8 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error): Pr
   const view = checkedView(plain, damaged);
   const put = (writes: readonly StoreWrite[]) => plain.write(writes.map(withChecksum));
   const [progress] = await view.scan({ from: progressKey, to: totalKey, limit: 1 });
-  // Damage can hide the progress key. A store that has checksums must not be mistaken for format 1, which has none.
+  // A missing progress key normally means format 1, which has no checksums. If the first entry does have a checksum, the progress key
+  // was lost through damage.
   const [first] = await plain.scan({ from: firstKey, to: progressKey, limit: 1 });
   if (progress === undefined && first !== undefined && hasChecksum(...first)) throw damaged();
   const unchecked = progress?.[1] ?? firstKey;

@@ -15,7 +15,7 @@ import { type Keccak256, MerklePatriciaTrie, type NodeReader } from '../../ledge
 
 const noBytes = new Uint8Array(0);
 
-/** One account's storage by hexadecimal key. Values have no leading zero bytes, so zero is empty. */
+/** One account's storage by hexadecimal key. Values have no leading zero bytes, so the value zero is an empty array. */
 type Slots = Map<string, Uint8Array>;
 
 /** A state change, with the data needed to update the caches. */
@@ -91,7 +91,8 @@ export class FlatState {
 
   /**
    * Applies a change whose writes are durable. The change is not modified, because other validators in the process may adopt it too.
-   * Its tries are forked to read from this store, because the other validators' stores may be at another height.
+   * The change's tries may read from another validator's store, which can be at a different height. They are therefore forked to read
+   * from this store.
    */
   adopt(change: StateChange): void {
     const { accounts, slots, codes, accountTrie, storageTries } = change as FlatChange;
@@ -109,7 +110,10 @@ export class FlatState {
     this.trim();
   }
 
-  /** Clears the caches if they are too large. Read-only contract calls also fill the caches, even while the chain is idle. */
+  /**
+   * Clears the caches if they are too large. Call this before read-only contract calls too, because they fill the caches even when no
+   * blocks arrive.
+   */
   trim(): void {
     if (this.#cachedCount <= cachedEntriesMax && this.#cachedCodeBytes <= cachedCodeBytesMax) return;
     this.#accounts.clear();

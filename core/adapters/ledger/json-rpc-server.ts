@@ -1,7 +1,7 @@
 /**
- * Serves JSON-RPC over HTTP POST and WebSocket on one port. Web pages can reach a loopback server, so any Origin header must be
- * loopback. The Host header must be loopback or a configured public name, which prevents DNS rebinding. With a certificate, the server
- * accepts only rate-limited POST requests, and its clients ("guests") may be on other machines.
+ * Serves JSON-RPC over HTTP POST and WebSocket on one port. To keep websites out, an Origin header must name a loopback host. The Host
+ * header must be loopback or a configured public name, which prevents DNS rebinding. With a certificate, the server accepts only
+ * rate-limited POST requests, and its clients ("guests") may be on other machines.
  */
 import { once } from 'node:events';
 import websocket from '@fastify/websocket';
@@ -24,7 +24,7 @@ export interface JsonRpcServer {
 }
 
 const loopbackNames = new Set(['127.0.0.1', 'localhost', '[::1]']);
-/** Connection and request limits per remote network. They allow for several users behind one address. */
+/** Connection and request limits per remote network. They are generous, because several users may share one IP address. */
 const connectionsPerNetwork = 128;
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
 /** Maximum size of a remote request. It fits the largest transaction in hexadecimal. */

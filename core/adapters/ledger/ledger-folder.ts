@@ -34,8 +34,8 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
 }
 
 /**
- * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. Throws if a renamed folder already
- * exists, because the operator must check the disk after repeated damage.
+ * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. If a folder from earlier damage still
+ * exists, it throws instead. Repeated damage suggests a failing disk, which the operator must check.
  */
 export async function replacingDamaged<Started>(
   folder: string,

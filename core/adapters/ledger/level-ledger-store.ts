@@ -66,7 +66,7 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
     write: async (writes) => {
       try {
         await database.batch(writes.map(operation), { sync: true });
-        // On macOS, LevelDB's sync does not flush the drive's cache.
+        // On macOS, LevelDB's sync does not flush the drive's cache, but flushing the folder does.
         if (process.platform === 'darwin') await flushFolder(folder);
       } catch (error) {
         throw new AppError(

@@ -28,7 +28,7 @@ export function loadMclBn254(): Promise<EVMBN254Interface> {
 async function load(): Promise<EVMBN254Interface> {
   const mcl = requireOwnCopy();
   await mcl.init(mcl.BN_SNARK1);
-  // Makes isValid check the subgroup too. The pairing is undefined for points outside it.
+  // Makes isValid check the subgroup too. The pairing is undefined for points outside the subgroup.
   mcl.verifyOrderG2(true);
   return new MclBn254(mcl);
 }

@@ -68,7 +68,7 @@ export class ArtifactStore {
   ): Promise<ArtifactFile> {
     const path = join(this.#folder, sha256.slice(2));
     const file = { path, sha256, bytes };
-    // Cached files were verified on arrival. The size check detects later truncation.
+    // A cached file's hash was checked after the download. Check only its size here, to detect later truncation.
     if (!compare && existsSync(path) && (await stat(path)).size === bytes) return file;
     await writing(this.#folder, () => mkdir(this.#folder, { recursive: true }));
     let failure: unknown;

@@ -1,6 +1,6 @@
 /**
  * Implements the Poseidon hash with circomlibjs' WebAssembly. It hashes 16 inputs in 0.6 ms, where plain JavaScript takes 6.6 ms.
- * Callers pass plain bigints, because converting them takes only a twelfth of the hashing time.
+ * Callers pass plain bigints. Converting these to the library's internal format is cheap: it takes a twelfth of the hashing time.
  */
 import { assert } from '../../base/assert.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';

@@ -129,7 +129,8 @@ export class ProofJobs {
       const key = this.#verifyingKey.key as VerifyingKey;
       const made = (await engine.prove(witness, AbortSignal.any([signal, limit.signal]))) as Groth16Proof;
       const curve = await singleThreadedCurve();
-      // Re-randomise a proof from snarkjs. It blinds A with a point of the proving key that verification does not check.
+      // Re-randomise a proof from snarkjs. To blind the proof's point A, snarkjs uses a part of the proving key that verification does
+      // not check. A hostile key could exploit this to leak data.
       const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
       if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
       if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');

@@ -45,7 +45,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
     async verify(verifyingKey, publicSignals, proof) {
       if (!proofShape.safeParse(proof).success) return false;
       const answer = await runner.run({ kind: 'verify', verifyingKey, publicSignals: publicSignals.map(String), proof });
-      // A failed job counts as an invalid proof, because snarkjs throws on points that are not on the curve.
+      // A failed job counts as an invalid proof. If a point is not on the curve, snarkjs throws instead of returning false.
       return answer.kind === 'verdict' && answer.holds;
     },
     async engine() {

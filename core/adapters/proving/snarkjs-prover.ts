@@ -1,6 +1,6 @@
 /**
- * Uses snarkjs to verify every proof, and to prove when the fast prover cannot. snarkjs blocks for seconds and crashes inside worker
- * threads, so it runs in the prover's process.
+ * Uses snarkjs to verify every proof, and to prove when the fast prover cannot. snarkjs needs a separate process, because it blocks the
+ * event loop for seconds and crashes in a worker thread.
  */
 import { buildBn128, type Curve } from 'ffjavascript';
 import type { groth16, zKey } from 'snarkjs';

@@ -164,8 +164,8 @@ class WasmProver implements ProofEngine {
   }
 
   /**
-   * Stops all threads, because the others would wait forever for a thread that has died. The proof is rejected only afterwards, so that
-   * no thread writes to memory that is already wiped.
+   * Stops all threads. If one thread has died, the others would otherwise wait for it forever. The proof is rejected only afterwards,
+   * so that no thread writes to memory that is already wiped.
    */
   async #end(reason: unknown): Promise<void> {
     if (this.ended !== undefined) return;

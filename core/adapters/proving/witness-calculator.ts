@@ -1,6 +1,6 @@
 /**
- * Computes witnesses with a circuit's program (circuit.wasm). The last program is cached, because compiling it takes as long as two
- * witnesses.
+ * Computes witnesses with a circuit's program (circuit.wasm). The last program is cached, because compiling it takes as long as
+ * computing two witnesses.
  */
 
 import { setFlagsFromString } from 'node:v8';
@@ -37,7 +37,7 @@ export class WitnessCalculator {
     try {
       return await calculator.calculateWTNSBin(inputs, false);
     } catch (error) {
-      // An interrupted program is not reused.
+      // Discard the program, because the error may have left it in an inconsistent state.
       this.#loaded = undefined;
       throw failure() ?? error;
     }
@@ -45,8 +45,8 @@ export class WitnessCalculator {
 }
 
 /**
- * Compiles a circuit's program without V8's later optimisation. Optimising costs 3 s of processor time and 50 MB, and does not speed up
- * witnesses.
+ * Compiles a circuit's program and stops V8 from recompiling it with the optimising compiler. Optimising costs 3 s of processor time
+ * and 50 MB, and does not speed up witnesses.
  */
 function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   setFlagsFromString('--wasm-tiering-budget=2000000000');

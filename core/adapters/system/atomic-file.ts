@@ -31,7 +31,7 @@ export class AtomicFile {
     this.#handle = handle;
   }
 
-  /** Starts a file that will replace `path`. `mode` applies from the first byte. */
+  /** Starts a file that will replace `path`. The permissions in `mode` already apply to the temporary file. */
   static async create(path: string, mode = 0o600): Promise<AtomicFile> {
     const partialPath = join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}${partialSuffix}`);
     return new AtomicFile(path, partialPath, await writing(path, () => open(partialPath, 'wx', mode)));
@@ -132,13 +132,16 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
   }
 }
 
-/** Renames a file or folder so that the new name survives a power cut. Windows refuses to replace a file that is open. */
+/** Renames a file or folder so that the new name survives a power cut. On Windows, this fails if the target file stays open. */
 export async function renameDurably(from: string, to: string): Promise<void> {
   await retryWhileHeld(() => rename(from, to));
   await flushFolder(dirname(to));
 }
 
-/** On Windows, virus scanners and indexers briefly lock new files. There, this retries the step for about ten seconds. */
+/**
+ * On Windows, virus scanners and indexers briefly lock new files. If `step` fails because of such a lock, this function retries it for
+ * about ten seconds.
+ */
 export async function retryWhileHeld<T>(step: () => Promise<T>, platform = process.platform, wait = (ms: number) => delay(ms)): Promise<T> {
   for (let waitMs = 10; ; waitMs *= 2) {
     try {
@@ -165,7 +168,10 @@ export async function flushFolder(folder: string): Promise<void> {
   }
 }
 
-/** Removes abandoned partial files of `path` from a user's folder, where they are hidden and would fill the disk. */
+/**
+ * Removes abandoned partial files of `path` from a folder that the user chose. These files are hidden, so they could fill the disk
+ * unnoticed.
+ */
 export async function clearAbandoned(path: string): Promise<void> {
   const folder = dirname(path);
   // An unreadable folder is reported later, when the file is created.

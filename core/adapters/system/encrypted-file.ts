@@ -45,8 +45,8 @@ interface EncryptToFileOptions extends Supervision {
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
   /**
-   * The committed SHA-256 of the plaintext. Omit it if the source checks itself, as a dataset's payload does. Hashing costs three times
-   * as much as encrypting.
+   * The committed SHA-256 of the plaintext. Checking the hash costs three times as much as encrypting. Omit it if the data is verified
+   * in another way, as a dataset's payload is.
    */
   readonly plaintextSha256?: Uint8Array;
 }

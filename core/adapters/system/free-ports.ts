@@ -9,7 +9,10 @@ import { say } from '../../base/sentence.ts';
 const portsFrom = 20_000;
 const portsTo = 32_000;
 
-/** Returns distinct free ports. Each is held until all are found. @throws AppError `PORTS_NOT_FREE` */
+/**
+ * Returns distinct free ports. Each port stays bound until the search ends.
+ * @throws AppError `PORTS_NOT_FREE`
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const held = new Map<number, Server>();
   const first = randomInt(portsFrom, portsTo);

@@ -6,7 +6,7 @@ import { type Aead, type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypt
 const algorithm = 'aes-256-gcm';
 const options = { authTagLength: aeadTagBytes };
 
-/** Bytes per cipher call. Output of this size reuses memory that the process already has. */
+/** Bytes per cipher call. The size is small, so that the allocator can reuse freed memory for each output buffer. */
 const pieceBytes = 16 * 1024;
 
 /**

@@ -7,7 +7,7 @@ import type { Sign, Verify } from '../../consensus/signing.ts';
 const keyInfoPrefix = fromHex('0x302a300506032b6570032100');
 /** Size of the cache of parsed keys, enough for two epochs of the largest network. */
 const keysMax = 8_192;
-/** Size of the cache of valid signatures, enough for a few hundred blocks. */
+/** The number of valid signatures to cache, enough for a few hundred blocks. */
 const signaturesMax = 16_384;
 
 /** Signs with a private Ed25519 key. */

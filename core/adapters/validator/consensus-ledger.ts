@@ -91,7 +91,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
       const { ledger, keccak256 } = this.#options;
       const epoch = ledger.certifiedAt(fromHeight)?.block.header.epoch ?? 0;
       const found: CertifiedBlock[] = [];
-      // Reading large blocks is expensive, so read at most one more than the reply can hold.
+      // Reading large blocks is expensive, so stop as soon as their total size exceeds the limit of the reply.
       let bytes = 0;
       for (let height = fromHeight; found.length < catchUpBlocksMax && bytes <= catchUpBytesMax; height++) {
         const final = ledger.certifiedAt(height);

@@ -1,4 +1,4 @@
-/** The system calls of the vote log, one per method. Tests can simulate a power failure between any two. */
+/** The system calls of the vote log, one per method. This lets tests simulate a power failure between any two calls. */
 
 import { constants } from 'node:fs';
 import { open, readFile, rm, truncate } from 'node:fs/promises';

@@ -1,6 +1,7 @@
 /**
- * Sends proofs of misbehaviour to the chain from the validator's account. They go one at a time, because an account without coins may
- * have only one pending transaction. If several validators send the same proof, the first is recorded and the rest are dropped.
+ * Sends proofs of misbehaviour to the chain from the validator's account. The proofs are sent one at a time, because an account without
+ * coins may have only one pending transaction. If several validators send the same proof, the first is recorded and the rest are
+ * dropped.
  */
 import { Wallet } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';

@@ -182,8 +182,8 @@ export class PeerConnection {
 }
 
 /**
- * Counts the parts that need signature checks on arrival. Snapshot blocks are exempt, because the receiver sets their pace and must not
- * ban a server that keeps up.
+ * Counts the parts that need signature checks on arrival. The blocks in a snapshot reply are not counted. This node requested them, so
+ * it must not ban the sender for answering quickly.
  */
 function partsIn({ messages }: Envelope): number {
   let parts = 0;

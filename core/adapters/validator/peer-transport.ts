@@ -54,8 +54,8 @@ export interface TransportLimits extends ListenerLimits {
    */
   readonly observersMax: number;
   /**
-   * This node dials a peer that should have dialled but has not done so for this long. That peer may have removed this node from its
-   * validator list.
+   * How long this node waits for a peer to dial before it dials the peer itself. A peer stops dialling once it has removed this node
+   * from its validator list.
    */
   readonly orphanMs: number;
   /** The rate of invalid messages above which a peer is banned. */

@@ -40,7 +40,10 @@ interface Remembered {
 export class ProposedBlocks {
   readonly #keccak256: Keccak256;
   readonly #read = new WeakMap<ProposedBlock, Block | null>();
-  /** Verified blocks by hash. Each message carries its own copy, but equal bytes need only one check. */
+  /**
+   * Verified blocks by hash. Each message carries its own copy of a block. A copy with the same bytes as a cached block is not verified
+   * again.
+   */
   readonly #recent = new Map<Hex, Remembered>();
 
   constructor(keccak256: Keccak256) {

@@ -206,8 +206,9 @@ export async function openVoteLog(
     onEvent({ kind: 'ledger-refilling', from: settledHeight(), to: refillTo });
     return { log, refillTo, voter: { ...observer, restored: recordsOfLedger(ledger, []) } };
   }
-  // A truncated log must run recovery first, because the ledger cannot supply the lost votes. The exception is an empty log after a
-  // restore from backup. It starts at the ledger's height, because all peers may have been restored too.
+  // Do not extend a truncated log from the ledger. The ledger lacks the lost votes, so the validator must first recover them from its
+  // peers. The exception is the empty log after a restore from backup. That log starts at the ledger's height, because all peers may
+  // have been restored too.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -264,7 +265,7 @@ function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
   ledger.onSubmitted((transaction) => runtime.spread(transaction));
   ledger.onExecutable(() => runtime.notifyExecutable());
   ledger.onLeftOut(() => runtime.notifyLeftOut());
-  // Transactions from before the restart may never have been forwarded.
+  // Forward all pending transactions, because the validator may have stopped before it forwarded them.
   for (const transaction of ledger.waitingTransactions()) runtime.spread(transaction);
   runtime.notifyExecutable();
 }
@@ -320,7 +321,8 @@ class LedgerPeers {
 /** Returns the current peers. The returned `version` changes whenever the set of peers may have changed. */
 function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
   const { number, validators: present } = ledger.epoch;
-  // Removed validators stay connected until the new epoch has a final block. A node that missed the change may know no other peers.
+  // Removed validators stay connected until the new epoch has a final block. A node that missed the change may know only those
+  // validators, and needs them to catch up.
   const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
   const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
@@ -342,7 +344,7 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
     if (isOver()) return;
     runtime.tick();
     const present = runtime.machine?.status.view ?? 0;
-    // A pending transaction that cannot be executed would cause endless view changes.
+    // After a view change, drop pending transactions that cannot be executed. They would otherwise cause endless view changes.
     if (present > view) port.sift();
     view = present;
   };

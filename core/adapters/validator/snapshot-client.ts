@@ -85,7 +85,10 @@ export class SnapshotClient {
     return height - this.#options.height() >= (this.#options.farBehindBlocks ?? farBehindBlocks);
   }
 
-  /** Whether at least one honest peer reports a large lag. Byzantine peers alone must not trigger a copy. */
+  /**
+   * Whether enough peers report that this node is far behind. More than `liarsMax` must agree, so that Byzantine peers alone cannot
+   * trigger a copy.
+   */
   get #isAgreed(): boolean {
     return [...this.#offers.values()].filter((height) => this.#isFar(height)).length > this.#options.liarsMax();
   }

@@ -11,9 +11,9 @@ import { pastBlocks, statePart } from '../../ledger/ledger-copy.ts';
 import { headKey, type LedgerStore, type StoreView } from '../../ledger/ledger-store.ts';
 import { RateLimiter } from '../http/rate-limiter.ts';
 
-/** After a reply the server pauses nine times as long as it worked, so it uses a tenth of the time. */
+/** After a reply the server pauses nine times as long as it worked, so snapshots use a tenth of the validator's time. */
 const restShare = 9;
-/** Caps the pause, because a stall of the machine would count as work. */
+/** The maximum pause. If the machine stalls during a reply, the stall counts as work and would otherwise cause a very long pause. */
 const restMsMax = 1_000;
 /** The limit of clients with a queued request or a frozen state. It is higher than the observer limit. The oldest clients are evicted. */
 const nodesMax = 64;

@@ -22,7 +22,10 @@ const checksumBytes = 4;
 interface LogHeader {
   /** Must match the id in the key file. */
   readonly logId: Uint8Array;
-  /** Random bytes that begin every batch of this file. A crash can expose disk blocks of an older file, and the marker tells them apart. */
+  /**
+   * Random bytes that begin every batch of this file. After a crash, the file can contain disk blocks of an older log. Their batches
+   * have a different marker, so they are not accepted.
+   */
   readonly marker: Uint8Array;
 }
 

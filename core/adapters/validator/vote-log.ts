@@ -42,8 +42,9 @@ export interface OpenedVoteLog {
   /** The stored records that are still needed, in order. */
   readonly records: readonly DurableRecord[];
   /**
-   * Whether a torn last batch was truncated. Disk damage looks like a torn write, so the validator must run recovery before it signs.
-   * The flag survives restarts until {@link FileVoteLog.confirmCut} is called.
+   * Whether a torn last batch was truncated. Disk damage looks like a torn write, so the batch may have held votes that were already
+   * sent. The validator must therefore run recovery before it signs. The flag survives restarts until {@link FileVoteLog.confirmCut} is
+   * called.
    */
   readonly isCut: boolean;
 }
@@ -124,7 +125,7 @@ export class FileVoteLog implements VoteLog {
         await markCut(files);
         await file.truncate(length);
       }
-      // After a process crash, the bytes just read may exist only in the page cache.
+      // Sync before relying on the records. After a process crash, the bytes just read may exist only in the page cache.
       await file.sync();
       await files.remove(partialName);
       await files.sync();
