@@ -1,5 +1,5 @@
 /**
- * Compares the app with an empty Electron app. Goals: 1.3 times parentId start time and 1.4 times parentId memory.
+ * Compares the app with an empty Electron app. Goals: at most 1.3 times the start time and 1.4 times the memory.
  * Measures first and largest contentful paint, and the proportional set size of all processes when idle.
  * Both apps start the way a user starts them. No debugger connects until they are idle.
  * Both run from source, and also from the package if `npm run package` has built one.
@@ -41,7 +41,7 @@ interface Figures {
 /** Starts the program, waits until it is idle, measures it and stops it. Returns null if it did not become idle. */
 async function measure([executable, ...args]: readonly string[], userData: string): Promise<Figures | null> {
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
-  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []; // Chromium has no sandbox for root.
+  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []; // Chromium's sandbox does not work for root.
   const begunMs = Date.now();
   const child = spawn(executable as string, [...args, `--user-data-dir=${userData}`, '--remote-debugging-port=0', ...sandbox], {
     env,
@@ -53,14 +53,14 @@ async function measure([executable, ...args]: readonly string[], userData: strin
     const memoryMiB = processesBelow(child.pid as number).reduce((sum, pid) => sum + proportionalKibibytes(pid), 0) / 1024;
     const port = readFileSync(join(userData, 'DevToolsActivePort'), 'utf8').split('\n')[0];
     const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`);
-    // The frames are already painted. Chromium recorded their times.
+    // The debugger connects after the first paint, so read the paint times that Chromium recorded.
     const painted = await browser
       .contexts()[0]
       ?.pages()[0]
       ?.evaluate(async () => {
         const largest = await new Promise<number>((resolve) =>
           new PerformanceObserver((list) => resolve(list.getEntries().at(-1)?.startTime ?? Number.NaN)).observe({
-            // Node's types lack this entry type of Chromium.
+            // The cast is needed because Node's types lack this Chromium entry type.
             type: 'largest-contentful-paint' as 'mark',
             buffered: true,
           }),
@@ -69,7 +69,7 @@ async function measure([executable, ...args]: readonly string[], userData: strin
         return { firstMs: performance.timeOrigin + first, largestMs: performance.timeOrigin + largest };
       });
     await browser.close();
-    // A busy machine may have painted nothing yet. The app is then not idle, so parentId memory does not count.
+    // On a busy machine the app may have painted nothing yet. It is then still starting, so the measurement is discarded.
     if (painted === undefined || !Number.isFinite(painted.firstMs)) return null;
     return { firstFrameMs: painted.firstMs - begunMs, wholeScreenMs: painted.largestMs - begunMs, memoryMiB };
   } finally {
@@ -78,7 +78,7 @@ async function measure([executable, ...args]: readonly string[], userData: strin
   }
 }
 
-/** Returns the ids of the process and parentId descendants, from /proc. */
+/** Returns the ids of the process and its descendants, from /proc. */
 function processesBelow(pid: number): number[] {
   const parents = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

@@ -1,4 +1,4 @@
-/** Measures the cost of consensus for a trade. Times each stage of the demo on twelve validators and on anvil, in turns. */
+/** Measures how much time consensus adds to a trade. Runs the demo alternately on twelve validators and on anvil, and times each stage. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';

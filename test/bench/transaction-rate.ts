@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 const batchCalls = 100;
 const pollMs = 5;
 const measureMsMax = 60_000;
-/** Anvil sometimes hangs. */
+/** Requests need a timeout, because anvil sometimes hangs. */
 const answerMsMax = 20_000;
 
 export async function measure(url: string, raws: readonly string[]): Promise<number> {
@@ -23,8 +23,8 @@ export async function measure(url: string, raws: readonly string[]): Promise<num
   for (let answered = false; !answered; ) {
     if (performance.now() - startedMs > measureMsMax) throw new Error(`no receipt of the last transaction after ${measureMsMax} ms`);
     await setTimeout(pollMs);
-    // Without evm_mine, anvil can hang on 6,000 transfers for an unknown reason. The ledger answers "no such method", which is
-    // harmless.
+    // Send evm_mine too, because anvil can otherwise hang on 6,000 transfers (cause unknown). Our ledger answers that call with "no
+    // such method", which is harmless.
     const [, answer] = await post(url, [
       { jsonrpc: '2.0', id: 0, method: 'evm_mine', params: [] },
       { jsonrpc: '2.0', id: 1, method: 'eth_getTransactionReceipt', params: [last] },

@@ -183,8 +183,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Passes the transactions of each new final block to `onBlock` until it returns false. `over` resolves to the time of that last call.
-   * By default, watches the last validator, whose group proposes only after a view change.
+   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false. `over` resolves to the time of that
+   * last call. By default, watches the last validator, whose group proposes only after a view change.
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,

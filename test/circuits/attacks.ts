@@ -1,6 +1,6 @@
 /**
- * For each kind of constraint in `readings`, lists the values that a dishonest prover would try if it were missing. `AttackedCircuit`
- * discards attacks that another constraint catches.
+ * Lists attacks on the circuit `readings`. An attack is a set of values that a dishonest prover would try if one constraint were
+ * missing. `AttackedCircuit` discards attacks that another constraint catches.
  */
 import { inverse, modulo } from './constraint-values.ts';
 import type { Attack, AttackedCircuit } from './false-witness.ts';

@@ -117,7 +117,7 @@ export class ConstraintValues {
     return (a * b - c) % FIELD_ORDER === 0n;
   }
 
-  /** Solves a constraint for `wire`, with all other wires fixed. Returns undefined if there is no unique solution. */
+  /** Solves a constraint for `wire` while all other wires keep their values. Returns undefined if there is no unique solution. */
   solve(constraint: number, wire: number): bigint | undefined {
     const [a0, a1] = this.#split(this.#side(constraint, 0), wire);
     const [b0, b1] = this.#split(this.#side(constraint, 1), wire);

@@ -1,4 +1,4 @@
-/** Checks that the circuit accepts a buyer's invented columns for satisfiable requirements. */
+/** Tests the example table that a buyer's program generates to show that a requirement can be met. The circuit must accept that table. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -56,7 +56,7 @@ const impossible: Readonly<Record<string, readonly object[]>> = {
   ],
 };
 
-describe('an invented table', () => {
+describe('a generated example table', () => {
   let hash: FieldHash;
   beforeAll(async () => {
     hash = await loadPoseidon();
@@ -69,7 +69,7 @@ describe('an invented table', () => {
     return { encoded: encodeSlots(read.requirement), example: exampleFor(read.requirement, systemRandom, hash) };
   };
 
-  test.each(Object.entries(possible))('shows that data can meet %s', async (_, slots) => {
+  test.each(Object.entries(possible))('satisfies the circuit for %s', async (_, slots) => {
     const { encoded, example } = exampleOf(slots);
     if (example === null) throw new Error('no example was found');
     const { inputs } = requirementStatement(example, encoded, [...slots.keys()], 7n, hash);

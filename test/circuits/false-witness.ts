@@ -158,7 +158,7 @@ export class AttackedCircuit {
       if (!dirtySteps.has(index)) continue;
       const step = this.#steps[index] as Step;
       if (step.kind === 'bits') {
-        // Attacked bits are left alone: their sum is checked instead.
+        // Do not recompute bits that the attack has set. Their sum is checked instead.
         if (step.wires.some((wire) => pinned.has(wire))) continue;
         const number = plain.value(step.input);
         if (number >> BigInt(step.wires.length) !== 0n) return false;
@@ -180,7 +180,7 @@ export class AttackedCircuit {
     return [...touched].every((constraint) => plain.holds(constraint));
   }
 
-  /** Finds the order in which signals follow from inputs and hints. */
+  /** Finds the order in which signals can be computed from inputs and hints. */
   #order(follows: RegExp): void {
     const plain = this.#plain;
     const unknown = new Uint8Array(this.#names.length).fill(1);

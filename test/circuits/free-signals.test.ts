@@ -1,6 +1,6 @@
 /**
- * Checks that a circuit's inputs determine all other signals. The test linearizes the constraints at one witness and fixes the inputs.
- * A non-zero solution would mean that the prover can choose another witness.
+ * Checks that a circuit's inputs determine all other signals. The test linearizes the constraints at one witness and holds the inputs
+ * constant. A non-zero solution of that linear system would mean that the prover can choose another witness.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -31,7 +31,7 @@ test('a claim selects exactly the requested fact', async () => {
   await buildCircuits(['requirement']);
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
-  // All facts of an unused slot are 0, so nothing else changes with the choice.
+  // Use an unused slot. All its facts are 0, so selecting another fact changes no other signal.
   const hot = signalNames('requirement').flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];
@@ -44,7 +44,7 @@ test('a claim selects exactly the requested fact', async () => {
   }
 });
 
-/** Returns the signals that can change while the inputs are fixed, one per degree of freedom. */
+/** Returns the signals that can change while the inputs stay constant, one per degree of freedom. */
 async function freeSignals(circuit: string, { inputs }: Statement): Promise<readonly string[]> {
   await buildCircuits([circuit]);
   const values = witnessValues(await calculateWitness(circuit, inputs));

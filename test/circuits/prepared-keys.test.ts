@@ -1,4 +1,7 @@
-/** Tests several processes that need the same keys. One generates them, and the others wait or take over if it dies. */
+/**
+ * Tests several processes that need the same keys. One process generates the keys while the others wait. If that process dies, another
+ * takes over.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

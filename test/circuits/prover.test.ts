@@ -75,7 +75,7 @@ it('proves with snarkjs on a processor without fused multiply-add', async () => 
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(slow))).toBe(true);
 });
 
-it('reports a lack of memory instead of a false statement', async () => {
+it('reports running out of memory as such, not as a false statement', async () => {
   expect(await answersWith('--wasm-max-mem-pages=100', [proveJob()])).toEqual([{ kind: 'no-memory' }]);
 });
 
@@ -111,7 +111,7 @@ it('proves nothing false, even from a witness made by hand', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(made.proof))).toBe(false);
 });
 
-it('says that a false statement has no proof, and proves a true one after it', async () => {
+it('refuses to prove a false statement, and can then prove a true one', async () => {
   const untrue = { ...statement, inputs: { ...statement.inputs, values: 5n } };
   await expect(prover.prove(circuit, untrue)).rejects.toMatchObject({ code: 'PROOF_WITNESS_REFUSED' });
   await expect(prover.prove(circuit, statement)).resolves.toBeDefined();

@@ -42,7 +42,7 @@ export function parseR1cs(bytes: Uint8Array): ConstraintSystem {
   const publicCount = view.getUint32(fields + 4, true) + view.getUint32(fields + 8, true);
   const constraintCount = view.getUint32(fields + 24, true);
 
-  // Few different coefficients occur, so they are read once each.
+  // Coefficients repeat often, so each distinct value is parsed once and cached.
   const known = new Map<string, bigint>();
   const coefficient = (at: number): bigint => {
     const words = [0, 8, 16, 24].map((step) => view.getBigUint64(at + step, true));

@@ -146,7 +146,7 @@ class Scene {
     return { what, circuit: 'requirement', inputs, holds };
   }
 
-  /** Tests each fact with the tightest bound that it meets, and the first that it fails. */
+  /** Yields two cases per fact: the tightest bound that the fact meets, and the nearest bound that it fails. */
   *bounds(): Generator<Case> {
     for (const position of USED) {
       const column = this.#column(position);

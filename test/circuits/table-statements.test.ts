@@ -18,7 +18,7 @@ beforeAll(async () => {
   hash = await loadPoseidon();
 });
 
-test.each([1, 2, 3, 40])('a table of %i rows meets the bounds of its own facts', async (rows) => {
+test.each([1, 2, 3, 40])('a table of %i rows meets bounds that are derived from its own facts', async (rows) => {
   const dataset = await commit(exampleColumns(rows, `${rows} rows`), hash);
   const slots = dataset.columns.map((column: ColumnCommitment) =>
     slotFor(column, [

@@ -26,7 +26,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
   try {
     return await calculator.calculateWTNSBin(inputs, false);
   } catch (error) {
-    // The calculator replaces the circuit's error with its own.
+    // The calculator's own error hides the circuit's message, so throw that message if there is one.
     throw refusal === '' ? error : new Error(`Assert Failed: ${refusal}`, { cause: error });
   }
 }

@@ -49,7 +49,7 @@ beforeAll(async () => {
 });
 
 describe('constants', () => {
-  test('roles are the same bits', async () => {
+  test('roles use the same bits in TypeScript and Solidity', async () => {
     await expect(
       enrolment(wallet('4'), entityRolesAll + 1).then((values) => evm.call(pkg.address, registry, 'enrol', values)),
     ).rejects.toThrow('EnrolmentInvalid()');

@@ -70,7 +70,7 @@ describe('a proof by snarkjs', () => {
 });
 
 describe('a key by snarkjs', () => {
-  test('is refused without a contribution: delta equals gamma', async () => {
+  test('is refused if nobody contributed to its set-up, because delta then equals gamma', async () => {
     // Bypass core's validation. The contract must refuse this key by itself.
     const forgeable = contractVerifyingKey(vector.keyWithoutContribution as VerifyingKey);
     expect(forgeable.delta).toEqual(forgeable.gamma);

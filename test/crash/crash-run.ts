@@ -16,7 +16,7 @@ import { StoryUnderFire } from './story-under-fire.ts';
 const passphrase = 'correct horse battery staple';
 /** Limits the kills within one step. Otherwise proving, the longest step, would never finish. */
 const workflowKillsPerNewsMax = 2;
-/** The longest time that a kill waits for the story to make progress. */
+/** The longest time that the test waits for the story to make progress before the next kill. */
 const newsWaitMsMax = 8_000;
 /** A story that prints nothing for this long counts as hung. */
 const silenceMsMax = 300_000;

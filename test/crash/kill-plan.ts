@@ -7,7 +7,10 @@ type Victim = (typeof victims)[number];
 
 export interface PlannedKill {
   readonly victim: Victim;
-  /** The event that starts the delay. Proving takes most of the time, so waiting for progress aims kills at the short, risky steps. */
+  /**
+   * The event that starts the delay before the kill. `next-news` is the story's next progress line. It aims the kill at the short,
+   * risky steps, because a random moment would usually hit proving.
+   */
   readonly after: 'last-kill' | 'next-news';
   readonly delayMs: number;
 }

@@ -110,7 +110,7 @@ export class StoryUnderFire {
 function spawnStory({ folder, data, passphrase, environment }: StoryOptions): ChildProcess {
   const child = spawn(process.execPath, [script, folder, data], { env: environment, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  pipe.on('error', () => undefined); // The pipe breaks if the process dies early. Its exit reports that.
+  pipe.on('error', () => undefined); // A broken pipe is ignored, because the early exit is reported anyway.
   pipe.end(`${passphrase}\n`);
   return child;
 }

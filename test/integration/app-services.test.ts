@@ -268,7 +268,7 @@ describe('two profiles of the app', () => {
     expect([...owner.told, ...consumer.told].filter(({ event }) => event === 'log')).toEqual([]);
   });
 
-  test('resume work that waited for the network after a restart', async () => {
+  test('resume work after a restart if it was waiting for the network', async () => {
     writeFileSync(at('other.csv'), readFileSync(at('data.csv')));
     const other = { path: at('other.csv'), columns: null, ...choice };
     const spare = await owner.ask('dataset.import', { ...other, name: 'Spare' });

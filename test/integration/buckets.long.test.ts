@@ -69,7 +69,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     expect(await scene.isServed()).toBe(true);
   });
 
-  test('is chosen on the command line, and a restored backup serves older and newer files', async () => {
+  test('the command line selects the bucket, and a restored proxy serves files from before and after its backup', async () => {
     const net = await startTradeNetwork();
     onTestFinished(() => net.end());
     const [home = '', ...others] = net.services.proxies;

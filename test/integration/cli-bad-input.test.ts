@@ -102,7 +102,7 @@ describe('the command line', () => {
   };
   const rows = 'time,value\n2024-01-01T00:00:00Z,1.5\n2024-01-01T00:05:00Z,2.5\n';
 
-  test('keeps home and phrase if the PKG is down during a join, and can apply later', async () => {
+  test('keeps the home and recovery phrase if the PKG is down during `join`, so the user can apply later', async () => {
     const newcomer = join(homes, 'newcomer');
     await without('pkg', async () => {
       const { code, output, errors } = await run(`join --home ${newcomer} --network ${file()} --name Somebody`);
@@ -162,7 +162,7 @@ describe('the command line', () => {
     expect(await succeeds(`identity show --home ${home()}`)).toContain(`${address}  20 coins, 0 to withdraw`);
   });
 
-  test("refuses a step outside the pseudonym's role before proving anything", async () => {
+  test("refuses a step that the pseudonym's role does not allow, before making any proof", async () => {
     const ownerOnly = join(homes, 'owner-only');
     await enrolled(ownerOnly, ['owner']);
     await isRefused(`requirement publish --column value --between 0 3 --price 5 --home ${ownerOnly}`, 'IDENTITY_NOT_LIVE');

@@ -60,7 +60,7 @@ describe('several files', () => {
   const february = 'time,level,state\n2024-02-01 00:00,3,on\n2024-02-02 00:00,4,off\nTotal,7,\n';
   const january = 'time,state,level\n2024-01-01 00:00,on,1\n2024-01-02 00:00,off,2\n';
 
-  test('become one dataset in time order, with an archive of them as its original', async () => {
+  test('are merged into one dataset in time order, and are archived together as its original file', async () => {
     const output = await does('dataset', 'import', file('feb.csv', february), file('jan.csv', january));
     expect(output).toContain('4 rows\ncolumn 1 "time": time\ncolumn 2 "level": number\ncolumn 3 "state": text\n');
     const id = /dataset 0x([0-9a-f]{64})/.exec(output)?.[1] as string;

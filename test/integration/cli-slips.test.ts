@@ -55,7 +55,7 @@ beforeEach(() => {
   writeFileSync(csv, rows);
 });
 
-describe('a record', () => {
+describe('a record in a home', () => {
   const datasetIn = (output: string) => /dataset (0x[0-9a-f]{64})/.exec(output)?.[1] as string;
 
   test('is checked before it is saved', async () => {
@@ -63,14 +63,14 @@ describe('a record', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
-  test('takes its name from a file with the longest possible name', async () => {
+  test('gets a truncated name if the imported file has the longest possible name', async () => {
     const long = join(home, '..', `${'n'.repeat(251)}.csv`);
     writeFileSync(long, rows);
     const id = datasetIn(await does(['dataset', 'import', long, '--home', home]));
     expect(await does(['dataset', 'list', '--home', home])).toContain(`${id}  imported   ${'n'.repeat(200)}\n`);
   });
 
-  test('with an overlong name from an older version can be opened and removed', async () => {
+  test('can be opened and removed even if an older version gave it an overlong name', async () => {
     const id = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const store = await HomeStore.open(home, { passphrase });
     const work = await store.read(`dataset-${id.slice(2)}`, z.looseObject({}));
@@ -81,7 +81,7 @@ describe('a record', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
-  test('that is damaged does not hide the others', async () => {
+  test('does not hide the other records if it is damaged', async () => {
     const damaged = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const whole = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const file = join(home, readdirSync(home).find((name) => name.startsWith(`dataset-${damaged.slice(2)}`)) as string);
@@ -119,7 +119,7 @@ describe("a network's folder", () => {
     expect(await keyFrom(moved)).toEqual({ status: 200, complains: false });
   });
 
-  test('reports missing proving keys and still runs its services', async () => {
+  test('can still run its services without proving keys, and the proxy logs that they are missing', async () => {
     const moved = join(home, '..', 'moved');
     cpSync(join(folder, 'network'), moved, { recursive: true });
     rmSync(join(moved, 'artifacts'), { recursive: true });
@@ -138,7 +138,7 @@ describe('joining', () => {
     'Ada',
   ];
 
-  test('keeps the same phrase when repeated', async () => {
+  test('keeps the same recovery phrase when repeated', async () => {
     const shown = await does(['identity', 'phrase', '--home', home]);
     const { output, errors } = await run(joining(home));
     expect(output).toContain(shown.trim());

@@ -209,7 +209,7 @@ describe('bad input', () => {
     expect(await rpc('eth_chainId')).toMatchObject({ result: '0x1ca3' });
   });
 
-  it('from an unfunded account is refused above its gas limit, with the reason', async () => {
+  it('gets an error with the reason if an unfunded account exceeds its gas limit', async () => {
     const fields = { to: testWallet(1).address, nonce: 0, gasPrice: 0n, type: 0, chainId: 7331 };
     const heavy = await testWallet(13).signTransaction({ ...fields, gasLimit: unfundedTransactionGasMax + 1n });
     expect(await rpc('eth_sendRawTransaction', heavy)).toMatchObject({
@@ -247,7 +247,7 @@ describe('bad input', () => {
     expect(error.message).toContain('403');
   });
 
-  it('on a WebSocket gets an error, and too many subscriptions are refused', async () => {
+  it('gets an error on a WebSocket too, where the number of subscriptions is also limited', async () => {
     const socket = new WebSocket(validator.webSocketUrl);
     await once(socket, 'open');
     const ask = async (text: string): Promise<{ result?: string; error?: { code: number } }> => {

@@ -79,7 +79,7 @@ describe('a validator does not start', () => {
 
   it('on corrupt database files, until they are restored', async () => {
     await withLedger(async (config) => {
-      // Starting moves the latest writes from the journal into tables.
+      // Start the validator once, so that LevelDB moves the latest writes from its journal into table files.
       await (await start(config)).stop();
       const tables = readdirSync(config.folder)
         .filter((name) => name.endsWith('.ldb'))

@@ -237,7 +237,7 @@ describe('a validator that is replaced', () => {
     expect(() => committeesOf(document, [last, last])).toThrow('it is not the last block of epoch 1');
   });
 
-  test('follows the chain and answers, but its vote is not needed', async () => {
+  test('still follows the chain and answers clients, but its vote is not needed', async () => {
     const removed = homeOf(1, 0);
     await reached(removed, await transfer(homeOf(0, 0)));
     // The removed validator still forwards transactions to the active validators.
@@ -294,7 +294,7 @@ describe('a validator that is replaced', () => {
 });
 
 describe('a validator that votes twice', () => {
-  test('is reported by the others from unfunded accounts, and the proof is recorded once', async () => {
+  test('is reported by the other validators, even from accounts without coins, and the proof is recorded once', async () => {
     const home = homeOf(3, 0);
     await stop(home);
     const store = await HomeStore.open(home, lock);

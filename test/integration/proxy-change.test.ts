@@ -1,4 +1,7 @@
-/** Replaces most of the operator's proxies with other companies' proxies while trades are in every state. Nobody may lose money or data. */
+/**
+ * Replaces most of the operator's proxies with other companies' proxies while trades at every stage are under way. Nobody may lose
+ * money or data.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -154,14 +157,14 @@ test('an offer that is replaced after the buyer listed it is not bought', async 
   await takeBack(owner, String(offerId));
 });
 
-test('an owner makes no offer if a requested text collides with one in the data', async () => {
+test('an owner makes no offer if a requested text has the same hash as a different text in the data', async () => {
   // The collision is mocked, because finding a real one takes 2^63 hashes.
   const checked = vi.spyOn(await owner.tables, 'hasTextOfSameNumber').mockResolvedValueOnce(true);
   await expect(draftSale(owner, newRequest, reserved)).rejects.toThrow('cannot tell from a different text');
   expect(checked).toHaveBeenCalledWith(reserved, warm, [1]);
 });
 
-test('the old market still publishes a draft, expires offers and accepts verdicts', async () => {
+test('on the old market, a draft can still be published, offers still expire and the judge still decides sales', async () => {
   const offerId = await offered(before.draft, shared);
   expect((await buyer.trade.offer(offerId))?.market).toBe(net.network.contracts.tradeMarket);
   await net.wait(6 * DAY);

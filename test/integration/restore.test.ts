@@ -32,7 +32,7 @@ const warm: Requirement = {
   keywords: [],
 };
 
-describe('a lost home', () => {
+describe('restoring a lost home', () => {
   const lock = { key: new Uint8Array(32).fill(5) };
   let net: TradeNetwork;
   let networkFile: string;
@@ -97,7 +97,7 @@ describe('a lost home', () => {
   }
   const linesOf = (report: RestoreReport) => report.restored.map(({ kind, id, state }) => `${kind} ${id} ${state}`).sort();
 
-  test('of an owner is restored with data and offers, and can take an offer back', async () => {
+  test("recovers an owner's data and offers, and lets the owner take an offer back", async () => {
     await createFromPhrase('ada-again', adasPhrase);
     spoilCiphertext(at('network', 'proxy-1'));
     const { participant, report } = await restored('ada-again', ['pseudonyms', 'datasets', 'offers']);
@@ -117,7 +117,8 @@ describe('a lost home', () => {
       const lost = await openParticipant({ home: at('owner'), lock: net.lock });
       const [before] = await datasets(lost);
       await lost.close();
-      // A reissued identity key differs but opens the same data. The name was stored only in the lost home.
+      // Some fields are not compared. A reissued identity key differs but opens the same data, and the name was stored only in the lost
+      // home.
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('readings.csv');
@@ -148,7 +149,7 @@ describe('a lost home', () => {
     expect(again.report.restored.every(({ known }) => known)).toBe(true);
   });
 
-  test('of a buyer is restored with requests and purchases, without paying twice', async () => {
+  test("recovers a buyer's requests and purchases, without paying twice", async () => {
     await createFromPhrase('carl-again', carlsPhrase);
     const { participant, report } = await restored('carl-again', ['requirements', 'purchases']);
     try {
@@ -169,7 +170,7 @@ describe('a lost home', () => {
     }
   });
 
-  test('is restored from a backup file on the command line, under a new passphrase', async () => {
+  test('works from a backup file on the command line, under a new passphrase', async () => {
     const backup = at('ada.backup');
     const { passphrase } = net.lock;
     const saved = await command(['backup', 'save', backup, '--home', at('owner')], passphrase, 'another passphrase');
@@ -188,7 +189,7 @@ describe('a lost home', () => {
     await participant.close();
   });
 
-  test('is empty for an unused phrase, and reports a ciphertext that no proxy has', async () => {
+  test('finds nothing for an unused recovery phrase, and reports a dataset that no proxy can supply', async () => {
     const unused = await createParticipant({ home: at('nobody'), lock, networkFile });
     await unused.participant.close();
     const empty = await restoreHome({ home: at('nobody'), lock });
@@ -227,7 +228,7 @@ describe('a lost home', () => {
       [4, backup],
     ] as const) {
       const pipe = child.stdio[fd] as NodeJS.WritableStream;
-      // The pipe breaks if the command exits before reading. Its exit status reports the failure.
+      // The pipe breaks if the command exits before reading. Ignore that error, because the exit status reports the failure.
       pipe.on('error', () => undefined);
       pipe.end(`${text}\n`);
     }

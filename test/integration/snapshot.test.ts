@@ -30,7 +30,7 @@ let blocks: ProposedBlocks | undefined;
 let network: ValidatorNetwork;
 let members: readonly string[];
 
-/** A node that lags this many blocks copies the ledger. */
+/** A node that is this many blocks behind copies the ledger. */
 const farBehindBlocks = 12;
 
 async function start(home: string): Promise<void> {
@@ -85,7 +85,7 @@ const transfer = (home: string): Promise<number> =>
     return (await sendAndWait(provider, wallet, { to: testWallet(1).address, value: 1n }, 0)).blockNumber;
   });
 
-/** Extends the chain until copying is faster than following it block by block. */
+/** Extends the chain until a lagging node would copy the ledger instead of fetching each block. */
 const makeBlocks = (home: string, length: number): Promise<void> =>
   asking(home, async (provider) => {
     const wallet = testWallet(0);
@@ -115,7 +115,7 @@ afterAll(async () => {
   expect(failures).toEqual([]);
 });
 
-test('a returning validator and a new node copy the ledger, reach the same state and take part', async () => {
+test('a returning validator and a new node copy the ledger, reach the same state and join the network', async () => {
   const [first, second] = members as [string, string];
   const returning = members[11] as string;
   await reached(returning, await transfer(first));

@@ -222,7 +222,7 @@ function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
 }
 
 describe('a sale', () => {
-  test('needs the owner only until the offer, and delivers the original file', async () => {
+  test('lets the owner go offline after making the offer, and delivers the original file', async () => {
     const offerId = await offered(await asked());
     const gained = await gains(async () => {
       expect((await advanceBuying(buyer, offerId, all)).state).toBe('ended');
@@ -243,7 +243,7 @@ describe('a sale', () => {
     expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
     const gained = await gains(async () => {
       await net.wait(DAY + 3600);
-      // The judge scans at start-up and then every ten minutes.
+      // Restart the PKG to trigger the judge, which scans only at start-up and every ten minutes.
       await net.stop(net.services.pkg);
       await net.start(net.services.pkg);
       const states = async () => Promise.all([good, bad].map(async (offerId) => (await owner.trade.offer(offerId))?.state));
@@ -267,7 +267,7 @@ describe('a sale', () => {
     expect(await codeOf(advanceBuying(buyer, first, all))).toBe('SERVICE_UNREACHABLE');
     expect((await owner.trade.offer(first))?.state).toBe('sold');
     await net.start(net.services.pkg);
-    // The owner could have repeated the offer with a false description just before the sale.
+    // Simulates an owner who repeats the offer with a false description just before the sale.
     const falseWords = vi.spyOn(buyer.trade, 'offerWords').mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
     expect((await advanceBuying(buyer, first, all)).state).toBe('ended');
     falseWords.mockRestore();
@@ -305,7 +305,7 @@ describe('a sale', () => {
     expect(await codeOf(buyer.pkg.opening(keys, offerId, header.header, header.context))).toBe('PKG_OFFER_NOT_YOURS');
   });
 
-  test('that is taken back or expires returns the deposit, and can be offered again', async () => {
+  test('returns the deposit if the offer is taken back or expires, and the owner can offer again', async () => {
     const requestId = await asked({ days: 3 });
     const offerId = await offered(requestId);
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
@@ -318,11 +318,11 @@ describe('a sale', () => {
     expect(gained.owner).toBe(DEPOSIT);
   });
 
-  test('that is exclusive blocks other buyers, and needs a dataset that was never sold', async () => {
+  test('can be exclusive only if the dataset was never sold, and then blocks other buyers', async () => {
     expect(await codeOf(draftSale(owner, await asked({ exclusiveDays: 30 }), datasetId))).toBe('OFFER_EXCLUSIVE');
   });
 
-  test('that is exclusive and has expired is settled before the next offer', async () => {
+  test('can start after an exclusive offer has expired, and settles that offer first', async () => {
     const id = await imported(60);
     await advanceTable(owner, id);
     const first = await offered(await asked({ days: 1, exclusiveDays: 30, everyReading: false }), id);
@@ -333,7 +333,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('counts only when final, and the judge reads its data once and warns of a low balance', async () => {
+  test('counts only once its block is final; the judge reads the data once and warns if its own balance is low', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const careful = createEthersTrade(provider, net.network.contracts, 1);
@@ -355,7 +355,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(offerId))?.state).toBe('paid');
   });
 
-  test('of the same file under another id gives a warning, and the operator can confirm the match', async () => {
+  test('gives a warning if the same file was sold under another dataset id, and the operator can confirm the match', async () => {
     const file = join(net.folder, 'readings.csv');
     const { datasetId: copy } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map([['temperature', 'K']]) });
     await advanceTable(owner, copy);

@@ -1,6 +1,6 @@
 /**
- * Upgrades a version 1 network with a trade in every state. Running trades must finish under the old rules, and the old data must be
- * sellable under version 2.
+ * Upgrades a version 1 network that has one trade at each stage. Running trades must finish under the old rules, and the old data must
+ * be sellable under version 2.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -103,7 +103,7 @@ describe('twelve validators', () => {
     expect(transitions).toContainEqual(expect.stringMatching(/^member \d+ became leader at term \d+$/));
   });
 
-  test('continue without one group and one member of each other group, and the stopped validators catch up later', async () => {
+  test('continue while one whole group and one member of each other group are down, and those validators catch up later', async () => {
     const away = [...(network.homes[0] as readonly string[]), ...[1, 2, 3].map((group) => network.homes[group]?.[2] as string)];
     for (const home of away) await stop(home);
     const height = await transfer(3);
@@ -113,7 +113,7 @@ describe('twelve validators', () => {
     expect(new Set(blocks.map((block) => JSON.stringify(block))).size).toBe(1);
   });
 
-  test('show clients only final data while two groups are down, and resume when they return', async () => {
+  test('show clients only final data while two groups are down, and resume when the groups return', async () => {
     const away = [...(network.homes[1] as readonly string[]), ...(network.homes[2] as readonly string[])];
     for (const home of away) await stop(home);
     const provider = providerAt(0);
@@ -136,7 +136,7 @@ describe('twelve validators', () => {
     const shows = (name: string, value: number) =>
       expect.poll(page, { timeout: 60_000 }).toContain(`vouchsafe_${name}{home="validator-1-1"} ${value}\n`);
     const height = await transfer(0);
-    // Another block may follow at once.
+    // The height may be higher, because another block can follow at once.
     expect(Number(/^vouchsafe_height\S+ (\d+)/m.exec(await page())?.[1])).toBeGreaterThanOrEqual(height);
     await shows('lag_blocks', 0);
     await shows('spare_validators', 3);
@@ -183,7 +183,7 @@ describe('a validator with a damaged ledger', () => {
     await log.close();
   }
 
-  test('rebuilds it from the vote log, and refuses to start after further damage', async () => {
+  test('rebuilds the ledger from the vote log, but refuses to start if the ledger is damaged again', async () => {
     const home = network.homes[1]?.[0] as string;
     const height = await transfer(3);
     await damage(home);

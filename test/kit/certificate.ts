@@ -1,4 +1,4 @@
-/** A TLS certificate for this machine (localhost, 127.0.0.1) that only tests trust. Its key is public and protects nothing. */
+/** A TLS certificate for this machine (localhost, 127.0.0.1) that only tests trust. Its private key is not secret and protects nothing. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-/** A hung command is killed before the heavy tests time out, so the test can show its output. */
+/** This limit is below the timeout of the heavy tests, so a test can still show the output of a hung command. */
 const commandMsMax = 840_000;
 
 /** A test that times out must not leave its commands running. */
@@ -45,7 +45,7 @@ function start(args: readonly string[], { passphrase, phrase, environment }: Run
     [4, phrase],
   ] as const) {
     const pipe = child.stdio[fd] as NodeJS.WritableStream;
-    // The pipe breaks if the command exits before reading. Its exit status reports the failure.
+    // The pipe breaks if the command exits before reading. Ignore that error, because the exit status reports the failure.
     pipe.on('error', () => undefined);
     pipe.end(secret === undefined ? '' : `${secret}\n`);
   }

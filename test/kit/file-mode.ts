@@ -1,4 +1,4 @@
-/** Windows has no file modes. It reports 666 for writable files and 444 for all others. */
+/** Lets tests check file modes on Windows too. Windows reports 666 for writable files and 444 for all others. */
 
 /** Returns the mode that this system reports for a file or folder created with `mode`. */
 export function shownMode(mode: number): number {

@@ -21,7 +21,7 @@ import { type Running, startService } from '../../core/services/service-home.ts'
 import { cheapCost } from './cheap-passphrase.ts';
 
 const archive = new URL('../vectors/network-version-1.tar.gz', import.meta.url);
-/** The ports are fixed, because the archived homes contain them. */
+/** The ports are hard-coded, because the archived homes contain them. */
 const CHAIN_PORT = 17_810;
 const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 
@@ -68,7 +68,7 @@ export async function startFirstNetwork() {
       people.push(participant);
       return participant;
     },
-    /** Adds a version 2 market. Reopen a home to use it. */
+    /** Adds a version 2 market. A home sees the new market only after it is reopened. */
     async upgrade(): Promise<void> {
       await upgradeNetwork({ home, lock });
       await stopServices();

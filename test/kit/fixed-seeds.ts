@@ -1,4 +1,4 @@
-/** Loaded before every test file: property tests draw from one fixed seed, so that a run can be repeated. */
+/** Sets a constant seed for the property tests, so every run is reproducible. Loaded before every test file. */
 import fc from 'fast-check';
 
 fc.configureGlobal({ seed: 20_220_831 });

@@ -1,6 +1,6 @@
 /**
- * Simulates a folder that loses power at a chosen system call. The seed decides whether unsynced data is lost, truncated or has holes.
- * An unsynced file name points to either the old or the new file.
+ * Simulates a disk that loses power at a chosen system call. The seed decides whether unsynced data is lost, truncated or has holes.
+ * After an unsynced rename, the name points to either the old or the new file.
  */
 import type { LogFile, LogFiles } from '../../core/adapters/validator/log-files.ts';
 import { concatBytes } from '../../core/base/bytes.ts';
@@ -128,7 +128,7 @@ function survived(random: Seeded, { synced, written }: Content): Uint8Array {
     case 2:
       return concatBytes(synced, new Uint8Array(unsynced.length));
     case 3: {
-      // The pages reached the disk out of order.
+      // Leave a hole, as if the pages had reached the disk out of order.
       const hole = random.below(unsynced.length + 1);
       unsynced.fill(0, hole, hole + 1 + random.below(64));
       return concatBytes(synced, unsynced);

@@ -115,7 +115,7 @@ export function askOnChain(world: World, trade: MemoryTrade, buyer = freshPseudo
 }
 export type AskedRequest = ReturnType<typeof askOnChain>;
 
-/** Puts the offer into a state that ends, or ended, at `dueAt`. */
+/** Sets the offer's state. `dueAt` is the time at which that state ends, and may be in the past. */
 export function setOffer(
   trade: MemoryTrade,
   { record }: RecordedDataset,

@@ -69,7 +69,7 @@ export class MemoryChain implements ChainReader {
   readonly offers = new Map<bigint, ChainOffer>();
   readonly grants = new Map<bigint, ChainGrant>();
   parameters: Hex = `0x${'00'.repeat(32)}`;
-  /** Thrown by every read while it is set. */
+  /** If this error is set, every read throws it. */
   failure: Error | null = null;
 
   #answer<Value>(value: Value): Promise<Value> {

@@ -81,7 +81,7 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     expect(await other.isServed()).toBe(true);
   });
 
-  test('moves files from the disk and back, and a repeated move changes nothing', async () => {
+  test('moves files from the disk to this storage and back, and a repeated move changes nothing', async () => {
     const scene = await storageScene(null);
     await scene.upload();
     for (const target of [choice(), choice(), null]) {

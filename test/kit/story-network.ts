@@ -10,7 +10,7 @@ import { cheapCost } from './cheap-passphrase.ts';
 
 const sample = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const chainId = 76_402;
-/** The product assigns ports from 20,000 up. This harness stays below, so other tests cannot take a stopped service's port. */
+/** The product assigns ports from 20,000 up. This harness uses lower ports, so other tests cannot take a stopped service's port. */
 const portsFrom = 10_000;
 const portsTo = 20_000;
 

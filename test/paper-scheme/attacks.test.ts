@@ -242,7 +242,7 @@ describe('3. a proxy with two unrelated re-encryption keys forges one between an
     expect(opens(accomplice, paperReEncrypt(engine, forged, ciphertext))).toBe(true);
   });
 
-  test('fails against our scheme: whole re-encryption keys, even with their masks, serve no third identity', () => {
+  test('fails against our scheme: complete re-encryption keys and their masks yield no key for a third identity', () => {
     const grants = [
       reKey(other, net.keyOf(other.sourceContext.ownerIdentity), 1n),
       reKey(third, net.keyOf(third.sourceContext.ownerIdentity), 2n),
@@ -299,7 +299,7 @@ describe('4. two grants of one source give a grant to a third receiver', () => {
     expect(opens(accomplice, paperReEncrypt(engine, forged, ciphertext))).toBe(true);
   });
 
-  test('fails against our scheme: a mixture of K2 and R opens for no third receiver', () => {
+  test('fails against our scheme: a third receiver cannot open a mixture of K2 and R', () => {
     const ownerKey = net.keyOf(target.sourceContext.ownerIdentity);
     const grants = [reKey(target, ownerKey, 1n), reKey(target, ownerKey, 2n)];
     const accomplice = net.keyOf(receivingIdentityOf(3n));

@@ -23,7 +23,7 @@ interface World {
 
 const rowOf = ({ g1, g2, gt, target }: World) => [...g1.flatMap((left) => g2.map((right) => times(left, right))), ...gt, target];
 
-/** Whether one combination of the columns gives the target in every world. */
+/** Whether the same linear combination of the attacker's exponents gives the target in every random sample. */
 function isInReach(world: () => World): boolean {
   const width = rowOf(world()).length - 1;
   const rows = Array.from({ length: width + 8 }, () => rowOf(world()));
@@ -90,7 +90,7 @@ const reach = (play: (net: Network) => Scalar) =>
     return net.world;
   });
 
-test('the method detects reachable targets: a key, a full delivery, and old shares on a new header', () => {
+test('control: the attacker succeeds with a key, with a full delivery, or with old shares and a new header', () => {
   expect(
     reach(({ key, leak, header }) => {
       const { m } = header('victim');

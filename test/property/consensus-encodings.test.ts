@@ -206,7 +206,7 @@ describe('the limits', () => {
     expect(largest.length + blockTransactionsMax).toBeLessThanOrEqual(proposedBlockBytesMax);
   });
 
-  it('allow the largest message of each kind in one piece', () => {
+  it('let the largest message of each kind be sent without splitting', () => {
     // Block bytes cost 4 gas each. The remaining gas of a full block goes to logs, at 8 gas per byte.
     const receipts = new Uint8Array((Number(blockGasMax) - 4 * blockBytesMax) / 8);
     const largest: Message[] = [
@@ -227,7 +227,7 @@ describe('the limits', () => {
     expect(decodeRecord(encodeRecord({ kind: 'body', block })).kind).toBe('body');
   });
 
-  it('split a large envelope and keep the order of its messages', () => {
+  it('cause a large envelope to be split, with its messages kept in order', () => {
     const blocks = Array.from({ length: catchUpBlocksMax }, () => ({ block, certificate }));
     const messages: Message[] = [
       { kind: 'poll', finalHeight: 0, view: 0, isEntered: true },
@@ -257,7 +257,7 @@ describe('the limits', () => {
     expect(said.flatMap((message) => (message.kind === 'transactions' ? message.transactions : []))).toHaveLength(100);
   });
 
-  it('split an envelope with too many messages', () => {
+  it('cause an envelope with too many messages to be split', () => {
     const messages = Array.from({ length: 2 * envelopeMessagesMax + 1 }, (_, finalHeight): Message => {
       return { kind: 'poll', finalHeight, view: 0, isEntered: false };
     });

@@ -288,7 +288,7 @@ describe('the order check in GT', () => {
     );
   });
 
-  test('is needed: without it, a proxy proves a wrong fragment in about three tries', () => {
+  test('is needed, because a proxy could otherwise forge the proof of a wrong fragment in about three tries', () => {
     const share = shares[0] as (typeof shares)[number];
     const raw = (element: GtElement) => element as unknown as Fp12Element;
     const made = (value: Fp12Element) => value as unknown as GtElement;

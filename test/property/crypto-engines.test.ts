@@ -124,7 +124,7 @@ test('the whole scheme gives the same bytes on both engines', () => {
   );
 });
 
-test('KeyGen draws t again when A1 would be the identity', () => {
+test('KeyGen picks a new t if A1 would be the identity element', () => {
   for (const engine of engines) {
     const { masterSecret } = setUp(engine, seededRandom('redraw'));
     const drawn = [groupOrder - masterSecret.c, 0n, 5n];

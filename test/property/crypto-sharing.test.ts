@@ -136,7 +136,7 @@ describe('refusals', () => {
     expect(open(engine, parameters, receiverKey, delivery)).toMatchObject({ opened: true, key: dataset.key });
   });
 
-  test('a key of another identity is the receiver’s fault', () => {
+  test('the receiver is blamed for using the key of another identity', () => {
     for (const key of [net.keyOf(receivingIdentityOf(2n)), ownerKey]) {
       expect(open(engine, parameters, key, delivery)).toMatchObject({ opened: false, fault: 'RECEIVING_KEY', party: 'receiver' });
     }
@@ -200,7 +200,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a recorded grant of another header or dataset, or for another receiver, is the owner’s fault', () => {
+  test('the owner is blamed if the recorded grant is for another header, dataset or receiver', () => {
     const receiverIdentity = receivingIdentityOf(1n).replace(consumer, owner);
     for (const change of [
       { receiverIdentity },
@@ -210,7 +210,7 @@ describe('refusals', () => {
       expect(openWith(grant, shares, { ...grantContext, ...change })).toMatchObject({ fault: 'GRANT_CONTEXT', party: 'owner' });
   });
 
-  test('a grant whose t or n differs from the record is the owner’s fault, for any number of fragments', () => {
+  test('the owner is blamed if the grant’s t or n differs from the record, however many fragments arrive', () => {
     for (const change of [{ threshold: grant.threshold - 1 }, { threshold: grant.threshold + 1 }, { proxies: grant.proxies.length + 1 }])
       for (const given of [[], fragments]) {
         const recorded = { ...delivery.recorded, ...change };
@@ -271,7 +271,7 @@ describe('refusals', () => {
     expect(() => combineFragments(engine, grant, [first])).toThrow('exactly t');
   });
 
-  test('a commitment W off the polynomial is refused and blamed on the owner, although the proofs are valid', () => {
+  test('the owner is blamed if the commitment W is not on the polynomial, even if the proofs are valid', () => {
     const bent = shares.map((share) => (share.index === 3 ? { ...share, share: engine.addG2(share.share, engine.g2) } : share));
     const dishonest = { ...grant, commitments: bent.map(({ share }) => commitmentOf(engine, share)) };
     const answers = fragmentsOf(net, grantContext, dishonest, bent, dataset.header);
@@ -307,7 +307,7 @@ describe('refusals', () => {
     expect(checkProxyShare(engine, grant, { ...first, index: 4 })).toBe(false);
   });
 
-  test('a receiver header (R) for another receiver is the owner’s fault', () => {
+  test('the owner is blamed if the receiver header (R) is for another receiver', () => {
     const forAnother = generateReEncryptionKey(
       engine,
       parameters,
@@ -318,7 +318,7 @@ describe('refusals', () => {
     expect(openWith({ ...grant, receiverHeader: forAnother.receiverHeader })).toMatchObject({ fault: 'RECEIVER_HEADER', party: 'owner' });
   });
 
-  test('K1, K2 and X that do not belong together are the owner’s fault', () => {
+  test('the owner is blamed if K1, K2 and X do not belong together', () => {
     const foreign = generateReEncryptionKey(engine, parameters, net.keyOf(sourceContextOf(2).ownerIdentity), grantContext, net.random);
     const shared = shareReEncryptionKey(engine, foreign, 2, proxyKeys(3), net.random);
     expect(openWith(shared.grant, shared.shares)).toMatchObject({ fault: 'RE_ENCRYPTION_KEY', party: 'owner' });
@@ -326,7 +326,7 @@ describe('refusals', () => {
     expect(openWith(mixed.grant, mixed.shares)).toMatchObject({ fault: 'RE_ENCRYPTION_KEY', party: 'owner' });
   });
 
-  test('a recorded header that is not a valid encapsulation is the owner’s fault', () => {
+  test('the owner is blamed if the recorded header is not a valid encapsulation', () => {
     for (const header of [
       { ...dataset.header, c1: tweak(dataset.header.c1) },
       { ...dataset.header, c4: engine.addG1(dataset.header.c4, engine.g1) },
@@ -392,7 +392,7 @@ describe('leaked shares', () => {
     );
   });
 
-  test('old shares open a new header only under the same identity, so each identity must have one header', () => {
+  test('old shares open a new header only if it has the same identity, so an identity must never get a second header', () => {
     const x = decapsulationOf(engine, receiverKey, granted.grant.receiverHeader);
     const mask = maskOf(engine, x, encodeGrantContext(granted.grantContext));
     const openWithOldShares = (target: typeof first) => {

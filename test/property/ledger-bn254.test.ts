@@ -111,7 +111,7 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('accept a product that is one', () => {
+  it('accept pairings whose product is 1', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 1n, max: Fr.ORDER - 1n }), fc.bigInt({ min: 1n, max: Fr.ORDER - 1n }), (left, right) => {
         const first = bn254.G1.Point.BASE.multiply(left).toAffine();

@@ -71,7 +71,7 @@ const g2 = fc.bigInt({ min: 1n, max: 2n ** 250n }).map((factor) => {
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
 const joined = (...parts: fc.Arbitrary<Uint8Array>[]) => fc.tuple(...parts).map((all) => concatBytes(...all));
 const small = fc.integer({ min: 0, max: 12 });
-/** With few salts, a contract is often created at the address of one destroyed in the same block. */
+/** Use only two salts, so that a new contract often reuses the address of a contract destroyed in the same block. */
 const salt = fc.integer({ min: 0, max: 1 });
 const account = fc.oneof(
   fc.integer({ min: 0, max: senders + 2 }).map((index) => testWallet(index).address),

@@ -106,7 +106,7 @@ async function entriesOf(store: LedgerStore): Promise<string[]> {
 }
 
 const who = fc.nat({ max: validators - 1 });
-/** Validator 0 builds most blocks, so the others can lag beyond the cached results. */
+/** Validator 0 builds most blocks, so the others can fall so far behind that the results they need have left the cache. */
 const builder = fc.constantFrom(0, 0, 0, 0, 1, alone);
 const step = fc.oneof(
   // One validator builds a block of writes, transfers and creations. All validators that are up to date execute it.

@@ -86,7 +86,7 @@ describe('the log', () => {
     expect(losses).toBeGreaterThan(300);
   });
 
-  it('needs the same records with or without an earlier compaction', () => {
+  it('keeps the same records in a compaction, whether or not it was compacted before', () => {
     fc.assert(
       fc.property(fc.nat(), fc.nat({ max: 30 }), fc.nat({ max: 30 }), (seed, at, settled) => {
         const history = voteHistory(seed, 30);

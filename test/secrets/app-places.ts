@@ -32,7 +32,7 @@ const groups = [1, 2, 3, 4].map(
 );
 
 export const appPlaces: readonly AllowedPlace[] = [
-  // Controls, which prove that the search works.
+  // Control values. The search must find them, which proves that it works.
   {
     file: /^memory\/[^/]+\/main window$/,
     secret: /^the control value$/,

@@ -78,7 +78,7 @@ class AppRun {
     this.#running = running;
     const { window } = running;
     running.app.context().setDefaultTimeout(patienceMs);
-    // A control value. If a dump of the window's memory lacks it, the dump is broken.
+    // Plant a control value in the page. A memory dump of the window that lacks this value is broken.
     const control = `planted in the page ${toHex(systemRandom.bytes(16))}`;
     await window.evaluate((text) => Reflect.set(globalThis, 'planted', text), control);
 
@@ -206,7 +206,7 @@ class AppRun {
     return { name: who, realName: names[who], contact: `${who}@example.org`, roles: [who], network: { own: networkId } };
   }
 
-  /** Imports the owner's data without a preview, which would put rows into the page's memory. */
+  /** Imports the owner's data. Skips the preview, because a preview would put rows into the page's memory. */
   async #import(profileId: string): Promise<void> {
     const { app, window } = this.#app;
     await ask(window, 'profile.switch', { profileId });

@@ -64,9 +64,9 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
   return { secrets: secrets.length, patterns: patterns.length, searched, expected, violations };
 }
 
-/** Leaks every secret into one copy of a file per encoding, and reports the leaks that the search misses. */
+/** For each encoding, writes all secrets into a copy of a file. Reports the secrets that the search fails to find there. */
 async function canaries(search: Search, secrets: readonly Secret[], { from, copy }: { from: string; copy: string }): Promise<string[]> {
-  // The first leak spans a chunk boundary.
+  // Pad the file so that the first leak spans a chunk boundary.
   const before = Buffer.alloc(chunkBytes - 10, await beginningOf(from));
   const violations: string[] = [];
   const leaks = secrets.flatMap((secret) => leaksOf(secret).map(([encoding, leak]) => ({ secret, encoding, leak })));

@@ -17,7 +17,7 @@ const filterBits = 20;
 
 export class Search {
   readonly #byStart = new Map<number, { readonly pattern: Pattern; readonly zeros: number }[]>();
-  /** Indexed by a hash of four bytes. It rules out nearly every position in a file. */
+  /** A quick filter, indexed by a hash of four bytes. It rules out nearly every position in a file before any pattern is compared. */
   readonly #filter = new Uint8Array(1 << filterBits);
   readonly #longest: number;
 

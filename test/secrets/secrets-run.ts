@@ -119,7 +119,7 @@ class SecretsRun {
     return { name, contact: `${home}@example.org`, home: this.#path(home), phrase };
   }
 
-  /** Moves every service to a new port and puts a recorder on its port from the network file. */
+  /** Moves every service to a new port. A recorder takes over the original port, which clients read from the network file. */
   async #startRecorded(services: readonly ServiceHomes[]): Promise<void> {
     const listening = await Promise.all(
       services.flatMap(({ homes }) => homes.map(async (home) => (await readServiceDescription(home)).listen.port)),

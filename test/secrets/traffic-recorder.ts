@@ -61,7 +61,7 @@ export class TrafficRecorder {
       file.write(bytes);
     });
     from.pipe(to);
-    // An error on one side closes the other side. The processes report it themselves.
+    // An error on one side closes the other side. The client and the service report the error themselves.
     from.on('error', () => to.destroy());
     from.on('close', () => {
       this.#sockets.delete(from);

@@ -225,7 +225,7 @@ export class Adversary {
     return [this.#prePrepare(from, rival, view)];
   }
 
-  /** Resends the forgeries for the group's latest view, with the group's vote if available. */
+  /** Resends the forged messages for the group's latest view. Adds the group's vote if there is one. */
   #press(from: MemberId): void {
     const [view, newView] = [...this.#crafted].at(-1) ?? [];
     if (view === undefined || newView === undefined || this.#committee.primaryOf(view) !== this.#committee.groupOf(from)) return;

@@ -36,7 +36,7 @@ interface GroupLog {
   readonly entries: readonly LogEntry[];
 }
 
-/** Observes all outgoing messages. Node ids are fixed, while member ids belong to an epoch. */
+/** Observes all outgoing messages. A node id never changes, but a member id is valid for only one epoch. */
 export class Invariants {
   readonly #epochs: Epoch[] = [];
   /** Vote counts, keyed by epoch, phase, height and view, and then by block hash. */
@@ -186,7 +186,7 @@ export class Invariants {
   /** Checks an honest node's epoch, view and height after a restart. */
   onRestart(node: number, epoch: number, member: number | undefined, view: number, height: number): void {
     if (height < (this.#reportedHeights.get(node) ?? 0)) throw new Violation(`S11: node ${node} lost final blocks in a restart`);
-    // A restart may lose a view only if the member sent no signature for it.
+    // A member may restart in a lower view, but never below a view for which it has sent a signature.
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and restarted in view ${view}`);
     this.#places.set(node, { epoch, view, height });
@@ -198,7 +198,7 @@ export class Invariants {
     this.#places.delete(node);
   }
 
-  /** Checks that a recovered node resumes above the views that it may have signed in. */
+  /** Checks that a recovered node resumes in a view higher than any in which it may have signed. */
   onRejoined(node: number, epoch: number, member: number | undefined, view: number): void {
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and rejoined in view ${view}`);

@@ -32,7 +32,7 @@ const healedTicksMax = 4_800;
 const idleTicks = 120;
 /** The number of attempts to see a quiet period. A view change may still be running during the first attempts. */
 const idleWindowsMax = 20;
-/** Most members that campaign first are elected within these three seconds. */
+/** Three seconds, which is usually enough for a member with `campaignsFirst` to be elected. */
 const electedTicks = 120;
 /** Under load, an idle leader must be replaced within thirty seconds. */
 const deposedTicksMax = 1_200;
@@ -143,7 +143,7 @@ class Run {
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
-    // Lets the members that campaign first win another election.
+    // Restart the honest nodes to force a new election, which the selfish leaders can win by campaigning first.
     if (selfishLeaders.length > 0)
       for (const node of world.honest.filter(({ isUp }) => isUp)) {
         world.crash(node);
@@ -300,7 +300,7 @@ function crashFor(world: World, node: SimulatedNode): void {
   world.in(1 + world.random.below(120), () => world.restart(node));
 }
 
-/** Truncates the log of an honest member whose group has no other member in recovery. Returns whether it found one. */
+/** Truncates the log of an honest member, unless another member of its group is recovering. Returns false if no member qualifies. */
 function forget(world: World): boolean {
   const { random } = world;
   const members = world.honest.filter(

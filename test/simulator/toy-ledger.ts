@@ -259,7 +259,7 @@ export class ToyLedger {
     return true;
   }
 
-  /** Returns and clears the flag that too many blocks have left out a transaction. */
+  /** Returns whether too many blocks have left out a transaction, and resets that flag. */
   takeLeftOut(): boolean {
     for (const [text, count] of this.#leftOut)
       if (count >= blocksLeftOutMax) {

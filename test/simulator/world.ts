@@ -157,7 +157,7 @@ export class World {
   }
 
   in(delay: number, event: () => void): void {
-    // Once the nodes tick, new events go to the next tick at the earliest.
+    // After the events of this tick have run, a new event must wait at least until the next tick.
     const at = this.now + (this.#isHappening ? delay : Math.max(1, delay));
     const due = this.#events.get(at);
     if (due === undefined) this.#events.set(at, [event]);
@@ -202,7 +202,10 @@ export class World {
     this.note(node.label, 'CRASH');
   }
 
-  /** Whether the rest of a node's group can answer its recovery. A recovering member counts as crashed, and only a minority may crash. */
+  /**
+   * Whether the rest of a node's group can answer its recovery requests. A recovering member counts as crashed, and only a minority may
+   * crash.
+   */
   isAnswered(node: SimulatedNode): boolean {
     const { member } = node;
     if (member === undefined) return true;

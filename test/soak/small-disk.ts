@@ -1,6 +1,6 @@
 /**
- * A validator's disk that can be filled and freed. If the user may mount, it is a tmpfs that shrinks to its used size. Otherwise a file
- * size limit on the process is used, which gives EFBIG instead of ENOSPC.
+ * A validator's disk that a test can fill and free. If mounting is allowed, the disk is a tmpfs that is filled by shrinking it.
+ * Otherwise the process gets a file size limit, which gives EFBIG instead of ENOSPC.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, statfs } from 'node:fs/promises';

@@ -67,7 +67,7 @@ interface SoakReport {
   readonly diskErrors: readonly string[];
   readonly viewChanges: number;
   readonly leaderChanges: number;
-  /** The number of members that asked for their votes after their log was truncated. */
+  /** How many members had a truncated log and asked their peers for the lost votes. */
   readonly cutLogs: number;
   readonly acknowledged: number;
   /** The number of transactions that were trade steps. */
@@ -75,7 +75,7 @@ interface SoakReport {
   readonly retries: number;
   /** Time from sending to finality: median, 99th percentile and maximum. */
   readonly latencyMs: readonly [number, number, number];
-  /** Memory of the largest process after warm-up and at the end. Null if `minutes` is unset. */
+  /** The median memory of the processes after warm-up, and the largest at the end. Null if `minutes` is unset. */
   readonly memoryMiB: readonly [number, number] | null;
   readonly aftermath: Aftermath;
 }
@@ -352,7 +352,7 @@ class SoakRun {
     provider.destroy();
   }
 
-  /** Reports processes that grew too much. Returns the MiB after warm-up and the MiB of the largest process now. */
+  /** Reports processes whose memory grew too much. Returns the median MiB after warm-up, and the MiB of the largest process now. */
   async #compareMemory(processes: ValidatorProcesses): Promise<[number, number]> {
     // Waits until recently restarted processes have warmed up.
     while (processes.processes.some(({ startedMs }) => performance.now() - startedMs < warmMs)) await delay(followMs);

@@ -30,7 +30,7 @@ export interface ValidatorProcess {
   isReady: boolean;
   isPaused: boolean;
   startedMs: number;
-  /** Set this before an expected exit. It receives the exit status and the last output. */
+  /** Set this callback before an expected exit. The callback receives the exit status and the last output. */
   mayEnd: ((code: number | null, tail: string) => void) | null;
 }
 

@@ -47,7 +47,7 @@ describe('design tokens', () => {
     expect(unknown).toEqual([]);
   });
 
-  test('the two themes have the same colours', () => {
+  test('the two themes define the same colour tokens', () => {
     const [light = '', dark = ''] = readProjectFile(tokens).split(':root[data-theme="dark"]');
     const colours = (part: string) =>
       [...part.matchAll(/(--[\w-]+)\s*:\s*[^;]*oklch\(/g)].map(([, name]) => name as string).filter((name) => name !== '--shadow');

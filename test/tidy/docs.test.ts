@@ -42,7 +42,7 @@ test('the README or an entry page links to every page', () => {
 
 test('every path in the documentation exists', () => {
   const paths = mentions(/(?<![\w/.@-])((?:circuits|contracts|core|docs|electron|renderer|resources|scripts|test)\/[\w/.*-]*[\w*])/g);
-  // An installed app has a `resources` folder too.
+  // Skip paths that refer to the `resources` folder of an installed app, not of the checkout.
   const inCheckout = paths.filter(({ text }) => !/^resources\/(?:app\.asar|artifacts)/.test(text));
   expect(inCheckout.filter(({ text }) => !exists(text) && !files.some((file) => path.posix.matchesGlob(file, text)))).toEqual([]);
 });

@@ -25,7 +25,7 @@ describe('sentences', () => {
     expect(missing.map(([template, file]) => `${file}: ${template}`)).toEqual([]);
   });
 
-  test('in the German catalogue are all used, and are sorted', () => {
+  test('are sorted in the German catalogue, which has no unused entries', () => {
     const keys = Object.keys(german);
     expect(keys.filter((template) => !templates.has(template))).toEqual([]);
     expect(keys).toEqual(keys.toSorted());
@@ -47,7 +47,7 @@ describe('a language', () => {
     );
   });
 
-  test('translates plain text, and leaves foreign text and placeholders in values unchanged', () => {
+  test('translates plain text, but not unknown text or placeholders inside values', () => {
     expect(inLanguage('Vouchsafe is locked.', 'de')).toBe('Vouchsafe ist gesperrt.');
     const quoted = say`The ${say`PKG`} says: ${verbatim('Come back on {0} Monday.')}`;
     expect(inLanguage(quoted, 'de')).toBe('PKG meldet: Come back on {0} Monday.');

@@ -24,11 +24,11 @@ describe.each(['validator@', 'pkg', 'proxy@'])('the unit vouchsafe-%s', (name) =
   const unit = join(projectRoot, 'scripts/package/linux/systemd', `vouchsafe-${name}.service`);
 
   test('has only settings that systemd knows', () => {
-    // An unknown setting is only a warning.
+    // Check the output too, because systemd only warns about an unknown setting.
     expect(printedBy('systemd-analyze', 'verify', unit)).toBe('');
   });
 
-  test('has an exposure of at most 2.0 of 10', () => {
+  test('has a systemd exposure score of at most 2.0 out of 10', () => {
     expect(printedBy('systemd-analyze', 'security', '--offline=true', '--threshold=20', unit)).toContain('Overall exposure level');
   });
 });

@@ -76,7 +76,7 @@ test('the menu, notifications and trade errors use the plain terms', () => {
   ).toEqual([]);
 });
 
-test('only whole terms count', () => {
+test('the check matches only whole words, and ignores placeholders and exceptions', () => {
   expect(faultsIn('The Proxy holds your bond.', 'en')).toEqual(['"bond" should be "deposit"', '"Proxy" should be "storage node"']);
   expect(faultsIn('A vagabond has a user account and {{escrow}} coins.', 'en')).toEqual([]);
 });

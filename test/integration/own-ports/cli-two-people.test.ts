@@ -88,7 +88,7 @@ describe('two people with two homes', () => {
       addresses.push(address);
     }
 
-    // The command up to --price is from the README of the released version.
+    // The arguments up to --price are copied from the README of the released version.
     const published = await carl.does(
       'requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
         '--time-from 2013-12-01T00:00:00Z --time-to 2014-01-01T00:00:00Z --min-days 1',

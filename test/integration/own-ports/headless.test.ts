@@ -26,7 +26,7 @@ describe('the app without windows', () => {
     child.stdout?.setEncoding('utf8').on('data', (text) => (output += text));
     child.stderr?.setEncoding('utf8').on('data', (text) => (errors += text));
     const pipe = child.stdio[3] as NodeJS.WritableStream;
-    // A command that needs no secret exits without reading the pipe.
+    // Ignore a broken pipe, because a command that needs no secret exits without reading it.
     pipe.on('error', () => undefined);
     pipe.end(secret);
     const ended = new Promise<{ code: number | null; output: string; errors: string }>((resolve) =>

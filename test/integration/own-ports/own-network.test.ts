@@ -293,7 +293,7 @@ describe('a network hosted in the app', () => {
     writeFileSync(other, 'something else');
     await expect(saveBackup(network, other, passphrase)).rejects.toMatchObject({ code: 'BACKUP_PLACE_OCCUPIED' });
     expect(readFileSync(other, 'utf8')).toBe('something else');
-    // Another program cannot get the ledger from the running validators.
+    // A backup by another program fails, because that program cannot get the ledger from the running validators.
     await expect(saveBackup(await openForBackup(home, { key }), join(folder, 'b'), passphrase)).rejects.toMatchObject({
       code: 'BACKUP_OF_RUNNING_NETWORK',
     });

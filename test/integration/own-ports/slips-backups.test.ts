@@ -1,6 +1,6 @@
 /**
- * Tests commands with a full disk, a stopped chain and a lost machine. The order matters: the network is first stopped, then runs, and
- * then loses the machine of its PKG and operator.
+ * Tests commands with a full disk, a stopped chain and a lost machine. The tests must run in order, because they share one network. The
+ * network is stopped at first. It is then started, and finally loses the machine that hosts its PKG and operator.
  */
 import { chmodSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -137,7 +137,7 @@ describe('a backup', () => {
     for (const service of running.values()) await service.stop();
   });
 
-  test('of a running PKG, operator and proxy restores them on an empty machine', async () => {
+  test('restores the PKG, operator and proxy on an empty machine, even if it was saved while they ran', async () => {
     const bea = join(folder, 'bea');
     const joined = await does(['join', '--home', bea, '--network', join(net(), 'network.json'), '--name', 'Bea']);
     const application = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
@@ -166,7 +166,7 @@ describe('a backup', () => {
     expect(readdirSync(join(other(), 'proxy-1', 'artifacts')).length).toBeGreaterThan(0);
   });
 
-  test("of a person's home is saved while another process uses it", async () => {
+  test("can be saved while another process uses the person's home", async () => {
     const store = await HomeStore.open(home, { passphrase });
     try {
       expect(await save('ada', home)).toMatchObject({ code: 0, errors: '' });
@@ -175,13 +175,13 @@ describe('a backup', () => {
     }
   });
 
-  test('of a single validator is refused, with a working alternative', async () => {
+  test('is refused for a single validator, and the error suggests `validator init`', async () => {
     const validator = await save('validator-1-1');
     expect(validator.errors).toContain('BACKUP_OF_VALIDATOR');
     expect(validator.errors).toContain('vouchsafe validator init');
   });
 
-  test("of a network's folder restores all its homes under one passphrase", async () => {
+  test("restores all homes in a network's folder under one passphrase", async () => {
     expect(await save('net', other())).toMatchObject({ code: 0, errors: '' });
     const third = join(folder, 'third');
     const restored = await withBackup(['backup', 'restore', backupOf('net'), '--home', third], [ofBackup, passphrase]);

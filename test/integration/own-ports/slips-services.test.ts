@@ -1,4 +1,4 @@
-/** Tests operator mistakes and hung services. No single mistake may stop a network or hide why it is slow. */
+/** Tests operator mistakes and hung services. No single mistake may stop a network, and users must be told what causes a delay. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
@@ -61,7 +61,7 @@ describe('a clock that was an hour ahead', () => {
   });
 });
 
-describe('a service of the command line', () => {
+describe('a service started from the command line', () => {
   const project = fileURLToPath(new URL('../../..', import.meta.url));
   const passphrase = 'the passphrase of a validator';
   let network: ValidatorNetwork;
@@ -109,7 +109,7 @@ describe('a service of the command line', () => {
     expect(await once(validator, 'exit')).toEqual([0, null]);
   });
 
-  test('blocks a second start, whose error gives its process id, and stops when npm is stopped', async () => {
+  test('refuses a second start and reports the running process id, and stops when npm is stopped', async () => {
     const npm = start('npm', ['run', '--silent', 'vouchsafe', '--', 'validator', '--home', home], 'ignore');
     await answers();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });
@@ -120,7 +120,7 @@ describe('a service of the command line', () => {
     await vi.waitFor(() => expect(() => process.kill(holder, 0)).toThrow('ESRCH'), { timeout: 30_000, interval: 100 });
   });
 
-  test('differs from `validator init`, which exits with 1 if its output is lost', async () => {
+  test('unlike a service, `validator init` exits with 1 if it cannot write its output', async () => {
     const made = join(folder, 'new-validator');
     const args = ['core/cli/main.ts', 'validator', 'init', '--home', made, '--network', network.genesisFile, '--port', '32001'];
     expect(await once(start(process.execPath, args, openSync('/dev/full', 'w')), 'exit')).toEqual([1, null]);
@@ -165,7 +165,7 @@ describe('a proxy that hangs', () => {
   });
 });
 
-test('a command reports a hung validator, uses another and still exits', async () => {
+test('a command reports a hung validator, switches to another validator and still exits', async () => {
   const notices: string[] = [];
   onSlowService((notice) => notices.push(english(notice)));
   const closed = Promise.withResolvers<void>();

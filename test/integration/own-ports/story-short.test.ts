@@ -41,7 +41,7 @@ describe('the demo', () => {
     expect(code).toBe(1);
   });
 
-  test('shows with --force that the circuit has no witness, and that the contract refuses the proof of another requirement', async () => {
+  test('shows with --force that no proof can be made, and that the contract refuses a proof for another requirement', async () => {
     const { code, output, errors } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600', '--force');
     expect(errors).toBe('');
     expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);

@@ -37,7 +37,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a file becomes a dataset, is committed to, and is removed', async () => {
+test('imports a file as a dataset, computes its commitment, and removes the dataset', async () => {
   const source = join(folder, 'values.csv');
   writeFileSync(source, 'value\n1.5\n2.5\n9\n');
   expect(await tables.importTable(source, datasetId, { units: new Map() }, {})).toMatchObject({

@@ -1,4 +1,4 @@
-/** Tests the electron-builder settings of packages that not every machine can build. */
+/** Tests the electron-builder settings without building the packages, because not every machine can build them. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getConfig, validateConfiguration } from 'app-builder-lib/out/util/config/config.js';

@@ -79,7 +79,7 @@ test('processes that start together take the lock in turn', async () => {
   expect(readdirSync(path.join(folder, 'build/setup/owners'))).toEqual([]);
 });
 
-test('a killed owner does not block the next process', async () => {
+test('a process that is killed while holding the lock does not block the next process', async () => {
   const owner = start('squatter.mjs');
   await once(owner, 'message');
   owner.kill('SIGKILL');
@@ -88,7 +88,7 @@ test('a killed owner does not block the next process', async () => {
   expectOneAtATime(1);
 });
 
-test('a child that outlives its killed owner still holds the lock', async () => {
+test('a child process keeps the lock after its parent is killed', async () => {
   const owner = start('squatter.mjs', 'lend');
   const [orphan] = (await once(owner, 'message')) as [number];
   owner.kill('SIGKILL');

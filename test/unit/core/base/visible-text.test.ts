@@ -17,7 +17,7 @@ describe('text', () => {
     ['a lone surrogate', 'x\ud800y', 'x\ufffdy'],
     ['an invisible Hangul filler', '\u3164', '\ufffd'],
     ['a tag character from an emoji flag', '\u{1f3f4}\u{e0067}', '\u{1f3f4}\ufffd'],
-  ])('with %s gets a visible marker', (_, text, shown) => {
+  ])('gets a visible marker if it contains %s', (_, text, shown) => {
     expect(visibleText(text)).toBe(shown);
     expect(visibleText(shown)).toBe(shown);
     expect(shown.length).toBeLessThanOrEqual(text.length);

@@ -30,7 +30,7 @@ test.each([
   ['dataset list', 'ARGUMENT_INVALID'],
   ['dataset mistyped', 'ARGUMENT_INVALID'],
   ['dataset list --home nowhere', 'PASSPHRASE_UNAVAILABLE'],
-])('adds the error as JSON, and keeps message and exit status, for: %s', async (line, code) => {
+])('prints the error as JSON too, with the usual message and exit status, for: %s', async (line, code) => {
   const plain = await vouchsafe(line.split(' '));
   const json = await vouchsafe([...line.split(' '), '--json']);
   const sentence = expect.stringMatching(/^[A-Z].*\.$/);

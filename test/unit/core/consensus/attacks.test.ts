@@ -212,7 +212,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test('prepares after view 0 only with a NEW-VIEW or a final block from that view', () => {
+  test("prepares in a view above 0 only after seeing that view's NEW-VIEW or a block finalized in it", () => {
     const next = blockOf(5, 2, 1, b.hash);
     expect(new Victim().prePrepare(b, 1).vote('prepare', 1, 1)).toBeUndefined();
     const victim = new Victim().hear({ kind: 'blocks', blocks: [{ block: b, certificate: prove('commit', b, 1) }] });
@@ -222,7 +222,7 @@ describe('V2: votes and locks', () => {
     expect(other.machine.status.view).toBe(2);
   });
 
-  test('can commit one hash after preparing another', () => {
+  test('commits a block that has a PREPARE certificate, even if it prepared a different block', () => {
     const victim = new Victim().prePrepare(a, 0).certify('prepare', blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
     expect(victim.vote('commit', 1, 0)).toBe(hashOf(7));
@@ -279,7 +279,7 @@ describe('a leader', () => {
     expect(others.flatMap(({ messages }) => messages)).toContainEqual({ kind: 'group-vote', vote });
   });
 
-  test('does not wait for an unproposed block that a member voted for', () => {
+  test('does not wait for a block that a member voted for but nobody proposed', () => {
     const { machine, liar, hear, take } = elect(0);
     hear(liar, { kind: 'vote', vote: memberVote(committee, liar, { phase: 'prepare', height: 2, view: 0, blockHash: hashOf(99) }) });
     hear(liar, { kind: 'blocks', blocks: [{ block: a, certificate: prove('commit', a, 0) }] });
@@ -309,7 +309,7 @@ describe('V3: joining a view change', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
     members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
-  test('joins F + 1 groups, but not F groups', () => {
+  test('joins if F + 1 groups ask for it, but not if only F groups do', () => {
     const victim = new Victim().hear(...leave([0, 1, 2], 7));
     expect(victim.machine.status.view).toBe(0);
     victim.hear(...leave([3], 7));
@@ -319,13 +319,13 @@ describe('V3: joining a view change', () => {
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([7]);
   });
 
-  test('moves only one view ahead when alone', () => {
+  test('advances only one view if no other member joins', () => {
     const victim = new Victim().addPendingWork().wait(120_000);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.machine.status.isEntered).toBe(false);
   });
 
-  test('keeps changing views with a quorum, with growing timeouts', () => {
+  test('advances to the next view after a longer timeout if a quorum has joined', () => {
     const victim = new Victim().addPendingWork().wait(1_600);
     victim.hear(...leave(quorumOf(committee), 1)).wait(2_900);
     expect(victim.machine.status.view).toBe(1);

@@ -86,7 +86,7 @@ describe('amnesia (a member forgets its COMMIT)', () => {
     expect(holds(amnesia(honest))).toBe(false);
   });
 
-  test('needs a COMMIT of the same member in a lower view, and both signatures', () => {
+  test('is proved only if the same member signed both the VIEW-CHANGE and a COMMIT in a lower view', () => {
     const forgetful = viewChange(committee, 0, 3, parent, null);
     expect(holds(amnesia(forgetful, vote(1, 'commit', 2, 1, 2)))).toBe(false);
     expect(holds(amnesia(forgetful, { ...vote(1, 'commit', 2, 1, 2), member: 0 }))).toBe(false);

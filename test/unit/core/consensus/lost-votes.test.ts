@@ -137,13 +137,13 @@ describe('a member with a truncated log', () => {
     expect(member.machine.status.isMute).toBe(true);
   });
 
-  test('needs replies with its nonce from majorities in a quorum of groups', () => {
+  test('waits until majorities in a quorum of groups have replied with its nonce', () => {
     const member = new Forgetful().answered(quorum.slice(1)).answered([0], { nonce: 8 });
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2]).machine.status.isMute).toBe(false);
   });
 
-  test('resumes only above the views that it may have voted in', () => {
+  test('resumes in a view higher than any in which it may have voted', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     expect(member.machine.status).toMatchObject({ isMute: false, view: 5, isEntered: false });
     expect(member.records.at(-1)).not.toMatchObject({ kind: 'view-change' });
@@ -172,13 +172,13 @@ describe('a member with a truncated log', () => {
     }
   });
 
-  test("ignores one member's claimed view once the others have replied", () => {
+  test('ignores a high view that only one peer claims, once the other peers have replied', () => {
     const member = new Forgetful().answered([0], { view: 2 ** 40 }).answered([1, 3, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2, 5, 8, 9, 10]).machine.status).toMatchObject({ isMute: false, view: 1 });
   });
 
-  test('uses the replies that it has after a timeout', () => {
+  test('stops waiting after a timeout and uses the replies received so far', () => {
     const member = new Forgetful().answered([0, 3], { view: 9 }).answered([1, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject({ isMute: false, view: 10 });
@@ -205,7 +205,7 @@ describe('a member with a truncated log', () => {
     expect(member.machine.status).toMatchObject({ isMute: false, final: { height: 1 } });
   });
 
-  test('finishes recovery two blocks later', () => {
+  test('finishes recovery once two more blocks are final', () => {
     const member = new Forgetful().answered(quorum);
     let parent = genesisHash;
     for (let height = 1; height <= 3; height++) {
@@ -229,7 +229,7 @@ describe('a signature that a peer reports', () => {
   test.each<[string, Partial<Known>]>([
     ['a vote', { votes: [vote] }],
     ['a VIEW-CHANGE', { viewChange: left.viewChange }],
-  ])('stops all signing if the log lacks it: %s', (_, known) => {
+  ])("stops the member from signing if it is missing from the member's log: %s", (_, known) => {
     const member = new Forgetful().answered([4], known).answered(quorum);
     expect(member.actions).toContain('votes-lost');
     expect(member.machine.status.isMute).toBe(true);

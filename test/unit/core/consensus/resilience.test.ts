@@ -20,7 +20,7 @@ describe('four groups of three', () => {
     expect(resilienceOf(groups(0, 2, 2, 2))).toMatchObject({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 0 });
   });
 
-  test('can still lose one member per group, but no group, after one group fails', () => {
+  test('survive one more crash per group after a group has failed, but not the loss of a second group', () => {
     const { makesBlocks, groupsToSpare, membersToSpare, groups: each } = resilienceOf(groups(3, 0, 3, 3));
     expect({ makesBlocks, groupsToSpare, membersToSpare }).toEqual({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 1 });
     expect(each[1]).toEqual({ majority: 2, canVote: false, membersToSpare: 0 });

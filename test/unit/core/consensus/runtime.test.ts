@@ -146,7 +146,7 @@ describe('a node that crashed after the last block of an epoch, before logging t
     }
   });
 
-  test('keeps the body of a later height when an earlier block becomes final', () => {
+  test('keeps the body of a later block when an earlier block becomes final', () => {
     const first = blockOf(7, 1);
     const ends = { ...blockOf(8, 2, 0, first.hash), nextMembers: committee.keys };
     const commit = (block: ProposedBlock): DurableRecord => ({

@@ -152,7 +152,7 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(2, mixed, { finalCertificate: final }))).toBe(true);
   });
 
-  test('needs majorities of distinct members in a quorum of groups, all for exactly its view', () => {
+  test('needs VIEW-CHANGEs for its own view from a majority of distinct members in each group of a quorum', () => {
     expect(holds(newViewOf(2, free.slice(1)))).toBe(false);
     expect(holds(newViewOf(2, [...free.slice(1), ...free.slice(1, 2)]))).toBe(false);
     expect(holds(newViewOf(3, free))).toBe(false);

@@ -96,7 +96,8 @@ describe('contexts', () => {
   ] as const)('a %s context that was truncated, extended, retagged or made inconsistent is refused', (_, bytes, decode) => {
     for (let length = 0; length < bytes.length; length++) expect(() => decode(bytes.slice(0, length))).toThrow(DecodeError);
     expect(() => decode(concatBytes(bytes, Uint8Array.of(0)))).toThrow(DecodeError);
-    // The first 54 bytes hold the tag, chain id and contract address. The tag is fixed, and the identities repeat the other two.
+    // The first 54 bytes hold the tag, chain id and contract address. Any change to them is detected, because the tag is constant and
+    // the identities repeat the other two fields.
     for (let position = 0; position < 54; position++) {
       const changed = bytes.map((byte, at) => (at === position ? byte ^ 1 : byte));
       expect(() => decode(changed), toHex(changed)).toThrow(DecodeError);

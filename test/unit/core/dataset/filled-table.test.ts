@@ -43,7 +43,7 @@ describe('a filled table', () => {
     expect({ next, isSorted }).toEqual({ next: rows, isSorted: true });
   });
 
-  test('keeps all needed decimals unless the range is too wide', async () => {
+  test('keeps all significant decimals, and rounds only if the range of values is too wide', async () => {
     const cells = ['1.50;0.1;1e15;120000000000000000000', '-2.25;5000000000.26;0;1', ';;;'];
     expect(await filled(`a;b;c;d\n${cells.join('\n')}\n`)).toEqual([
       'number a [] 2: 150,-225',
@@ -64,7 +64,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('has one column for the time, and other dates as numbers', async () => {
+  test('has only one time column, and stores other date columns as numbers', async () => {
     const text = 'Date;Time;x;written\n30/01/2024;08:00;1;2024-01-30 08:00:10\n31/01/2024;08:00;2;2024-01-31 08:00:10\n';
     expect(await filled(text, { zone: '+01:00' })).toEqual([
       'time Date Time [s] 0: 1706598000,1706684400',

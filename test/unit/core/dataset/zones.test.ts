@@ -40,7 +40,7 @@ describe('when summer time ends', () => {
     expect(await read(times)).toMatchObject({ hours, order, questions: [] });
   });
 
-  test('asks about a repeated hour that occurs only once in the file', async () => {
+  test('asks the user if the file has only one of the two occurrences of the repeated hour', async () => {
     const times = [...autumn('01:00', '02:00', '03:00'), ...day('2025-10-26', '02:00', '02:00', '03:00')];
     const open = await read(times);
     expect(open.hours).toBe('23:00 00:00 02:00 00:00 01:00 02:00');
@@ -63,7 +63,7 @@ describe('when summer time ends', () => {
   });
 });
 
-test('reports times in the skipped hour', async () => {
+test('reports times in the hour that is skipped when summer time begins', async () => {
   const { hours, decisions } = await read(day('2024-03-31', '01:00', '02:00', '04:00'));
   expect(hours).toBe('00:00 01:00 02:00');
   expect(decisions.join()).toContain('Times in the hour that is skipped when summer time begins: 1.');

@@ -118,7 +118,7 @@ describe('calls', () => {
     expect(timerTicks).toBeGreaterThan(0);
   });
 
-  it('from a contract address are refused with a reason', async () => {
+  it('are refused with a reason if the sender is a contract', async () => {
     const ledger = await openLedger(memoryStore());
     // Creates a contract whose code is one STOP.
     await addBlock(ledger, 0, { data: '0x6001600c60003960016000f300', gasLimit: 100_000n });
@@ -153,7 +153,7 @@ describe('calls', () => {
 });
 
 describe('answers', () => {
-  it('to a log query are bounded in bytes', async () => {
+  it('have a size limit for log queries', async () => {
     const ledger = await openLedger(memoryStore());
     // PUSH3 1 MiB PUSH0 LOG0: the constructor logs a mebibyte of zeros.
     for (let nonce = 0; nonce < 9; nonce++) await addBlock(ledger, nonce, { data: '0x621000005fa000', gasLimit: 12_000_000n });
@@ -162,7 +162,7 @@ describe('answers', () => {
     expect(await ledger.blocks.logs(all, 0, 9)).toMatchObject({ ok: false, reason: expect.stringContaining('bytes') });
   });
 
-  it('to a batch share one size limit, and yield to other requests between parts', async () => {
+  it('share one size limit within a batch, and other requests are served between them', async () => {
     let running = 0;
     let most = 0;
     let pauses = 0;

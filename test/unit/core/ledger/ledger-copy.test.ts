@@ -73,7 +73,7 @@ describe('a copy', () => {
     expect(await contentOf(store)).toEqual(await contentOf(original));
   });
 
-  test('of altered data is refused', async () => {
+  test('is refused if the data was altered', async () => {
     const random = new Seeded(20_261_217);
     const expected = (await contentOf(original)).join();
     let refused = 0;
@@ -91,7 +91,7 @@ describe('a copy', () => {
     expect(refused).toBeGreaterThan(120);
   });
 
-  test('is abandoned if the state is larger than the gas of its blocks allows', async () => {
+  test('is abandoned if the state is larger than the gas used by its blocks could have paid for', async () => {
     const copy = await begunIn(memoryStore());
     await copy.addBlocks(blocks);
     let bytes = 0;

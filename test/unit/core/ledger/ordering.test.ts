@@ -121,7 +121,7 @@ describe('the ordering port', () => {
     expect(await ledger.verify(block, { checkClock: false })).toMatchObject({ ok: true });
   });
 
-  it('reuses the last block time after the clock is set back, and refuses later times', async () => {
+  it("reuses the last block's timestamp after the clock is set back, and refuses blocks with a later timestamp", async () => {
     let nowMs = startMs + 3_600_000;
     const ledger = await openLedger({ nowMs: () => nowMs });
     const ahead = await openLedger({ nowMs: () => startMs + 3_700_000 });
@@ -280,7 +280,7 @@ describe('quotas', () => {
     expect(senders(await ledger.propose(place))).toEqual([0, 1, 0, 0]);
   });
 
-  it('keep acknowledged transactions after their account spends its coins and the node restarts', async () => {
+  it('do not drop acknowledged transactions at a restart, even if their account has since spent its coins', async () => {
     const store = memoryStore();
     const ledger = await openLedger({ store, nowMs: slowClock() });
     const all = balance(ledger, 0);

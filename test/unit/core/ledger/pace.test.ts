@@ -84,7 +84,7 @@ describe('statistics', () => {
     waits: waitMs === undefined ? null : { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs },
   });
 
-  test('of several validators count each block once and merge all latencies', () => {
+  test('count each block once and merge the latencies of all validators', () => {
     const joined = joinedPace([
       { sinceMs: 500, blocks: [block(2, 2_010, 4, 90), block(3, 3_000, 1)] },
       { sinceMs: 100, blocks: [block(1, 1_000, 2), block(2, 2_000, 4, 30)] },

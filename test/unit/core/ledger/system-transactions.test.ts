@@ -122,7 +122,7 @@ describe('a transaction that changes the validators', () => {
     expect((await openLedger({ store })).epoch).toEqual(begun);
   });
 
-  test('must match the next members that its proposal announces', async () => {
+  test('must produce the member list that its block proposal announces', async () => {
     const ledger = await openLedger();
     await ledger.submit(await send(ledger));
     const { block, hash } = await ledger.propose(place);
@@ -160,7 +160,7 @@ describe('a transaction that changes the validators', () => {
     });
   });
 
-  test('for a past epoch is dropped', async () => {
+  test('is dropped if it is for a past epoch', async () => {
     const dropped: string[] = [];
     const ledger = await openLedger({ dropped });
     await ledger.submit(await send(ledger));
@@ -171,7 +171,7 @@ describe('a transaction that changes the validators', () => {
     expect([ledger.hasExecutable(), ledger.isWaiting(late), ledger.take(late)]).toEqual([false, false, false]);
   });
 
-  test('with any invalid part is refused at submission and in a block', async () => {
+  test('is refused if any part is invalid, both at submission and in a block', async () => {
     const ledger = await openLedger();
     const cases: [string, Uint8Array][] = [
       ['is not the operator account of the genesis document', await send(ledger, {}, {}, 1)],
@@ -245,7 +245,7 @@ describe('a transaction that changes the validators', () => {
     expect([receipts[0]?.succeeded, ledger.epoch.number, proposedBlockOf(block, hash).nextMembers]).toEqual([true, 0, null]);
   });
 
-  test('in a block of another epoch is refused', async () => {
+  test('is refused if its block belongs to another epoch', async () => {
     const ledger = await openLedger();
     const { block } = await ledger.propose(place);
     const header = { ...block.header, epoch: 1 };
@@ -307,7 +307,7 @@ describe('misbehaviour', () => {
     return records.map(({ accused, kind, epoch, height, view_ }) => [accused, kind, epoch, height, view_]);
   }
 
-  test('of every kind is recorded once, from an account without coins', async () => {
+  test('is recorded once for each kind, even if the reporting account has no coins', async () => {
     const dropped: string[] = [];
     const ledger = await openLedger({ dropped });
     const committee = committeeFor(ledger);
@@ -358,7 +358,7 @@ describe('misbehaviour', () => {
     ]);
   });
 
-  test('with a false proof enters no block, so an honest member cannot be framed', async () => {
+  test('is not recorded if the proof is false, so an honest member cannot be framed', async () => {
     const ledger = await openLedger();
     const committee = committeeFor(ledger);
     const honest = memberVote(committee, 4, ballot('commit', 1));

@@ -57,7 +57,7 @@ describe('a verifying key', () => {
     expect(() => parseVerifyingKey(null)).toThrow(/malformed/);
   });
 
-  it('has its Fp2 coordinates swapped for the contracts, as does a proof', () => {
+  it('has its Fp2 coordinates swapped for the contracts, and so does a proof', () => {
     expect(contractVerifyingKey(key).beta).toEqual([
       [11n, 10n],
       [13n, 12n],

@@ -11,7 +11,7 @@ const unreachable = failure('CHAIN_UNREACHABLE');
 const dataset = { kind: 'dataset', id: '0x01' } as const;
 const silent = { signal: new AbortController().signal, onProgress: () => undefined };
 
-describe('the verdict on a run', () => {
+describe('after a run, the agenda', () => {
   it('removes a finished entry and keeps one that waits for another party', () => {
     expect(verdictOf({ kind: 'done' }, 0)).toEqual({ state: 'gone', retryMs: null });
     expect(verdictOf({ kind: 'waits' }, 3)).toEqual({ state: 'waiting-for-other', retryMs: null });
@@ -43,14 +43,14 @@ describe('the verdict on a run', () => {
 
 describe('an entry is due', () => {
   const now = { ms: 100_000, newBlock: false, backOnline: false };
-  it('when it waits for another party and there is a new block, or a deadline may have passed', () => {
+  it('after a new block or a possible deadline, if it is waiting for another party', () => {
     const waiting = { state: 'waiting-for-other', retryAtMs: null, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, now)).toBe(false);
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(true);
     expect(isDue({ ...waiting, lookedAtMs: 70_000 }, now)).toBe(true);
   });
 
-  it('when it waits for the network and its delay is over, or the chain answers again', () => {
+  it('after its retry delay or when the chain answers again, if it is waiting for the network', () => {
     const waiting = { state: 'waiting-for-network', retryAtMs: 110_000, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(false);
     expect(isDue(waiting, { ...now, backOnline: true })).toBe(true);
@@ -213,7 +213,7 @@ describe('the loop', () => {
     expect(again.views()).toEqual([]);
   });
 
-  it('applies a decision made during a run in the next run, and keeps earlier decisions', async () => {
+  it('defers a decision to the next run if a run is in progress, and keeps earlier decisions', async () => {
     const agenda = await open();
     const purchase = { kind: 'purchase', id: '5' } as const;
     const ends: (() => void)[] = [];

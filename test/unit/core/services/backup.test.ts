@@ -88,7 +88,7 @@ describe('a backup', () => {
   /** A refused restore must leave no files. */
   const expectNothing = () => expect(readdirSync(folder).filter((name) => name.includes('restor'))).toEqual([]);
 
-  test('of an open home is restored completely under another key', async () => {
+  test('can be saved while the home is open, and restored completely under another key', async () => {
     const { bytes, summary } = await save();
     expect(statSync(at('backup')).size).toBe(bytes);
     expect(summary).toMatchObject({ documents: 3, datasets: 1, received: 1, ciphertexts: 1, files: 10 });
@@ -145,7 +145,7 @@ describe('a backup', () => {
     },
   );
 
-  test('holds a dataset whose import was interrupted after its document was saved', async () => {
+  test('includes a dataset whose document was saved, even if the import was then interrupted', async () => {
     renameSync(at('home', 'datasets', dataset), at('home', 'datasets', `${dataset}.import`));
     await save();
     await restore();

@@ -45,7 +45,7 @@ describe('a proxy', () => {
     expect(await heldBy(own)).toEqual([entry(3)]);
   });
 
-  test('accepts only a listing that the owner of a recorded dataset signed for this network', async () => {
+  test('accepts a listing only if the dataset is recorded and its owner signed the listing for this network', async () => {
     const { own, others } = await start();
     const content = { datasetId: id(1), serial: 1, words };
     const tries = [
@@ -128,7 +128,7 @@ describe('a reader', () => {
     expect((await read([others, ...liars])).filter((each) => each.words !== '')).toEqual([entry(1)]);
   });
 
-  test('shows nothing if all proxies that answer may have missed a change', async () => {
+  test('shows nothing if so few proxies answer that all of them may have missed a change', async () => {
     const [first, second] = [await start('one'), await start('two')];
     await second.service.stop();
     expect(await codeOf(read([first.others, second.others], 1))).toBe('CATALOGUE_UNREACHABLE');
@@ -146,7 +146,7 @@ test('an invalid row count does not hide the terms of an offer', () => {
   for (const text of ['', 'null', '{}', '{"terms":5}']) expect(statedIn(text)).toEqual({ terms: null, extent: null });
 });
 
-test('standard licences keep their hashes, because recorded offers refer to them', () => {
+test('the hashes of the standard licences never change, because recorded offers refer to them', () => {
   expect(Object.values(licences).map((text) => `${licenceOf(termsHash(text))} ${termsHash(text).slice(0, 18)}`)).toMatchInlineSnapshot(`
     [
       "CC-BY-4.0 0x46d1135affc70a67",

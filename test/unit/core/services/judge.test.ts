@@ -96,7 +96,7 @@ test('the least recently served person comes first', async () => {
   expect(judge.begun.slice(5)).toEqual([10n, 12n]);
 });
 
-test("a sale that cannot be judged waits for the next scan without blocking its owner's other sales", async () => {
+test("the judge retries an undecidable sale at the next scan, and continues with the owner's other sales", async () => {
   sale(1n, '0xb');
   sale(2n, '0xb');
   await judge.start();

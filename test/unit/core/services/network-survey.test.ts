@@ -36,7 +36,7 @@ function survey(changes: Readonly<Record<Hex, Partial<ValidatorStatus> | null>> 
 }
 
 describe('a survey', () => {
-  test('of a healthy network shows leaders, supervisors and fault tolerance', () => {
+  test('shows the leaders, supervisors and fault tolerance of a healthy network', () => {
     const { epoch, view, height, primary, of, resilience, groups: found } = survey();
     expect({ epoch, view, height, primary }).toEqual({ epoch: 0, view: 1, height: 100, primary: 1 });
     expect(found.map((group) => group.map(({ role }) => role))).toEqual(groups.map(() => ['follower', 'leader', 'supervisor']));
@@ -45,7 +45,7 @@ describe('a survey', () => {
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 1, membersToSpare: 3 });
   });
 
-  test('with one group down shows the unreachable members, the reason, and that blocks continue', () => {
+  test('shows which members are unreachable and why if one group is down, and that blocks are still produced', () => {
     const { of, resilience } = survey({ [keyOf(1, 0)]: null, [keyOf(1, 1)]: null, [keyOf(1, 2)]: null });
     expect(of(1, 0)).toMatchObject({ state: 'unreachable', role: null, height: null, url: `http://${keyOf(1, 0)}`, fault: gone });
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 1 });

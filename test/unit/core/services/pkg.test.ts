@@ -174,7 +174,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(second, secondId, [{ keys, roles: 1 }]))).toBe('PKG_PSEUDONYM_TAKEN');
   });
 
-  it('uses one expiry date per quarter, and adds three months when an enrolment changes', async () => {
+  it('gives all enrolments of a quarter the same expiry date, and extends a changed enrolment by three months', async () => {
     const { client, applicant, applicationId } = await approved();
     const expiryAt = async (time: string, keys = freshPseudonym(), roles = 1) => {
       world.clock.offsetMs = Date.parse(time) - Date.now();
@@ -197,7 +197,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(freshKeySigner(), applicationId, [{ keys: stolen, roles: 1 }]))).toBe('PKG_APPLICATION_UNKNOWN');
   });
 
-  it('keeps the requested roles after a refusal, for a later approval', async () => {
+  it('remembers the roles of a refused application, so the operator can approve it later', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg();
     const client = world.pkgClient(url, (await world.pkgClient(url, '0x').info()).enrolmentAddress);

@@ -274,7 +274,7 @@ describe('a proxy', () => {
     expect((await consumer.fragment(trade.offerId)).headerHash).toBe(trade.headerHash);
   });
 
-  it('has a client that refuses a fragment signed by another key', async () => {
+  it("the proxy's client refuses a fragment signed by another key", async () => {
     const { service, trade } = await delivered();
     const { ProxyClient } = await import('../../../../core/adapters/http/proxy-client.ts');
     const client = new ProxyClient({

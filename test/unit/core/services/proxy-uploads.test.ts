@@ -13,7 +13,7 @@ import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
 import { uploadIdOf } from '../../../../core/sharing/proxy-messages.ts';
 import { codeOf, createWorld, freshPseudonym, type World } from '../../../kit/services-scene.ts';
 
-describe('ciphertexts at a proxy', () => {
+describe('ciphertext transfers', () => {
   let world: World;
   let owner: PseudonymKeys;
   beforeEach(async () => {
@@ -75,7 +75,7 @@ describe('ciphertexts at a proxy', () => {
       body,
     );
 
-  it('are uploaded once and downloaded unchanged', async () => {
+  it('a file is uploaded once and downloaded unchanged', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(9_500_000);
@@ -90,7 +90,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'uploads'))).toEqual([]);
   });
 
-  it('resume uploading at any offset after the proxy restarts', async () => {
+  it('an upload resumes at any offset after the proxy restarts', async () => {
     const file = sourceFile(200_000);
     let service = await world.startProxy();
     expect((await create(service.url, file)).status).toBe(201);
@@ -106,7 +106,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(file.sha256)).toBe(true);
   });
 
-  it('resume downloading where they stopped, and are discarded if corrupt', async () => {
+  it('a download resumes where it stopped, and is discarded if it is corrupt', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -122,7 +122,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(world.folder).filter((name) => name.startsWith('again'))).toEqual([]);
   });
 
-  it('are downloaded again if the resumed part was corrupt, without blaming the proxy', async () => {
+  it('the client restarts a download if its partial file was corrupt, and does not blame the proxy', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -133,7 +133,7 @@ describe('ciphertexts at a proxy', () => {
     expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
   });
 
-  it('fail with a clear error for a full disk, a missing folder or a missing source file', async () => {
+  it('the client reports a full disk, a missing folder or a missing source file', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -148,7 +148,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await codeOf(client.uploadCiphertext({ ...sourceFile(10), path: join(world.folder, 'gone') }))).toBe('FILE_NOT_READABLE');
   });
 
-  it('arrive complete when two downloads write to the same path', async () => {
+  it('the file is complete even if two downloads write to the same path', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000_000);
     const clients = [await world.proxyClient(url, owner), await world.proxyClient(url, owner)] as const;
@@ -158,7 +158,7 @@ describe('ciphertexts at a proxy', () => {
     expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
   });
 
-  it('are refused if they do not match the announced hash', async () => {
+  it('the proxy refuses a file that does not match the announced hash', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000);
     await create(url, file);
@@ -170,7 +170,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(file.sha256)).toBe(true);
   });
 
-  it('are refused if a chunk has a wrong offset, is too long, or comes from another pseudonym', async () => {
+  it('the proxy refuses a chunk that has a wrong offset, is too long, or comes from another pseudonym', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(5_000);
     await create(url, file);
@@ -186,7 +186,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await patch(url, file, 0, file.content)).code).toBe('REQUEST_ENROLMENT_EXPIRED');
   });
 
-  it('need an announced size and hash', async () => {
+  it('an upload must announce its size and hash', async () => {
     const { url } = await world.startProxy({ limits: { ciphertextBytesMax: 1000 } });
     const file = sourceFile(10);
     const metadata = `sha256 ${Buffer.from(file.sha256).toString('base64')}`;
@@ -198,7 +198,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await post({ 'upload-length': '1001', 'upload-metadata': metadata })).code).toBe('REQUEST_TOO_LARGE');
   });
 
-  it('stay within the quota of their owner and of the proxy, unfinished ones included', async () => {
+  it("the proxy enforces the owner's quota and the total quota, and counts unfinished uploads", async () => {
     const { url } = await world.startProxy({ limits: { ownerBytesMax: 1000, totalBytesMax: 1500, ownerUploadsMax: 2 } });
     const client = await world.proxyClient(url, owner);
     const first = sourceFile(700);
@@ -216,7 +216,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await create(url, sourceFile(12))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
-  it('count against the total quota only after they arrive, and only once if several owners upload them', async () => {
+  it('only received bytes count against the total quota, and a file uploaded by several owners counts once', async () => {
     const { url } = await world.startProxy({ limits: { totalBytesMax: 1500 } });
     const [first, second] = [freshPseudonym(), freshPseudonym()];
     for (const keys of [first, second]) world.enrolOnChain(keys, entityRoles.owner);
@@ -229,7 +229,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await create(url, sourceFile(200))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
-  it('reserve space for an hour, or longer if data arrives', async () => {
+  it('the proxy drops an announced upload after an hour if no data has arrived', async () => {
     const { url } = await world.startProxy({ limits: { ownerBytesMax: 1000 } });
     const [begun, announced, wanted] = [sourceFile(300), sourceFile(700), sourceFile(600)];
     for (const file of [begun, announced]) expect((await create(url, file)).status).toBe(201);
@@ -247,7 +247,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await client.hasCiphertext(wanted.sha256)).toBe(true);
   });
 
-  it('stay until every owner who uploaded them has deleted them', async () => {
+  it('the proxy keeps a file until every owner who uploaded it has deleted it', async () => {
     const { url, storage } = await world.startProxy();
     const other = freshPseudonym();
     world.enrolOnChain(other, entityRoles.owner);
@@ -264,7 +264,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await second.hasCiphertext(file.sha256)).toBe(false);
   });
 
-  it('from an unauthorized signer are refused before the body is read', async () => {
+  it('the proxy refuses an unauthorized signer before reading the body', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(100);
     await create(url, file);
@@ -281,7 +281,7 @@ describe('ciphertexts at a proxy', () => {
     expect(status).toBe(401);
   });
 
-  it('are refused before they fill the disk', async () => {
+  it('the proxy refuses an upload that would fill its disk', async () => {
     const { url } = await world.startProxy({ limits: { freeBytesMin: 2 ** 52 } });
     const client = await world.proxyClient(url, owner);
     await expect(client.uploadCiphertext(sourceFile(10))).rejects.toMatchObject({
@@ -290,7 +290,7 @@ describe('ciphertexts at a proxy', () => {
     });
   });
 
-  it('are dropped when they were not finished in time', async () => {
+  it('the proxy drops an upload that is not finished in time', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(100);
     await create(url, file);
@@ -302,7 +302,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'uploads'))).toHaveLength(1);
   });
 
-  it('are completed after a crash between the last byte and the hash check, and stray files are removed', async () => {
+  it('the proxy completes an upload after crashing just before the hash check, and removes stray files', async () => {
     const service = await world.startProxy();
     const file = sourceFile(4_000);
     const bad = sourceFile(3_000);
@@ -320,7 +320,7 @@ describe('ciphertexts at a proxy', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'ciphertexts'))).toEqual([file.sha256.slice(2)]);
   });
 
-  it('can be cancelled while they are unfinished', async () => {
+  it('an unfinished upload can be cancelled', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(100);
     await create(url, file);
@@ -329,7 +329,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await patch(url, file, 0, file.content)).code).toBe('PROXY_UPLOAD_UNKNOWN');
   });
 
-  it('need a pseudonym to download, unlike artifacts', async () => {
+  it('a client needs a pseudonym to download a ciphertext, but not to download an artifact', async () => {
     const artifacts = join(world.folder, 'artifacts');
     mkdirSync(artifacts);
     const file = sourceFile(5_000_000);
@@ -345,7 +345,7 @@ describe('ciphertexts at a proxy', () => {
     expect((await fetch(`${url}/v1/keys/${file.sha256.slice(2)}`, { headers: { range: 'bytes=9000000-' } })).status).toBe(416);
   });
 
-  it('stop transferring when the caller aborts', async () => {
+  it('a transfer stops when the caller aborts', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const abort = new AbortController();
@@ -355,7 +355,7 @@ describe('ciphertexts at a proxy', () => {
     await client.uploadCiphertext(file);
   });
 
-  it('in a newer storage format keep an older proxy from starting', async () => {
+  it('the proxy refuses to start if its storage has a newer format', async () => {
     const service = await world.startProxy();
     await service.stop();
     const database = new DatabaseSync(join(world.folder, 'proxy', 'proxy.sqlite'));
@@ -364,7 +364,7 @@ describe('ciphertexts at a proxy', () => {
     expect(await codeOf(world.startProxy())).toBe('HOME_FORMAT_NEWER');
   });
 
-  it('fail with SERVICE_UNREACHABLE if the proxy is down', async () => {
+  it('the client reports SERVICE_UNREACHABLE if the proxy is down', async () => {
     const service = await world.startProxy();
     const client = await world.proxyClient(service.url, owner);
     await service.stop();

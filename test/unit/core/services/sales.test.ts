@@ -231,7 +231,7 @@ describe('a proxy', () => {
     expect(await codeOf(fragmentOfSold())).toBe('REQUEST_RATE_LIMITED');
   });
 
-  test('keeps the share of an offer that is bought at the deadline, during the expiry check', async () => {
+  test('keeps a share if the offer is bought at the last moment, while the proxy is checking for expiry', async () => {
     await uploadFiles();
     await sign();
     setOffer(trade, dataset, asked, 'open', 0n);
@@ -257,7 +257,7 @@ describe('a proxy', () => {
     };
   }
 
-  test('signs no receipt for a file that is deleted while it checks the share', async () => {
+  test('signs no receipt if the file is deleted while the share is being checked', async () => {
     await uploadFiles();
     const check = vi.spyOn(ProxyShares.prototype, 'requireShare').mockImplementationOnce(async () => {
       expect(await remove()).toBe('no error');

@@ -86,7 +86,7 @@ test('waits until a file has stopped growing', async () => {
   await watched.close();
 });
 
-test('waits for a preset, and skips a file that the owner has already imported', async () => {
+test('imports a file only once a preset matches it, and skips a file that the owner has already imported', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('other 1.csv');
@@ -141,7 +141,7 @@ test('catches up on new files after a restart, without repeating a completed imp
   await again.close();
 });
 
-test('reports a missing folder, and imports its files when it returns', async () => {
+test('reports a missing folder, and imports its files when the folder reappears', async () => {
   const watched = await open();
   await watched.watch(folder);
   await rename(folder, `${folder} away`);

@@ -48,7 +48,7 @@ describe('a network file', () => {
     }
   });
 
-  test('of a newer version is reported as such, regardless of its contents', () => {
+  test('is reported as too new if it has a newer version, regardless of its contents', () => {
     expect(codeOf(signedAnyway({ ...network, version: 3, more: 'fields' }))).toBe('NETWORK_FILE_NEWER_VERSION');
   });
 

@@ -91,7 +91,7 @@ test('signs again if the nonce was used elsewhere, but does not retry a reverted
   expect(calls.size).toBe(3);
 });
 
-test.each(['final', 'reverted'] as const)('pays a new recipient after an interrupted payment ends as %s', async (kind) => {
+test.each(['final', 'reverted'] as const)('pays a new recipient once an earlier, interrupted payment is %s', async (kind) => {
   const first: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
   const second: ContractCall = { ...step, method: 'withdraw', arguments: ['0x02'] };
   onDelivery = () => {

@@ -52,7 +52,7 @@ test('does not act on a state that it could not save', async () => {
   expect(log).toEqual(['step one']);
 });
 
-test('is cancelled between steps', async () => {
+test('stops between steps if it is cancelled', async () => {
   const log: string[] = [];
   const abort = new AbortController();
   const onState = () => abort.abort(new Error('enough'));

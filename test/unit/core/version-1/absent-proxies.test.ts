@@ -245,7 +245,7 @@ test.each([1, 2, 3])('completes although proxy %i is down from the upload to the
   expect(unpackedUnder).toBe(encryptedUnder);
 });
 
-test('completes with a proxy that missed the upload if another goes offline later', async () => {
+test('falls back to a proxy that missed the upload if another proxy goes offline later', async () => {
   expect(await trade([3], [2], [1], [1])).toMatchObject({ state: 'ended', outcome: 'paid', faultyProxies: [] });
   expect(unpackedUnder).toBe(encryptedUnder);
 });

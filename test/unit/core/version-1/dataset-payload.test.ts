@@ -176,7 +176,7 @@ describe('an original file that does not match the cells', () => {
     expect(await readdir(home)).toEqual([]);
   });
 
-  test('is refused if the manifest changes how the right file is read', async () => {
+  test('is refused if the file is genuine but the manifest has different import settings', async () => {
     const reading = (change: Partial<PayloadManifest['reading']>) => (manifest: PayloadManifest) => ({
       ...manifest,
       reading: { ...manifest.reading, ...change },

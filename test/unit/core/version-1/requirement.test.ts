@@ -61,7 +61,7 @@ describe('the JSON description of a requirement', () => {
     expect(requirementProblems(fields)).toEqual([]);
   });
 
-  it('rounds a bound inwards, so every accepted cell meets it', () => {
+  it('rounds a bound in the strict direction, so every accepted cell meets the original bound', () => {
     fc.assert(
       fc.property(fc.integer({ min: -1e7, max: 1e7 }), fc.integer({ min: 0, max: 1e7 }), (from, length) => {
         const decimal = (thousandths: number): string =>

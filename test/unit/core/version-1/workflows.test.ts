@@ -199,7 +199,7 @@ describe('the owner', () => {
     expect(await run({ ...granted, state: 'grant-made' })).toMatchObject({ state: 'ended', outcome: 'revoked' });
   });
 
-  test('makes a grant that the contract accepts until the deadline, for any window length', async () => {
+  test('makes a grant that lasts long enough for the contract, even with a long delivery window', async () => {
     chain.terms.deliverWindow = 30n * 24n * HOUR;
     const limits: bigint[] = [];
     chain.onSend = ({ method, arguments: values }) => {
@@ -571,7 +571,7 @@ describe('the buyer', () => {
       expect(await fetched(ports)).toMatchObject({ state: 'fetched', faultyProxies: [2] });
     });
 
-    test('reports the lying proxy rather than a silent one if all fail, and can retry', async () => {
+    test('reports the lying proxy instead of a silent one if all proxies fail, and can retry', async () => {
       await expect(fetched([holding({ header: otherHeader }), gone])).rejects.toMatchObject({
         code: 'HEADER_NOT_RECORDED',
         data: { proxy: 1 },

@@ -35,7 +35,7 @@ function routing(
   return { asked, lines, tasks, perform: (channel: unknown, value: unknown, window = '1') => calls.perform(window, channel, value) };
 }
 
-test('main answers its own channels', async () => {
+test('the main process answers its own channels', async () => {
   const { perform } = routing({ 'app.copy': ({ text }) => (text === 'hello' ? {} : Promise.reject(new TypeError('other text'))) });
   expect(await perform('app.copy', { text: 'hello' })).toEqual({ ok: true, value: {} });
 });
@@ -177,7 +177,7 @@ test.each([
   ['offer.step', { offerId: '3', step: 'refund' }, { kind: 'offer', id: '3', side: 'consumer' }],
   ['purchase.accept', { offerId: '3' }, { kind: 'offer', id: '3', side: 'consumer' }],
   ['received.check', { offerId: '3' }, { kind: 'received', id: '3', side: 'consumer' }],
-])('the task of %s with %j is about %j', async (channel, request, about) => {
+])('a call to %s with %j creates a task that refers to %j', async (channel, request, about) => {
   const { perform, tasks } = routing({});
   await perform(channel, request);
   expect(tasks.views()).toMatchObject([{ kind: channel, subject: '3', about }]);

@@ -6,20 +6,20 @@ import { linkAmong, wordsWithoutLongLink } from '../../../../electron/main/link-
 const id = `0x${'ab'.repeat(32)}`;
 
 describe('a link', () => {
-  test("opens its request or offer in the profile's role", () => {
+  test("opens the owner's or the buyer's view of a request or offer, depending on the profile's roles", () => {
     expect(readLink(`vouchsafe://requirement/${id}`, ['owner'])).toEqual({ about: { kind: 'requirement', id, side: 'owner' } });
     expect(readLink(`vouchsafe://requirement/${id}`, ['consumer'])).toEqual({ about: { kind: 'requirement', id, side: 'consumer' } });
     expect(readLink('vouchsafe://offer/17', ['owner', 'consumer'])).toEqual({ about: { kind: 'offer', id: '17', side: 'owner' } });
     expect(readLink('vouchsafe://offer/17/', [])).toEqual({ about: { kind: 'offer', id: '17', side: 'consumer' } });
   });
 
-  test('to a network is an invitation with only a signer and a name', () => {
+  test('can be an invitation to a network, with only a signer and a name', () => {
     const invitation = { signer: id, name: 'Harbour data' };
     expect(readLink(`vouchsafe://network?signer=${id}&name=Harbour%20data`, [])).toEqual({ invitation });
     expect(readLink(`vouchsafe://network?signer=${id}`, [])).toEqual({ invitation: { signer: id, name: null } });
   });
 
-  test('shows hidden characters in its name', () => {
+  test('has hidden characters in the network name made visible', () => {
     expect(readLink(`vouchsafe://network?signer=${id}&name=${encodeURIComponent('Harbour\u202e')}`, [])).toEqual({
       invitation: { signer: id, name: 'Harbour\ufffd' },
     });
@@ -45,7 +45,7 @@ describe('a link', () => {
     ['a duplicate network parameter', `vouchsafe://network?signer=${id}&signer=${id}`],
     ['a network with an overlong name', `vouchsafe://network?signer=${id}&name=${'x'.repeat(81)}`],
     ['far too many characters', `vouchsafe://offer/${'1'.repeat(2000)}`],
-  ])('with %s is refused with a reason', (_, link) => {
+  ])('is refused with a reason if it has %s', (_, link) => {
     expect(() => readLink(link, ['owner'])).toThrow(expect.objectContaining({ code: 'LINK_INVALID' }));
   });
 });

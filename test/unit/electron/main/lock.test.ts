@@ -248,7 +248,7 @@ test('an open prompt does not prevent locking', async () => {
   expect(lock.state).toBe('locked');
 });
 
-test('the key is unavailable while locking is still stopping the services', async () => {
+test('the key is unavailable as soon as locking begins, even while services are still stopping', async () => {
   const { lock, whileLocking } = installation(keychain('mine'));
   await lock.begin(false);
   const ends = Promise.withResolvers<void>();

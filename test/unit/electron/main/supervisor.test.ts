@@ -185,7 +185,7 @@ test('a service that reports a start-up error is retried only on demand', async 
   expect(services.views()).toMatchObject([{ state: 'running', error: null }]);
 });
 
-test('a service without its key waits for the unlock', async () => {
+test('a service that needs the key waits until the app is unlocked', async () => {
   const { services, forked } = supervisor();
   let isLocked = true;
   const locked = new AppError('LOCKED', { what: 'Locked.', consequence: 'None.', remedy: 'Unlock.' });

@@ -83,7 +83,7 @@ test("a vault's task is listed, updated, and cancelled in that vault", () => {
   expect(tasks.views()).toEqual([]);
 });
 
-test("locking cancels only main's tasks, and clears the list", async () => {
+test('locking cancels only the tasks of the main process, and clears the task list', async () => {
   const { tasks } = registry();
   const cancelled: string[] = [];
   const work = { id: 'work0001', kind: 'offer.continue', subject: '7', about: anOffer, error: null, cancellable: true };
@@ -107,7 +107,7 @@ test("locking cancels only main's tasks, and clears the list", async () => {
   expect(tasks.views()).toEqual([]);
 });
 
-test('a vault cannot report a task in the name of main or another vault', async () => {
+test('a vault cannot report a task on behalf of the main process or another vault', async () => {
   const { tasks } = registry();
   const work = { kind: 'offer.continue', subject: 'forged', about: null, error: null, cancellable: true, state: 'done', progress: null };
   const cancelled: string[] = [];

@@ -17,7 +17,7 @@ function fill(id: string): void {
   writeFileSync(join(parent, id, 'data'), 'of somebody');
 }
 
-test('a finished folder loses its mark, and a failed one is removed', async () => {
+test('a new folder loses its unfinished mark on success, and is removed on failure', async () => {
   await whileMaking(join(parent, 'made'), async () => fill('made'), nothingToUndo);
   const undone: string[] = [];
   const fail = async () => {
@@ -28,7 +28,7 @@ test('a finished folder loses its mark, and a failed one is removed', async () =
   expect([readdirSync(parent), undone]).toEqual([['made'], ['stopped']]);
 });
 
-test('a start removes only folders that are marked and not recorded', async () => {
+test('at start-up, the app removes only folders that are marked as unfinished and not recorded', async () => {
   await clearUnfinished(parent, []); // No folder exists yet.
   // The app died while creating `begun`, and right after recording `known`. `old` is neither marked nor recorded.
   for (const id of ['begun', 'known', 'old']) fill(id);

@@ -22,7 +22,7 @@ const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWord
 });
 
 describe('a draft', () => {
-  test('copied from a request keeps every field, even with a decimal comma', () => {
+  test('keeps every field of the request it is copied from, even with a decimal comma', () => {
     const draft: RequirementDraft = {
       ...emptyDraft(),
       title: 'Oil',
@@ -46,11 +46,11 @@ describe('a draft', () => {
     expect(startFromRequest(sketch, terms, ',')).toEqual({ draft, source: 'request', isWhole: true });
   });
 
-  test('copied from a request is marked as incomplete if the form cannot express a condition', () => {
+  test('is marked as incomplete if the form cannot express a condition of the copied request', () => {
     expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
   });
 
-  test('from a file has bounds that the file meets', () => {
+  test('made from a file has bounds that the file meets', () => {
     const column = {
       name: 'Flow',
       unit: 'm3/h',
@@ -68,7 +68,7 @@ describe('a draft', () => {
     });
   });
 
-  test('from the catalogue lacks only a price, and reserves one of the eight columns for the time', () => {
+  test('made from a catalogue entry lacks only a price, and reserves one of the eight columns for the time', () => {
     const columns = [...'abcdefghi'].map((title) => ({ kind: 'number', title, unit: 'Cel' }) as const);
     const { draft, isWhole } = startFromListing({
       title: 'Oven',

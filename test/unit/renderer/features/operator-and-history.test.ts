@@ -77,7 +77,7 @@ describe('a network', () => {
     for (const clockAheadSeconds of [10, -119, 120, null]) expect(networkProblems(status({ clockAheadSeconds }))).toEqual([]);
   });
 
-  test('that is offline reports no other problem', () => {
+  test('reports no other problem while it is offline', () => {
     expect(networkProblems(status({ online: false, pkg: 'unreachable', proxies: reachable(false) }))).toEqual(['offline']);
   });
 

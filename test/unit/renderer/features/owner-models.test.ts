@@ -39,13 +39,13 @@ describe('the steps of a dataset', () => {
     expect(states({ state: 'encrypted', publishing: false, obstacle: null })[3]).toBe('waiting');
   });
 
-  test('wait while the network is offline, and fail on a permanent error', () => {
+  test('are shown as waiting while the network is offline, and as failed after a permanent error', () => {
     expect(states({ state: 'encrypted', publishing: true, obstacle: offline })[3]).toBe('waiting');
     expect(states({ state: 'encrypted', publishing: true, obstacle: refused })[3]).toBe('failed');
     expect(goesOnByItself({ publishing: false, obstacle: offline })).toBe(false);
   });
 
-  test('lead to one next action', () => {
+  test('determine which action is suggested next', () => {
     expect(nextAction({ state: 'imported', publishing: false, obstacle: null })).toBe('publish');
     expect(nextAction({ state: 'committed', publishing: true, obstacle: null })).toBeNull();
     expect(nextAction({ state: 'committed', publishing: true, obstacle: offline })).toBe('continue');
@@ -232,7 +232,7 @@ describe('money', () => {
   });
 });
 
-describe('the first trade outside the sample network', () => {
+describe('the guide to the first trade outside the sample network', () => {
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
@@ -240,7 +240,7 @@ describe('the first trade outside the sample network', () => {
       .next?.id;
   };
 
-  test('leads an owner from joining to the payment, and back after an unsold offer', () => {
+  test('leads an owner from joining to the payment, and returns to the offer step if an offer is not sold', () => {
     const datasets = [{ state: 'ready' } as DatasetView];
     expect(next('owner', { identity: { state: 'pending', reason: '', roles: [], pseudonyms: [] } })).toBe('join');
     expect(next('owner', {})).toBe('import');

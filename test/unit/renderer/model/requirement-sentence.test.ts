@@ -91,7 +91,7 @@ describe('the sentence of a requirement', () => {
     }
   });
 
-  test("separates the buyer's values from the fixed text", async () => {
+  test("separates the buyer's values from the app's own wording", async () => {
     const parts = requirementSentence(whole, await translator('en'));
     expect(parts[0]?.pieces).toEqual([
       { text: 'every ', slot: false },
@@ -108,7 +108,7 @@ describe('the sentence of a requirement', () => {
     ).toBe(sentenceText(parts));
   });
 
-  test('does not let a column name imitate the fixed text or reverse its direction', async () => {
+  test("does not let a column name imitate the app's own wording or reverse the text direction", async () => {
     const translate = await translator('en');
     const said = (asks: string) => {
       const claims = [

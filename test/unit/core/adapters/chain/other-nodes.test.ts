@@ -38,7 +38,7 @@ test.each([
   [200, 'Requested range exceeds maximum RPC range limit'],
   [200, 'query returned more than 10000 results'],
   [400, 'Log response size exceeded.'],
-])('reads each block since the deployment once, if the node answers %i "%s"', async (status, refusal) => {
+])('still reads each block since the deployment exactly once if the node answers %i "%s"', async (status, refusal) => {
   const read: string[] = [];
   const provider = await nodeThat(({ params: [range] }) => {
     const [from, to] = [Number(range.fromBlock), Number(range.toBlock)];
@@ -50,7 +50,7 @@ test.each([
   expect(read).toEqual(['70000-72499', '72500-74999', '75000-77499', '77500-79999', '80000-80000']);
 });
 
-test('gives up when the node refuses a single block', async () => {
+test('gives up if the node refuses even a range of one block', async () => {
   await expect(logsUpTo(await nodeThat(() => ({ refusal: 'bad range' })), {}, 80_000)).rejects.toThrow('bad range');
 });
 

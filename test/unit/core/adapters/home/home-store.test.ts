@@ -70,7 +70,7 @@ describe('a home', () => {
     await store.close();
   });
 
-  test('refuses a second creation, a missing home, a second opening and a short passphrase', async () => {
+  test('refuses to be created twice, opened twice, opened when missing, or given a short passphrase', async () => {
     await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({ code: 'HOME_MISSING' });
     await expect(HomeStore.create(folder, { passphrase: 'short' })).rejects.toMatchObject({ code: 'PASSPHRASE_TOO_SHORT' });
     const store = await HomeStore.create(folder, lock);

@@ -45,7 +45,7 @@ it('refuses a certificate for another name', async () => {
   await expect(ask({ url, authority })).rejects.toMatchObject({ code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
 });
 
-it('finds this machine reachable without certificate files', async () => {
+it('needs no certificate files to check that this machine is reachable', async () => {
   const [port] = await freePorts(1);
   await expect(requireReachable('127.0.0.1', port as number)).resolves.toBeUndefined();
 });

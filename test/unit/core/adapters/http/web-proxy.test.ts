@@ -80,7 +80,7 @@ test('trusts the authority in SSL_CERT_FILE', () =>
     expect(stdout).toBe('200');
   }));
 
-test('chooses no proxy for this machine and for exceptions', async () => {
+test('bypasses the proxy for this machine and for hosts listed as exceptions', async () => {
   for (const host of ['127.0.0.2', 'localhost', 'a.inside.test', 'inside.test', '10.1.2.3', '192.168.0.9', '169.254.1.1', 'server'])
     expect(await webProxyFor(host), host).toBeNull();
   for (const host of ['not-inside.test', '11.1.2.3', '1.192.168.4']) expect(await webProxyFor(host), host).not.toBeNull();

@@ -57,7 +57,7 @@ test('computes the times of each LabVIEW segment from its own start time', async
   );
 });
 
-test('takes neither names nor units from the settings of a logger', async () => {
+test('does not mistake the settings of a logger for column names or units', async () => {
   expect(await recorded('% Density (s, t) [kg/m3]\n%\na,b,c,d\n1,2,3,4\n5,6,7,8')).toMatch(/^a,b,c,d\n/);
   expect(await recorded('##\tAxis\t3\n#end\n1\t2\t3\n4\t5\t6')).toMatch(/^\(column 1\)/);
 });
@@ -66,21 +66,21 @@ test('does not mistake a reading for a time of day', async () => {
   expect((await read('Date,T\n2024-01-30,12.30\n2024-01-31,13.45')).columns[1]).toMatchObject({ sum: '25.75' });
 });
 
-test('asks whether dates are the first days of months', async () => {
+test('asks for the date order if the dates could be consecutive days or the first days of months', async () => {
   const { questions } = await read('Date,T\n01/01/2024,1\n01/02/2024,2\n01/03/2024,3');
   expect(questions[0]?.answers).toContainEqual({ dateOrder: 'day-first' });
 });
 
-test('keeps a word in a text column even if it means missing in a numeric column', async () => {
+test('treats "off" as missing in a numeric column, but keeps it in a text column', async () => {
   expect(await recorded('a,b\n1,on\n2,on\noff,off\n3,on\n4,on')).toBe('a,b\n1,on\n2,on\n,off\n3,on\n4,on');
 });
 
-test('detects sentinel values in any spelling, and 99 only if the file also uses 999', async () => {
+test('detects markers for missing values in any spelling, but treats 99 as a marker only if 999 also occurs', async () => {
   expect(await recorded('a,b\n1,2\n-9.999E+03,99\n2,3')).toBe('a,b\n1,2\n,99\n2,3');
   expect(await recorded('a,b\n1,2\n999,99\n2,3')).toBe('a,b\n1,2\n,\n2,3');
 });
 
-test('refuses a file whose first invalid UTF-8 byte comes late', async () => {
+test('refuses a file that starts as valid UTF-8 and has an invalid byte much later', async () => {
   const content = Buffer.from(`a,b\n${`1,${'x'.repeat(500)}\n`.repeat(2200)}2,Süd\n`, 'latin1');
   await expect(read(content)).rejects.toMatchObject({ code: 'DATASET_NOT_TEXT' });
   expect(await recorded(content, { encoding: 'latin1' })).toMatch(/2,Süd$/);

@@ -33,7 +33,7 @@ const asRead = 'time:time flow:number=6.75 state:category';
 describe('answers', () => {
   const open = 'time,flow\n03/04/2026 10:00,"1,234"\n03/04/2026 11:00,-200\n03/04/2026 12:00,"2,345"\n03/04/2026 13:00,-200\n';
 
-  test('applies each choice of a question', async () => {
+  test('applies each possible answer to a question', async () => {
     const reading = await read(open);
     expect(columns(reading)).toBe('time:time flow:number=3579');
     expect(reading.time?.first).toBe('2026-03-04T10:00:00');
@@ -201,7 +201,7 @@ describe('numbers', () => {
     expect(columns(await read(rows(cells)))).toMatch(new RegExp(`^time:time x(\\[°C\\])?:number=${sum.replace('.', '\\.')}$`));
   });
 
-  test('a column with only sentinel values has no readings', async () => {
+  test('a column that holds only markers for missing values has no readings', async () => {
     expect((await read(rows(['-999', '-999']))).columns[1]).toMatchObject({ kind: 'number', missing: 2, sum: null });
   });
 
@@ -242,7 +242,7 @@ describe('times', () => {
     expect(reading.questions.filter(({ choices }) => !choices.includes('UTC'))).toEqual([]);
   });
 
-  test('reads separate date and time columns, hours from 1 to 24, and a zone in the name', async () => {
+  test('reads separate date and time columns, hours from 1 to 24, and a time zone in the column name', async () => {
     expect((await read('Date;Time;x\n30/01/2024;18.00.00;1\n31/01/2024;19.00.00;2\n')).time).toMatchObject({
       columns: ['Date', 'Time'],
       first: '2024-01-30T18:00:00',

@@ -44,7 +44,7 @@ test.each([
   ['win32', 'EBUSY', 99, 'EBUSY after 11'],
   ['win32', 'ENOENT', 1, 'ENOENT after 1'],
   ['linux', 'EPERM', 1, 'EPERM after 1'],
-] as const)('on %s, a step that fails with %s %i times gives the result: %s tries', async (platform, code, failures, expected) => {
+] as const)('on %s, a step that throws %s %i times ends with: %s tries', async (platform, code, failures, expected) => {
   let tries = 0;
   const step = async () => {
     if (++tries <= failures) throw Object.assign(new Error('held'), { code });

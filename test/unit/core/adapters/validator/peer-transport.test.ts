@@ -164,7 +164,7 @@ describe('peers', () => {
     first.transport.send(`0x${'99'.repeat(32)}`, poll(1)); // an unknown peer
   });
 
-  it('carry the largest envelopes, split into frames', async () => {
+  it('can exchange the largest envelopes, which are split into frames', async () => {
     const [first, second] = (await Promise.all(keys(2).map((key) => start(key)))) as [Node, Node];
     introduce(first, second);
     await connected(first, second);
@@ -293,7 +293,7 @@ describe('unauthenticated clients', () => {
     await connectAsMember(node, caller);
   });
 
-  it('displace only connections from their own IP network, and have a handshake rate limit', async () => {
+  it('can evict only connections from their own IP network, and their handshakes are rate-limited', async () => {
     const { node } = await nodeWithCaller({ strangersMax: 3, handshakes: { burst: 8, perSecond: 0.001 } });
     const open = async (localAddress: string): Promise<Socket> => {
       const socket = connectPlain({ host, port: node.transport.port, localAddress });
@@ -310,7 +310,7 @@ describe('unauthenticated clients', () => {
     expect(alone.destroyed).toBe(false);
   });
 
-  it('are refused and dialled back if they are peers that dial in the wrong direction', async () => {
+  it('a peer that dials in the wrong direction is refused and then dialled back', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     // The node dials once and then waits an hour.
     const node = await start(own, { limits: { retryMs: 3_600_000, retryMaxMs: 3_600_000 } });
@@ -332,7 +332,7 @@ describe('unauthenticated clients', () => {
     expect(node.transport.strangers.refused).toBe(0);
   });
 
-  it('cannot evade a ban by answering an earlier connection late', async () => {
+  it('a banned peer cannot reconnect by finishing a handshake that began before the ban', async () => {
     const { node, caller, name } = await nodeWithCaller({ handshakeMs: 60_000 });
     // The peer accepts the node's connection but delays the handshake.
     const asked: Socket[] = [];
@@ -492,7 +492,7 @@ describe('the greeting', () => {
     expect(node.received).toEqual([]);
   });
 
-  it('reports different networks on both sides, and lets no message pass', async () => {
+  it('reveals a network mismatch to both sides, and no message is delivered', async () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const nodes = [await start(first), await start(second, { genesis: `0x${'22'.repeat(32)}` })] as const;
     introduce(...nodes);
@@ -504,7 +504,7 @@ describe('the greeting', () => {
     expect(nodes.map(({ received }) => received)).toEqual([[], []]);
   });
 
-  it('decodes any input or throws a DecodeError', () => {
+  it('is either decoded or refused with a DecodeError, for any input', () => {
     const { taken, refused } = fuzz({
       seed: 3,
       count: 100_000,
@@ -523,7 +523,7 @@ describe('a peer', () => {
     ['the largest possible length prefix', Uint8Array.of(0xff, 0xff, 0xff, 0xff)],
     ['a frame that is not an envelope', frameOf(Uint8Array.of(1, 2, 3))],
     ['an envelope without messages', frameOf(new Uint8Array(10))],
-  ])('that sends %s is banned temporarily', async (_name, garbage) => {
+  ])('is banned temporarily if it sends %s', async (_name, garbage) => {
     const { node, caller, name } = await nodeWithCaller({ cutOffMs: 300 });
     const socket = await connectAsMember(node, caller);
     socket.write(concatBytes(frameOf(encodeEnvelope(poll(1))[0]!), garbage, frameOf(encodeEnvelope(poll(2))[0]!)));
@@ -545,7 +545,7 @@ describe('a peer', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', connections: 1 });
   });
 
-  it('that stops within a frame delivers nothing and may reconnect', async () => {
+  it('may reconnect after stopping in the middle of a frame, and the partial frame is dropped', async () => {
     const { node, caller, name } = await nodeWithCaller();
     for (const kept of [1, 4, 5, 20]) {
       const socket = await connectAsMember(node, caller);
@@ -558,7 +558,7 @@ describe('a peer', () => {
     expect(statusOf(node, name)).toMatchObject({ received: 0, connections: 4 });
   });
 
-  it('that exceeds the rate limit is banned', async () => {
+  it('is banned if it exceeds the rate limit', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await connectAsMember(node, caller);
     const pings = concatBytes(...Array.from({ length: 1_000 }, () => ping));
@@ -571,7 +571,7 @@ describe('a peer', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', fault: { code: 'PEER_FLOOD' } });
   });
 
-  it('that sends a few messages with too many signatures in total is banned', async () => {
+  it('is banned if its messages carry too many signatures in total, even if the messages are few', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await connectAsMember(node, caller);
     const place = { phase: 'commit', height: 1, view: 0, blockHash: `0x${'11'.repeat(32)}` } as const;
@@ -579,7 +579,7 @@ describe('a peer', () => {
     const proofs = { finalCertificate: null, lockCertificate: null, viewChange: null, proposals: [] };
     const frame = frameOf(encodeEnvelope({ epoch: 0, messages: [{ kind: 'votes-known', nonce: 0, view: 0, votes, ...proofs }] })[0]!);
     const enough = Math.ceil(inboundRate.burst / partCostBytes / knownVotesMax);
-    // The allowance refills while the messages arrive, especially on a slow machine.
+    // Send far more than the limit, because the allowance refills while the messages arrive, especially on a slow machine.
     socket.resume().write(concatBytes(...Array.from({ length: 4 * enough }, () => frame)));
     await closed(socket);
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', fault: { code: 'PEER_FLOOD' } });
@@ -598,7 +598,7 @@ describe('a peer', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'connected', refused: 0 });
   });
 
-  it('that keeps sending forged messages is banned', async () => {
+  it('is banned if it keeps sending forged messages', async () => {
     const { node, caller, name } = await nodeWithCaller({ lies: { burst: 5, perSecond: 0.000_1 } });
     const socket = await connectAsMember(node, caller);
     socket.resume();
@@ -610,7 +610,7 @@ describe('a peer', () => {
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', refused: 6, fault: { code: 'PEER_LIES' } });
   });
 
-  it('that falls silent is disconnected', async () => {
+  it('is disconnected if it falls silent', async () => {
     const { node, caller, name } = await nodeWithCaller({ tickMs: 10, silentTicksMax: 3 });
     const socket = await connectAsMember(node, caller);
     socket.resume();
@@ -699,7 +699,7 @@ describe('frames', () => {
     );
   });
 
-  it('that are too long are refused from their length prefix', () => {
+  it('are refused as soon as their length prefix exceeds the limit', () => {
     const reader = new FrameReader();
     const frames: Uint8Array[] = [];
     const push = () =>

@@ -335,7 +335,7 @@ describe('the folder of a ledger', () => {
     return { step: output.trimEnd().split('\n').at(-1), content };
   }
 
-  test('holds the old ledger or the complete copy, plus pending transactions, after a kill at any step', {
+  test('holds either the old ledger or the complete copy after a kill at any step, and keeps pending transactions', {
     timeout: 300_000,
   }, async () => {
     const steps: (string | undefined)[] = [];

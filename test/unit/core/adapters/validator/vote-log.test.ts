@@ -192,7 +192,7 @@ describe('a torn tail', () => {
   });
 });
 
-it('a truncation is reported at every start until the peers have been asked', async () => {
+it('a truncation is reported at every start until the validator has asked its peers for the lost votes', async () => {
   const whole = new PowerLossDisk();
   const logId = await FileVoteLog.create(whole);
   const { log } = await open(whole, logId);
@@ -231,8 +231,8 @@ it('an append during closing is not acknowledged and does no harm', async () => 
   expect((await open(disk, logId)).records).toEqual(votes(1));
 });
 
-describe('damage', () => {
-  it('to any bit is refused, or loses only the last batch', async () => {
+describe('a damaged log', () => {
+  it('is refused or loses only its last batch, whichever bit is flipped', async () => {
     for (const isClosed of [true, false]) {
       const whole = new PowerLossDisk();
       const logId = await FileVoteLog.create(whole);
@@ -263,7 +263,7 @@ describe('damage', () => {
     }
   });
 
-  it('of any kind gives an error with a remedy, or a prefix of complete batches', async () => {
+  it('either gives an error with a remedy or returns only its first complete batches', async () => {
     const disk = new PowerLossDisk();
     const logId = await FileVoteLog.create(disk);
     const { log } = await open(disk, logId);
@@ -295,7 +295,7 @@ describe('damage', () => {
     await log.close();
   });
 
-  it('is distinguished from another format', async () => {
+  it('is distinguished from a log in another format', async () => {
     const disk = new PowerLossDisk();
     const logId = new Uint8Array(16).fill(1);
     const marker = new Uint8Array(16).fill(2);

@@ -107,7 +107,7 @@ describe('a table is refused', () => {
     );
   });
 
-  test('only beyond the limits, not exactly at them', async () => {
+  test('if it exceeds a limit, but not if it only reaches the limit', async () => {
     const widest = [time([0n, 2n ** 32n - 3n]), number([-5n, 2n ** 32n - 8n], { title: 'x'.repeat(298) })];
     await expect(commitTable(tableOf(widest), { seed, original: null, datasetId: 1n }, hash)).resolves.toMatchObject({ rows: 2 });
     expect(await timeCells(() => tableOf([time([5n])]).integers(0), 1)).toMatchObject({ values: 0, least: 5n, spread: 0, sum: 0n });

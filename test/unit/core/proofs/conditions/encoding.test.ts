@@ -45,7 +45,7 @@ describe('the JSON description of a requirement', () => {
     ['100', '[degF]', 'atLeast', '310927777777777777777'],
     ['-3.50', 'bar', 'atLeast', '-350000000000000000000000'],
     ['-3.50', 'knots of a kind', 'atMost', '-3500000000000000000'],
-  ])('rounds the bound %s %s outwards for %s', (value, unit, side, bound) => {
+  ])('rounds the bound %s %s in the lenient direction for %s', (value, unit, side, bound) => {
     const slot = { asks: '', kind: 'number', unit, claims: [{ fact: 'least', [side]: value }] } as unknown as RequirementSlot;
     expect(String(encodeSlots({ ...words, slots: [slot] })[0]?.claims[0]?.bound)).toBe(bound);
   });
@@ -55,7 +55,7 @@ describe('the JSON description of a requirement', () => {
   test.each([
     ['atLeast', '3'],
     ['atMost', '2'],
-  ])('rounds 2.5 rows to %s %s', (side, bound) => {
+  ])('rounds a bound of 2.5 rows for %s to %s', (side, bound) => {
     expect(boundOf({ asks: '', kind: 'number', unit: '', claims: [{ fact: 'values', [side]: '2.5' }] })).toBe(bound);
   });
 

@@ -13,6 +13,6 @@ test.each([
   expect(turnOf(side, { state, dueAt: 100n }, 101n)).toEqual({ waitsFor: side, actions: ['settle'], until: null, silence });
 });
 
-test.each(marketOutcomes)('an offer that ended as %s waits for nobody', (state) => {
+test.each(marketOutcomes)("it is nobody's turn after an offer has ended as %s", (state) => {
   expect(turnOf('owner', { state, dueAt: 100n }, 101n)).toEqual({ waitsFor: 'nobody', actions: [], until: null, silence: null });
 });

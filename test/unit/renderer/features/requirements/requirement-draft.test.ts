@@ -55,7 +55,7 @@ describe('numbers', () => {
 });
 
 describe('a draft', () => {
-  test('that is complete gives a request that the IPC schema accepts', () => {
+  test('gives a request that the IPC schema accepts, once all fields are filled in', () => {
     const { problems, request, price } = readDraft(complete, '.');
     expect([...problems]).toEqual([]);
     expect(price).toBe(5n * 10n ** 18n);
