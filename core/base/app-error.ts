@@ -19,8 +19,8 @@ export interface ErrorText<Text extends Said = string> {
 }
 
 /**
- * An operating error with a stable code (`AREA_REASON`). `text` is the English version of `sentences`. `message` joins all three, so an
- * uncaught error is still readable.
+ * An operating error with a stable code (`AREA_REASON`). `text` is the English version of `sentences`.
+ * `message` joins the three sentences, so an uncaught error is still readable.
  */
 export class AppError<Code extends string = string> extends Error {
   readonly code: Code;

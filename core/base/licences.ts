@@ -1,6 +1,6 @@
 /**
- * The standard licences that an owner can choose as terms of use. A licence is recognized by its hash, so these texts must never
- * change.
+ * The standard licences that an owner can choose as terms of use.
+ * The program recognizes a licence by the hash of its text, so these texts must never change.
  */
 
 /** The maximum length of terms of use. Even at three bytes of JSON per character, the text fits into one request to a proxy. */

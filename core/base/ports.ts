@@ -1,4 +1,6 @@
-/** Ports for time and randomness. The pure layers receive them as arguments and never use globals. */
+/**
+ * Interfaces (ports) for time and randomness. The pure layers receive a clock and a random source as arguments instead of using globals.
+ */
 
 export interface Clock {
   /** Returns the milliseconds since 1970-01-01 UTC. */

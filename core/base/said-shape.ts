@@ -1,4 +1,7 @@
-/** Validates sentences from other processes. This file is separate from sentence.ts, which every command loads, to keep start-up fast. */
+/**
+ * Validates translatable sentences that come from other processes.
+ * Every command loads sentence.ts. This code is in a separate file so that importing zod does not slow down start-up.
+ */
 import { z } from 'zod';
 import type { Said, Sentence, SentenceValue } from './sentence.ts';
 

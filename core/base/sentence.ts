@@ -31,12 +31,12 @@ export function say(parts: TemplateStringsArray, ...values: readonly (SentenceVa
   };
 }
 
-/** Wraps plain text as a sentence, so it is translated when nested in another one. */
+/** Wraps a string as a sentence. A nested sentence is translated, whereas a nested string would be inserted unchanged. */
 export function sentenceOf(said: Said): Sentence {
   return typeof said === 'string' ? { template: said, values: [] } : said;
 }
 
-/** Returns plain text if the sentence has no values. This is the form sent between processes. */
+/** Returns the form that is sent between processes: a string if the sentence has no values, and otherwise the sentence itself. */
 export function plainly(sentence: Sentence): Said {
   return sentence.values.length === 0 ? sentence.template : sentence;
 }

@@ -18,7 +18,7 @@ export class TokenBucket {
     this.#tokens = rate.burst;
   }
 
-  /** Takes the tokens and returns 0 if they are available. Otherwise returns the seconds to wait. */
+  /** If enough tokens are available, takes them and returns 0. Otherwise returns the number of seconds to wait. */
   take(tokens: number, nowMs: number): number {
     const seconds = this.secondsUntil(tokens, nowMs);
     if (seconds === 0) this.#tokens -= tokens;

@@ -4,14 +4,15 @@ import { type Hex, isHex } from './bytes.ts';
 /** Decodes a file in UTF-8 or UTF-16, with or without a byte-order mark. */
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
-  // Without a byte-order mark, a zero byte indicates UTF-16, because JSON and CSV files begin with an ASCII character.
+  // JSON and CSV files begin with an ASCII character, which has one zero byte in UTF-16.
+  // That byte reveals UTF-16 without a byte-order mark.
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
   // TextDecoder removes the byte-order mark.
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
-/** Removes invisible characters, and surrounding spaces and quotes, from a typed value. */
+/** Removes all invisible characters from a value that the user typed. Also trims spaces and quotes from both ends. */
 export function typedValue(text: string): string {
   return text
     .normalize('NFKC')

@@ -28,7 +28,7 @@ export function majorityOf(members: number): number {
 }
 
 export class Committee {
-  /** The hash of the network's genesis block. Signatures cover this hash, so they are valid in one network only. */
+  /** The hash of the network's genesis block. Signatures cover this hash, so a signature is valid in one network only. */
   readonly genesisHash: Hex;
   readonly genesisBytes: Uint8Array;
   readonly epoch: number;

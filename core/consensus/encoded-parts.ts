@@ -1,6 +1,6 @@
 /**
- * Encodings shared by messages and the vote log (docs/formats.md, "Messages of validators and their vote log"). The bytes that members
- * sign have separate encodings, defined beside their types.
+ * Encodings shared by messages and the vote log (docs/formats.md, "Messages of validators and their vote log").
+ * Signatures are computed over different encodings, such as `voteBytes` in vote.ts.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';
 import type { Evidence } from './evidence.ts';

@@ -1,6 +1,6 @@
 /**
- * Encodes the messages between members (docs/formats.md, "Messages of validators and their vote log"). An oversized envelope is split
- * into several, which must be read in order.
+ * Encodes the messages between members (docs/formats.md, "Messages of validators and their vote log").
+ * An envelope is a batch of messages. An oversized envelope is split into several frames, which must be read in order.
  */
 import { assert } from '../base/assert.ts';
 import { alternatives, bytes, encodeAs, type Format, fields, fixed, flag, hash, list, optional } from '../base/binary-format.ts';
@@ -33,7 +33,7 @@ import type { RaftMessage } from './raft/raft.ts';
 import type { CertifiedBlock, LogEntry, Message, PastBlock, PrePrepare, StateEntry } from './rbft/message.ts';
 import type { Envelope } from './runtime.ts';
 
-/** Maximum size of an encoded envelope. It fits the largest block with its certificate and receipts. */
+/** Maximum size of an encoded envelope. It is large enough for the largest block with its certificate and receipts. */
 export const envelopeBytesMax = 6_291_456;
 /** Maximum number of messages in one encoded envelope. */
 export const envelopeMessagesMax = 1_024;

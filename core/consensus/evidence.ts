@@ -56,7 +56,7 @@ export function isProof(committee: Committee, verify: Verify, evidence: Evidence
   }
 }
 
-/** Returns whether a member's VIEW-CHANGE omits the lock of its own earlier COMMIT. */
+/** Returns whether a VIEW-CHANGE omits the lock that the same member acquired with an earlier COMMIT. */
 export function forgets(viewChange: ViewChange, commit: MemberVote): boolean {
   const { phase, member, height, view, blockHash } = commit;
   if (phase !== 'commit' || member !== viewChange.member || view >= viewChange.newView) return false;

@@ -1,6 +1,9 @@
 /** Limits a batch by count and by total size. */
 
-/** Returns the longest prefix of `values` within both bounds. The first value is always included, so the caller must limit its size. */
+/**
+ * Returns the longest prefix of `values` that stays within both bounds.
+ * The first value is included even if it exceeds `bounds.bytes`, so the caller must limit the size of single values.
+ */
 export function firstFitting<Value>(
   values: readonly Value[],
   bounds: { readonly count: number; readonly bytes: number },

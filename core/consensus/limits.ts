@@ -1,6 +1,6 @@
 /** The limits of every queue, message and loop in core/consensus. Times are in milliseconds. */
 
-/** Minimum size of a network. Benchmarks use smaller committees to compare with flat protocols. */
+/** Minimum size of a real network. Benchmarks use smaller committees to compare RBFT with protocols that have no groups. */
 export const groupsMin = 4;
 export const groupMembersMin = 3;
 /** Maximum size of a committee. It also bounds the size of a certificate. */
@@ -16,7 +16,7 @@ export const viewTimeoutMs = 1_500;
 export const viewTimeoutMaxMs = 30_000;
 /** Minimum time left on the view timer after a vote. */
 export const voteGraceMs = 500;
-/** Time for a leader to replicate an expected entry before its followers suspect it. */
+/** How long followers wait for their leader to replicate an expected entry before they suspect the leader. */
 export const replicationTimeoutMs = 500;
 /** How often a member polls another group while it makes no progress. */
 export const pollMs = 250;
@@ -34,7 +34,7 @@ export const transactionSpreadMs = 500;
 /** How long another group's leader is assumed to be active after its last message. */
 export const leaderHintMs = 1_000;
 
-/** A view change starts once this many final blocks with spare room have left out an executable transaction. */
+/** A view change starts if this many final blocks omit an executable transaction although they have room for it. */
 export const blocksLeftOutMax = 5;
 
 /** The highest accepted height, view, term or log index. Honest members never reach it, and counting up from it cannot overflow. */
@@ -42,10 +42,10 @@ export const counterMax = 2 ** 48;
 /** Maximum count and total size of the Raft entries kept for slow followers. A follower that is further behind fetches blocks instead. */
 export const logEntriesMax = 256;
 export const logBytesMax = 33_554_432;
-/** Maximum count and total size of the entries in one append. One entry always fits. */
+/** Maximum count and total size of the entries in one append. The first entry is sent even if it exceeds the size. */
 export const appendEntriesMax = 32;
 export const appendBytesMax = 4_194_304;
-/** How far a pre-vote's term may exceed the last leader's term. The limit grows by this amount with each tick without a leader. */
+/** How far a pre-vote's term may exceed the last leader's term. While there is no leader, each tick adds this amount to the limit. */
 export const termLeapMax = 1_000;
 /** Maximum number of slots (phase, height, view) whose votes are kept, per member and per group. The lowest slots are evicted first. */
 export const voteSlotsMax = 16;
@@ -53,7 +53,7 @@ export const voteSlotsMax = 16;
 export const knownVotesMax = 32;
 /** Maximum number of conflicting votes kept per member and slot. Two are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;
-/** Maximum number of its own votes and proposals that a member keeps for resending. The current view's are never evicted. */
+/** Maximum number of its own votes and proposals that a member keeps for resending. Only those from earlier views are evicted. */
 export const ownVotesMax = 64;
 /** Votes and PRE-PREPAREs are kept for this many heights above the last final block, because peers may be one block ahead. */
 export const heightsAheadMax = 2;
@@ -70,14 +70,14 @@ export const wantedBodiesMax = 8;
 export const expectedEntriesMax = 256;
 /** Maximum number of proofs of misbehaviour that a member tracks, one per signer and kind. */
 export const proofsMax = 256;
-/** Maximum count and total size of the blocks in one catch-up reply. One block always fits. */
+/** Maximum count and total size of the blocks in one catch-up reply. The first block is sent even if it exceeds the size. */
 export const catchUpBlocksMax = 16;
 export const catchUpBytesMax = 4_194_304;
 /** Maximum number of nodes tracked by the rate limit for catch-up replies. This covers all members and observers. */
 export const servedNodesMax = 8_192;
 /** Maximum number of transactions that are watched until they are final. */
 export const spreadTransactionsMax = 10_000;
-/** Maximum count and total size of the transactions in one message. One transaction always fits. */
+/** Maximum count and total size of the transactions in one message. The first transaction is sent even if it exceeds the size. */
 export const messageTransactionsMax = 200;
 export const messageTransactionBytesMax = 1_048_576;
 

@@ -1,4 +1,4 @@
-/** Defines a proposed block, and the signature with which the proposer binds the block to one height and view. */
+/** Defines a proposed block and its proposal. A proposal is the proposer's signature, which binds the block to one height and view. */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee } from './committee.ts';
 import type { Members } from './membership.ts';
@@ -14,7 +14,7 @@ export interface ProposedBlock {
   readonly parentHash: Hex;
   /** The view of the block's first proposal. It stays the same when a later view proposes the block again. */
   readonly view: number;
-  /** The members of the next epoch, if the block changes the membership and so ends its epoch. */
+  /** The members of the next epoch, or null if the block does not change the membership. A change ends the current epoch. */
   readonly nextMembers: Members | null;
   readonly bytes: Uint8Array;
 }

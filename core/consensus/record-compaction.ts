@@ -1,6 +1,6 @@
 /**
- * Compacts a vote log. It drops the votes, locks and bodies of blocks that are durable in the ledger. A member must restore the same
- * state from the compacted log as from the full log.
+ * Compacts a vote log. Once a block is durable in the ledger, its votes, locks and body are dropped from the log.
+ * Replaying the compacted log must give the same state as replaying the full log.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { ProposedBlock } from './proposal.ts';
@@ -27,7 +27,7 @@ function neededInEpoch(records: readonly DurableRecord[], settledHeight: number)
   });
 }
 
-/** Inserts missing epoch records. A crash can happen between an epoch's last block and the next epoch's record. */
+/** Inserts missing `epoch` records. Such a record is missing if the validator crashed right after it logged an epoch's last block. */
 function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
   const whole: DurableRecord[] = [];
   const bodies = new Map<Hex, ProposedBlock>();

@@ -18,7 +18,7 @@ export type DurableRecord =
   | { readonly kind: 'raft'; readonly state: RaftState }
   /** The member resumed after recovery. It signs nothing below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
-  /** A peer held a signature that this log lacks. The key never signs again, in any epoch. */
+  /** A peer held a signature by this member that is missing from this log. The member never signs with this key again, in any epoch. */
   | { readonly kind: 'lost' }
   /** Starts an epoch. The following records belong to it. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

@@ -58,7 +58,7 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
     membersToSpare: makesBlocks ? toStop - 1 : 0,
     groups,
     lyingGroupsMax,
-    // A group is unsafe if two of its majorities can overlap in Byzantine members only.
+    // A group is unsafe if it can vote for two blocks. That is possible if all members in the overlap of two majorities are Byzantine.
     liarsThatFork: sumOfLeast(
       strengths.map(({ members }) => 2 * majorityOf(members) - members),
       lyingGroupsMax + 1,

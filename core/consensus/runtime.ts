@@ -68,7 +68,7 @@ interface RuntimeOptions {
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether the vote log was truncated or restored. If so, the member asks its peers before it signs. */
+  /** Whether the vote log was truncated or restored. If so, the member asks its peers for its earlier votes before it signs again. */
   readonly needsRecovery: boolean;
   /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
@@ -138,14 +138,14 @@ export class Runtime {
       followed = { height, blockHash };
       for (const [hash, body] of bodies) if (body.height <= height) bodies.delete(hash);
       if (block === undefined) continue;
-      // The ledger may have been behind the log.
+      // Commit the block if the node stopped after writing it to the vote log but before writing it to the ledger.
       if (block.height > ledger.height) ledger.commit(block, record.certificate, () => this.notifyExecutable());
       if (block.nextMembers === null) continue;
       committee = new Committee(genesisHash, committee.epoch + 1, block.nextMembers);
       start = followed;
       records = [];
     }
-    // A crash can happen between an epoch's last block and the next epoch's record.
+    // Write the `epoch` record if it is missing. That happens after a crash that directly follows an epoch's last block.
     const last = restored.at(-1);
     if (last?.kind === 'final' && start.height === last.certificate.height)
       options.log.append([{ kind: 'epoch', epoch: committee.epoch, start, members: committee.keys }], () => undefined);
@@ -191,7 +191,8 @@ export class Runtime {
     const authentic = messages.filter((message) => {
       // Blocks carry certificates, so any node may send them.
       if (member === undefined && message.kind !== 'blocks') return false;
-      // A validator that refills its ledger runs as an observer. Its group still sends it Raft messages, which it cannot verify.
+      // A validator runs as an observer while it refills its ledger.
+      // Drop the Raft messages from its group, because an observer cannot verify them.
       if (self === undefined && message.kind === 'raft') return false;
       if (!this.#isRelevant(message)) return false;
       const holds = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
@@ -410,7 +411,7 @@ export class Runtime {
 
   /** Commits a final block to the ledger, after it is durable in the vote log. */
   #commit(block: ProposedBlock, certificate: Certificate): void {
-    // The ledger may be ahead of a truncated log.
+    // If the vote log was truncated, the ledger may already have this block.
     if (block.height > this.#options.ledger.height) this.#options.ledger.commit(block, certificate, () => this.notifyExecutable());
     else this.notifyExecutable();
     if (block.nextMembers !== null) this.#beginEpoch(block.nextMembers, { height: block.height, blockHash: block.hash });

@@ -1,6 +1,7 @@
 /**
- * Forwards transactions to the leaders in batches. A transaction that stays pending is broadcast to all validators, with exponential
- * backoff. The broadcast starts their view timers, so they replace a primary group that does not propose.
+ * Forwards transactions to the leaders in batches.
+ * A transaction that stays pending is broadcast to all validators, with exponential backoff.
+ * The broadcast starts every validator's view timer. If the primary group still proposes no block, a view change replaces that group.
  */
 import { firstFitting } from './fitting.ts';
 import { messageTransactionBytesMax, messageTransactionsMax, spreadTransactionsMax, tickMs, transactionSpreadMs } from './limits.ts';
@@ -14,7 +15,7 @@ export class TransactionSpread {
   readonly #isPending: (transaction: Uint8Array) => boolean;
   #submitted: Uint8Array[] = [];
   #submittedBytes = 0;
-  /** Keyed by object identity. The ledger returns the same array for the same transaction. */
+  /** The keys are compared by object identity. This works because the ledger always returns the same array for a transaction. */
   readonly #watched = new Map<Uint8Array, Watched>();
   #dueAt = Number.POSITIVE_INFINITY;
 

@@ -45,7 +45,7 @@ export interface NewView {
   readonly lockCertificate: Certificate | null;
 }
 
-/** The last block before an epoch. It is final without a certificate from that epoch. */
+/** The last block before an epoch. The epoch's members accept it as final without a certificate. */
 export interface EpochStart {
   readonly height: number;
   readonly blockHash: Hex;
@@ -105,7 +105,7 @@ function isFinal(
   hash: Hex,
   certificate: Certificate | null,
 ): boolean {
-  // Every member has the blocks before the epoch. Earlier committees certified them.
+  // Blocks before the epoch need no certificate here, because every member already has them.
   if (height < epochStart.height) return false;
   if (height === epochStart.height) return hash === epochStart.blockHash && certificate === null;
   return (

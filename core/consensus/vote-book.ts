@@ -1,6 +1,7 @@
 /**
- * The only code that signs PBFT votes, VIEW-CHANGEs and proposals. It refuses a second hash for a slot, a lower view and a final
- * height. The caller must make each new signature durable before sending it, and restore the records after a restart.
+ * The only code that signs PBFT votes, VIEW-CHANGEs and proposals.
+ * It never signs two hashes for the same phase, height and view. It also never signs in an earlier view or at a final height.
+ * The caller must make each new signature durable before sending it, and restore the records after a restart.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Committee, MemberId } from './committee.ts';

@@ -7,7 +7,7 @@ export const aeadKeyBytes = 32;
 export const aeadNonceBytes = 12;
 export const aeadTagBytes = 16;
 
-/** An imported key. The caller supplies the output arrays, so a file of any size needs constant memory. */
+/** An imported key. The caller supplies the output arrays and can reuse them, so memory use does not grow with the file size. */
 export interface AeadKey {
   /** Encrypts into `sealed`, which is {@link aeadTagBytes} longer than `plaintext` and ends with the tag. */
   sealInto(sealed: Uint8Array, nonce: Uint8Array, associatedData: Uint8Array, plaintext: Uint8Array): void;

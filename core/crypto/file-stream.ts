@@ -1,7 +1,7 @@
 /**
- * File encryption: a header, then AES-256-GCM chunks (docs/formats.md, "The encrypted file"). This is the STREAM construction (Hoang,
- * Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in age and Tink.
- * Invariant: a key encrypts one file, once. A truncated, moved, duplicated or changed chunk fails to decrypt.
+ * File encryption: a header, then AES-256-GCM chunks (docs/formats.md, "The encrypted file").
+ * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in age and Tink.
+ * Invariant: each key is used for only one encryption of one file. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -23,7 +23,7 @@ export const chunkBytesMax = 4 * 1024 * 1024;
 /** This size is far below the AES-GCM limit for one key. With 2^36 blocks, an attacker's advantage is below 2^-56. */
 export const plaintextBytesMax = 2 ** 40;
 
-/** The header is authenticated because the file key derives from it. */
+/** The header needs no authentication tag. The file key is derived from it, so a changed header makes decryption fail. */
 interface FileHeader {
   /** The number of plaintext bytes in a full chunk. It is a power of two from {@link chunkBytesMin} to {@link chunkBytesMax}. */
   readonly chunkBytes: number;
@@ -157,7 +157,7 @@ function fileKey(aead: Aead, encapsulatedKey: Uint8Array, header: FileHeader): A
 
 /** Writes the nonce: an 11-byte big-endian counter, then one byte that is 1 for the last chunk. */
 function writeNonce(nonce: Uint8Array, index: number, last: boolean): void {
-  // A safe integer fills the low 7 of the 11 bytes.
+  // The index is below 2^53, so only the low 7 bytes of the counter need to be written.
   for (let position = 10, rest = index; position >= 4; position--, rest = Math.floor(rest / 256)) nonce[position] = rest % 256;
   nonce[11] = last ? 1 : 0;
 }

@@ -1,6 +1,7 @@
 /**
- * Tests whether an element of Fp12 is in GT, the subgroup of order p. Decoders must run this test. Otherwise a proxy could multiply its
- * fragment by an element of small order, and find a valid proof after a few tries.
+ * Tests whether an element of Fp12 is in GT, the subgroup of order p. Decoders must run this test.
+ * Otherwise a proxy could multiply its fragment by an element of small order.
+ * A few tries would then give a valid proof for the wrong fragment.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { DecodeError } from '../base/codec.ts';

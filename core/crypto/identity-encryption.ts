@@ -1,8 +1,8 @@
 /**
- * Identity-based encryption: Setup, KeyGen, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9, with the fixes in
- * docs/paper-scheme.md).
- * Invariant: decapsulation re-encapsulates its result and compares the headers. A tampered header is refused and never yields a wrong
- * key.
+ * Identity-based encryption: Setup, KeyGen, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9, with the
+ * fixes in docs/paper-scheme.md).
+ * Invariant: a tampered header is refused instead of yielding a wrong key.
+ * To detect tampering, decapsulation encapsulates its result again and compares the new header with the original.
  */
 import { equalBytes } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';

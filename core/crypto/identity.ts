@@ -11,7 +11,7 @@ import { DecodeError } from '../base/codec.ts';
 interface IdentityOwner {
   /** The id of the contract's chain. It is below 2^64. */
   readonly chainId: bigint;
-  /** The contract that records the id: DataRecords for a dataset, the market for an offer. 20 bytes. */
+  /** The address of the contract that records the dataset (DataRecords) or the offer (the market). 20 bytes. */
   readonly contract: Hex;
   /** Chain address of the pseudonym to which the PKG may give the key. 20 bytes. */
   readonly pseudonym: Hex;

@@ -119,7 +119,10 @@ export function pseudonymKeys(seed: PersonSeed, index: number): PseudonymKeys {
   };
 }
 
-/** Returns the key that signs a person's application. It identifies the person to the PKG and never appears on the chain. */
+/**
+ * Returns the key that signs a person's application for membership.
+ * The key identifies the person to the PKG and never appears on the chain.
+ */
 export function applicantKey(seed: PersonSeed): RequestKey {
   return requestKeyFrom(labelledKey(seed, 'applicant-key'));
 }

@@ -1,6 +1,7 @@
 /**
- * The pairing engine on mcl-wasm. It gives the same bytes as @noble/curves and is two to three times as fast.
- * The package's wrapper allows one curve per process, and the ledger needs BN254. So this file creates its own WebAssembly instance.
+ * Implements the pairing engine with mcl-wasm, which gives the same results as @noble/curves and is two to three times as fast.
+ * The JavaScript wrapper of mcl-wasm supports only one curve per process, and the ledger uses it for BN254.
+ * This file therefore creates a separate WebAssembly instance for BLS12-381.
  * Invariant: elements are stored outside the module's memory, in mcl's internal representation.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
@@ -178,7 +179,7 @@ function instantiate(module: MclModule): PairingEngine {
     element2(decode('G2', bytes, g2Bytes, g2Words, module._mclBnG2_deserialize, module._mclBnG2_serialize, module._mclBnG2_isZero));
 
   const decodeGt = (bytes: Uint8Array) => {
-    // This call checks subgroup membership. mcl's own check takes three times as long.
+    // Check subgroup membership with gt-membership.ts, because mcl's own check takes three times as long.
     decodeGroupElement(bytes);
     const result = new Uint32Array(gtWords);
     module.callDeserialize(module._mclBnGT_deserialize, result, swapCoefficients(bytes));

@@ -1,7 +1,7 @@
 /**
  * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/paper-scheme.md).
- * Invariant: Open returns a key only if it matches the header recorded on the chain. Otherwise it names the party at fault.
- * An identity must have exactly one header, because old shares would also open a new one.
+ * Invariant: Open returns a key only if the key matches the header recorded on the chain. Otherwise Open reports the party at fault.
+ * An identity must have exactly one header, because the shares that were issued for one header would also open a second header.
  */
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -29,7 +29,7 @@ import {
 import { type Grant, isThresholdGroup, type ProxyShare } from './scheme-encodings.ts';
 import { challengeOf, grantHash, headerHash, identityScalar, keyOf, maskOf } from './scheme-hashes.ts';
 
-/** The re-encryption key rk = (K1, K2, R). It is secret, because together with the receiver's key it reveals the dataset's identity key. */
+/** The re-encryption key rk = (K1, K2, R). It must stay secret, because the receiver could compute the dataset's identity key from it. */
 export interface ReEncryptionKey {
   readonly k1: G2Element;
   readonly k2: G2Element;
@@ -239,7 +239,8 @@ export function open(engine: PairingEngine, parameters: PublicParameters, receiv
   const faultyProxies = () => [...faulty].sort((left, right) => left - right);
   const refused = (fault: OpenFault): OpenVerdict => ({ opened: false, fault, party: faultParty[fault], faultyProxies: faultyProxies() });
 
-  // Use the identity from the chain. Otherwise the receiver would be blamed for a grant that the owner made for someone else.
+  // Use the receiver's identity from the chain, not from the grant.
+  // Otherwise the receiver would be blamed if the owner made the grant for someone else.
   if (!checkIdentityKey(engine, parameters, recorded.receiverIdentity, receiverKey)) return refused('RECEIVING_KEY');
   if (toHex(headerHash(engine, sourceContext, header)) !== recorded.headerHash) return refused('HEADER_NOT_RECORDED');
   if (toHex(grantHash(engine, grantContext, grant)) !== recorded.grantHash) return refused('GRANT_NOT_RECORDED');

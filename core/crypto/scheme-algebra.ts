@@ -95,8 +95,8 @@ export function decapsulationOf(engine: PairingEngine, key: IdentityKey, header:
 }
 
 /**
- * Computes the shares K2_i = K2 * h^f(i) for i = 1..count. The polynomial f has f(0) = 0, and `coefficients` belong to x, x^2 and so
- * on. Any `coefficients.length + 1` shares determine K2.
+ * Computes the shares K2_i = K2 * h^f(i) for i = 1..count, where f(x) = coefficients[0] * x + coefficients[1] * x^2 + ...
+ * Any `coefficients.length + 1` shares determine K2.
  */
 export function sharesOf(engine: PairingEngine, k2: G2Element, coefficients: readonly Scalar[], count: number): G2Element[] {
   const polynomial = [toScalar(0n), ...coefficients];

@@ -1,6 +1,6 @@
 /**
- * Binary encodings of the scheme's values (docs/formats.md). Each begins with a version byte.
- * Invariant: a value has exactly one encoding. Decoders throw DecodeError on other bytes, and on elements that are not of order p.
+ * Binary encodings of the scheme's values (docs/formats.md). Each encoding begins with a version byte.
+ * Invariant: a value has exactly one encoding. Decoders throw DecodeError if the input is not canonical or an element is not of order p.
  */
 import { assert } from '../base/assert.ts';
 import { toHex } from '../base/bytes.ts';

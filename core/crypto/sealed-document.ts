@@ -1,7 +1,7 @@
 /**
  * Encrypts a JSON value under a passphrase (Argon2id) or a key (docs/formats.md, "Sealed documents").
- * Each sealing uses a fresh salt, so no AES-256-GCM key is reused. Header and name are authenticated, so documents cannot be swapped.
- * Errors never contain secrets.
+ * Each encryption uses a fresh salt, so no AES-256-GCM key is reused. Errors never contain secrets.
+ * The header and the document's name are authenticated, so one document cannot be substituted for another.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -22,7 +22,9 @@ export interface PassphraseCost {
 
 /** RFC 9106's second recommended option (64 MiB, three passes), but with one lane. It takes about half a second. */
 const passphraseCostDefault: PassphraseCost = { memoryKibibytes: 64 * 1024, passes: 3, lanes: 1 };
-/** Limits the cost of reading a hostile file: 256 MiB and ten passes take a few seconds. */
+/**
+ * The highest cost that a document may specify, because a hostile file could demand any cost. 256 MiB and ten passes take a few seconds.
+ */
 const passphraseCostMax: PassphraseCost = { memoryKibibytes: 256 * 1024, passes: 10, lanes: 4 };
 const passphraseLengthMin = 8;
 export const passphraseLengthMax = 1024;

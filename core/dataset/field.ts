@@ -1,6 +1,6 @@
 /**
- * Hashes into BN254's scalar field with SHA-256 (docs/formats.md, "Notation"), and defines the port for Poseidon. Every result is a
- * canonical field element.
+ * Maps data to elements of BN254's scalar field with SHA-256 (docs/formats.md, "Notation"), and defines the port for Poseidon.
+ * Every result is a canonical field element.
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';

@@ -1,4 +1,6 @@
-/** Executes a block's transactions and computes its header. Proposers and verifiers share this code, so they get the same bytes. */
+/**
+ * Executes a block's transactions and computes its header. Proposers and verifiers both use this code, so they compute identical headers.
+ */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type BlockHeader, blockHash } from './block.ts';
 import type { BlockContext, BlockExecution, Evm } from './evm.ts';

@@ -42,7 +42,7 @@ export class Epochs implements SystemState {
     this.verify = verify;
     this.#store = store;
     this.#evm = evm;
-    // The next epoch already exists if the last block changed the validators.
+    // If the last block changed the validators, the following epoch is already in the store and is the current one.
     const epoch = this.at(headEpoch + 1) ?? this.at(headEpoch);
     if (epoch === undefined) throw corruptStore(say`The members of epoch ${headEpoch} are missing.`);
     this.#epoch = epoch;

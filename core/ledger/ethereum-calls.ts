@@ -17,7 +17,7 @@ export async function callContract(ledger: Ledger, fields: CallFields, client: R
   return outcome.data;
 }
 
-/** Returns enough gas for the call. Gas is free, so the estimate need not be tight. */
+/** Returns a gas limit at which the call succeeds. Gas is free, so the limit may be higher than necessary. */
 export async function estimateGas(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<bigint> {
   const request = callRequest(fields, transactionGasMax, client);
   const first = await run(ledger, request, client);

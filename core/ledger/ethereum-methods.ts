@@ -1,7 +1,7 @@
 /**
- * The Ethereum JSON-RPC methods. Every block is final, so `latest`, `safe`, `finalized` and `pending` are the same block. Only the
- * latest state is kept, and requests for older state are refused. Calls and estimates run as if in the next block at the current time,
- * because an idle chain's last block may be old.
+ * The Ethereum JSON-RPC methods. Every block is final, so `latest`, `safe`, `finalized` and `pending` are the same block.
+ * Only the latest state is kept, and requests for older state are refused.
+ * Calls and gas estimates see the next block's height and the current time, because the last block of an idle chain may be old.
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';

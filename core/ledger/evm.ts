@@ -1,6 +1,6 @@
 /**
- * The ledger's port to the EVM. A block runs in an overlay, which `adopt` commits after its writes are durable. Execution must be
- * deterministic: it depends only on the state, the block context and the transactions.
+ * The ledger's port to the EVM. A block's state changes are kept in an overlay. Once they are on disk, `adopt` commits the overlay.
+ * Execution must be deterministic: it depends only on the state, the block context and the transactions.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { GenesisAccount } from './genesis.ts';

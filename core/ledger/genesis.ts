@@ -1,6 +1,6 @@
 /**
- * The genesis document, which all validators share (docs/formats.md, "Genesis document"). The genesis block's parent hash covers every
- * field of the document, and the block's hash identifies the network.
+ * The genesis document, which all validators share (docs/formats.md, "Genesis document").
+ * The hash of the whole document serves as the genesis block's parent hash. The genesis block's own hash identifies the network.
  */
 
 import { RLP } from '@ethereumjs/rlp';

@@ -94,7 +94,10 @@ export class LedgerCopy {
   readonly #genesisHash: Hex;
   #head: Head;
   #committee: Committee;
-  /** An upper bound for the state's size: the genesis state plus the bytes that the blocks' gas could pay for. */
+  /**
+   * An upper bound for the state's size, in bytes.
+   * It is the size of the genesis state plus the most that the gas used so far could have added.
+   */
   #stateBytesMax: number;
   #accounts: GrowingTrie;
   /** The storage trie of the account whose slots are arriving. */
@@ -124,7 +127,7 @@ export class LedgerCopy {
     }
     const { genesisHash, height, blockHash: hash } = decodeHeadRecord(own.get(headKey) as Uint8Array);
     const header = decodeBlockHeader(own.get(blockKey(height)) as Uint8Array);
-    // The next epoch already exists if the last block changed the validators.
+    // If the last block changed the validators, the following epoch is already in the store and is the current one.
     const epoch = own.get(epochKey(header.epoch + 1)) ?? (own.get(epochKey(header.epoch)) as Uint8Array);
     return new LedgerCopy(options, genesisHash, { header, hash }, decodeAs(ledgerEpochFormat, epoch), gasUsed);
   }
@@ -199,7 +202,10 @@ export class LedgerCopy {
     this.#stateBytes = 0;
   }
 
-  /** Adds state entries in key order. One call takes only accounts, only code or only slots. Returns false if they are invalid. */
+  /**
+   * Adds state entries in key order. All entries of one call must be of the same kind: accounts, code or slots.
+   * Returns false if an entry is invalid.
+   */
   async addState(entries: readonly StateEntry[]): Promise<boolean> {
     const writes: StoreWrite[] = [];
     for (const { key, value } of entries) {
@@ -322,7 +328,7 @@ function checkedReceipts(
   if (given.length !== transactions.length) return null;
   const receipts = given.map((receipt, index): Receipt => {
     const { type, to, sender, nonce } = transactions[index] as SignedTransaction;
-    // The root does not cover derived fields, so compute them from the transaction and the previous receipt.
+    // The receipts root does not cover the gas used or the contract address, so recompute both instead of trusting the snapshot.
     const gasBefore = given[index - 1]?.cumulativeGasUsed ?? 0n;
     const created = to === null ? toHex(keccak256(RLP.encode([fromHex(sender), nonce])).slice(12)) : null;
     return { ...receipt, type, gasUsed: receipt.cumulativeGasUsed - gasBefore, contractAddress: created };

@@ -19,7 +19,7 @@ export interface KeyRange {
 /** Read access to a store. */
 export interface StoreView {
   get(key: Uint8Array): Uint8Array | undefined;
-  /** Returns up to `limit` entries in key order. It stops after the entry that reaches `bytesMax`. */
+  /** Returns up to `limit` entries in key order. The scan stops early once their total size reaches `bytesMax`. */
   scan(range: KeyRange & { limit: number; bytesMax?: number }): Promise<(readonly [key: Uint8Array, value: Uint8Array])[]>;
   close(): Promise<void>;
 }

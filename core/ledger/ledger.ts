@@ -50,7 +50,7 @@ export class Ledger implements OrderedLedger {
   readonly #waiting: WaitingTransactions;
   readonly #leftOutListeners: (() => void)[] = [];
   readonly #blockListeners = new Set<(block: FinalBlock) => void>();
-  /** Recent block hashes. BLOCKHASH costs only 20 gas, so it must not read the store. */
+  /** Recent block hashes. They are kept in memory, because the 20 gas of a BLOCKHASH instruction would not pay for a disk read. */
   readonly #blockHashes: Map<number, Hex>;
   readonly #work = new WorkQueue();
   #head: { readonly header: BlockHeader; readonly hash: Hex };

@@ -1,6 +1,5 @@
 /**
- * The ledger's limits. The limits on a block's size, gas and timestamp decide whether it is valid, so all validators must use the same
- * values.
+ * The ledger's limits. The limits on size, gas and timestamp decide whether a block is valid, so all validators must use the same values.
  */
 
 /** Maximum number of transactions in one block. */
@@ -30,7 +29,10 @@ export const readTransactionBytesMax = 16_777_216;
 export const accountTransactionsMax = 1_024;
 /** Maximum sum of the gas limits of one funded account's pending transactions. */
 export const accountWaitingGasMax = 200_000_000n;
-/** The minimum balance of a funded account (0.01 coin). Quotas depend on coins, because anyone can create accounts. */
+/**
+ * The minimum balance of a funded account (0.01 coin).
+ * Quotas depend on the balance, because anyone can create any number of empty accounts.
+ */
 export const fundedWeiMin = 10n ** 16n;
 /**
  * Maximum gas of an unfunded account's transaction. This is several times the cost of an enrolment, and takes under a second to
@@ -39,7 +41,10 @@ export const fundedWeiMin = 10n ** 16n;
 export const unfundedTransactionGasMax = 2_000_000n;
 /** Maximum gas per block for all unfunded accounts together. Only proposers apply this limit. */
 export const unfundedBlockGasMax = unfundedTransactionGasMax;
-/** Gas that one funded account may use in a block before all other accounts have had a turn. Only proposers apply this limit. */
+/**
+ * Gas that one funded account may use in a block at first. It may use more after all other accounts have had a turn.
+ * Only proposers apply this limit.
+ */
 export const accountBlockGasMax = transactionGasMax;
 /** How far a transaction's nonce may exceed the account's next nonce. */
 export const nonceGapMax = 64;

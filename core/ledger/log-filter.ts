@@ -3,7 +3,10 @@ import type { Hex } from '../base/bytes.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { type Log, logsBloom } from './receipt.ts';
 
-/** A log must match one address, and one topic at each position. An empty address list or a null position matches everything. */
+/**
+ * A log matches if it has one of the `addresses`, and one of the listed topics at each position.
+ * An empty address list matches every address. Null in `topics` matches every topic.
+ */
 export interface LogFilter {
   readonly addresses: readonly Hex[];
   readonly topics: readonly (readonly Hex[] | null)[];

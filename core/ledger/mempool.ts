@@ -1,7 +1,7 @@
 /**
- * The pool of pending transactions. Quotas replace fees: unfunded accounts get little room and low priority (docs/consensus.md, "Quotas
- * instead of fees"). A full pool evicts only transactions behind a nonce gap or from unfunded accounts. It never evicts an executable
- * transaction of a funded account.
+ * The pool of pending transactions. The chain has no fees, so quotas prevent spam (docs/consensus.md, "Quotas instead of fees").
+ * Unfunded accounts, which have less than 0.01 coin, get little room and low priority.
+ * A full pool evicts a transaction only if its account is unfunded or an earlier nonce is missing (a nonce gap).
  */
 import type { Hex } from '../base/bytes.ts';
 import type { AccountState } from './evm.ts';
@@ -145,8 +145,9 @@ export class Mempool {
   }
 
   /**
-   * Returns the executable transactions of funded accounts that a final block skipped. A skip counts if the block has nothing from that
-   * account, but includes a transaction that arrived at least one block later. Call this before removing the block's transactions.
+   * Returns the executable transactions of funded accounts that a final block skipped.
+   * A transaction counts as skipped if the block includes another one that arrived at least one block later.
+   * Accounts that have a transaction in the block are ignored. Call this method before removing the block's transactions.
    */
   passedOver(included: readonly SignedTransaction[]): Hex[] {
     this.#blocks++;
@@ -178,11 +179,12 @@ export class Mempool {
   }
 
   /**
-   * Yields executable transactions in block order. `shares` is read before each one. Within each step, accounts take turns.
+   * Yields executable transactions in block order, and rereads `shares` before each transaction.
+   * There are four passes, and each pass serves its accounts round-robin:
    * 1. Funded accounts, each up to its share of gas.
    * 2. Unfunded accounts, up to their common share.
    * 3. The remaining transactions of funded accounts.
-   * 4. Large transactions of accounts that were funded when they sent them.
+   * 4. Large transactions of accounts that have become unfunded since submitting.
    */
   *executable(shares: BlockShares): Generator<SignedTransaction> {
     const nonces = new Map<Hex, number>();

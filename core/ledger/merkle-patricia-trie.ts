@@ -1,7 +1,8 @@
 /**
- * A Merkle-Patricia trie with lazy hashing (Ethereum yellow paper, appendix D). Linked nodes are immutable, so forks are cheap. Nodes
- * are stored by path, so the store holds only the latest trie. Each is checked against its hash when read. Keys must be prefix-free,
- * because branches carry no values.
+ * A Merkle-Patricia trie that computes hashes only on `commit` (Ethereum yellow paper, appendix D).
+ * Updates copy the nodes that they change, so forks can share all other nodes.
+ * The store is keyed by path instead of by hash, so it holds only the latest trie. A node's hash is checked when the node is read.
+ * No key may be a prefix of another key, because branch nodes carry no values.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { assert } from '../base/assert.ts';

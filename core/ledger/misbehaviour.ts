@@ -1,6 +1,7 @@
 /**
- * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats.md, "Proofs of misbehaviour"). A call carries a proof and
- * the values derived from it. Validators verify both, because contracts cannot verify Ed25519 signatures.
+ * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats.md, "Proofs of misbehaviour").
+ * A call carries a proof, and arguments derived from the proof, such as the accused validator's key.
+ * The contract cannot verify Ed25519 signatures, so validators check the proof and the arguments before they execute the call.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { decodeAs, encodeAs, fields, uint } from '../base/binary-format.ts';
@@ -31,7 +32,7 @@ const proofFormat = fields<Misbehaviour & { readonly version: number }>({
 });
 const selector = keccak_256(utf8('record(bytes32,uint8,uint64,uint64,uint64,bytes)')).slice(0, 4);
 const wordBytes = 32;
-/** Seven ABI words precede the proof: five values, its offset and its length. */
+/** The proof's offset in the call data. Seven ABI words come first: five arguments, and the proof's offset and length. */
 const proofAt = selector.length + 7 * wordBytes;
 
 /** Returns the call data that records a proof. The proof must be valid. */

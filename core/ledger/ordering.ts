@@ -51,8 +51,9 @@ export interface OrderedLedger {
   /** Builds and executes the next block from the mempool. The block may be empty. */
   propose(place: ProposalPlace): Promise<ExecutedBlock>;
   /**
-   * Executes a proposal on the head and compares the roots. `checkClock` is false for a block that is proposed again or already final.
-   * `known` is another ledger's result for the same block in this process. It is reused, because execution is deterministic.
+   * Executes a proposed block on top of the head, and compares the resulting roots with the block's header.
+   * Set `checkClock` to false for a block that is proposed again or is already final.
+   * If another ledger in this process has executed the block, pass its result as `known` to skip the execution.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
   /** Commits an executed block with its certificate. Clients see it only after it is durable. */
@@ -73,7 +74,10 @@ export interface OrderedLedger {
   submit(raw: Uint8Array): Promise<SubmitVerdict>;
   /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null;
-  /** Adds a transaction from a peer to memory only, because the peer has stored it. Returns false if it is known, final or refused. */
+  /**
+   * Adds a peer's transaction to the mempool. The transaction is not written to disk, because the peer has already stored it.
+   * Returns false if the transaction is known, final or refused.
+   */
   take(raw: Uint8Array): boolean;
   /** Returns whether the transaction is in this node's mempool. */
   isWaiting(raw: Uint8Array): boolean;

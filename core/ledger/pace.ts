@@ -67,7 +67,7 @@ export class PaceHistory {
       const submittedAtMs = this.#submittedAtMs.get(hash);
       if (submittedAtMs === undefined) continue;
       this.#submittedAtMs.delete(hash);
-      // The clock may have been set back.
+      // The difference can be negative if the clock was set back.
       const waitMs = Math.max(0, atMs - submittedAtMs);
       waits = joinedWaits(waits, { count: 1, totalMs: waitMs, leastMs: waitMs, greatestMs: waitMs });
     }

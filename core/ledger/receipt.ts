@@ -1,4 +1,7 @@
-/** Transaction receipts: status, gas and logs. A block's receipt root covers their Ethereum encoding (EIP-2718, EIP-658). */
+/**
+ * Transaction receipts: status, gas and logs.
+ * A block's receipts root is computed from the receipts in Ethereum's encoding (EIP-2718, EIP-658).
+ */
 import { RLP } from '@ethereumjs/rlp';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { type Decoder, Encoder } from '../base/codec.ts';

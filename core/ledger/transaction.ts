@@ -93,8 +93,8 @@ function refuseBlob(): never {
 }
 
 /**
- * Loads the transaction parameters into `common` once. Otherwise each transaction loads its own copy, which dominates the time of a
- * transfer.
+ * Loads the transaction parameters into `common` once, and disables further updates.
+ * Otherwise the library would reload the parameters for each transaction, which takes longer than the rest of a transfer.
  */
 export function fixParameters(common: Common): void {
   common.updateParams(paramsTx);

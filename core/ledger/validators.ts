@@ -66,8 +66,8 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
 }
 
 /**
- * Returns why a change is invalid, or null if it is valid. Exactly one validator must differ. Otherwise an operator who started from a
- * forged list could sign the forged entries without noticing.
+ * Returns why a change is invalid, or null if it is valid. The two lists must differ in exactly one validator.
+ * Without this rule, an operator who edited a forged copy of the list would also approve the forged entries.
  */
 export function validatorChangeFault(present: ValidatorList, next: ValidatorList): Sentence | null {
   const fault = validatorListFault(next) ?? transitionFault(membersOf(present), membersOf(next));

@@ -27,7 +27,7 @@ export class WaitingTransactions {
   readonly #mempool: Mempool;
   readonly #executableListeners: (() => void)[] = [];
   readonly #submittedListeners: ((raw: Uint8Array) => void)[] = [];
-  /** Pending system transactions. Any block can invalidate them. */
+  /** The hashes of the pending system transactions. They are checked again after each block, because any block can make them invalid. */
   readonly #systemHashes = new Set<Hex>();
   /** The number of blocks that have skipped each transaction. */
   #passedOver = new Map<Hex, number>();
@@ -95,7 +95,10 @@ export class WaitingTransactions {
     return { ok: true, hash };
   }
 
-  /** Adds a transaction from a peer to memory only, because the peer has stored it. Returns false if it is known, final or refused. */
+  /**
+   * Adds a peer's transaction to the mempool. The transaction is not written to disk, because the peer has already stored it.
+   * Returns false if the transaction is known, final or refused.
+   */
   take(raw: Uint8Array): boolean {
     const hash = this.#hashOf(raw);
     if (this.#mempool.get(hash) !== undefined || this.#isFinal(hash)) return false;
@@ -177,7 +180,10 @@ export class WaitingTransactions {
     if (isSystemTransaction(transaction)) this.#systemHashes.add(transaction.hash);
   }
 
-  /** Drops the system transactions that the last block invalidated. Every validator does this, so no validator keeps waiting for them. */
+  /**
+   * Drops the system transactions that the last block made invalid.
+   * Otherwise this validator would keep expecting a block that includes them.
+   */
   #dropInvalidSystemTransactions(): Hex[] {
     const gone: Hex[] = [];
     for (const hash of this.#systemHashes) {

@@ -1,6 +1,7 @@
 /**
- * Groth16 proofs on BN254, in the formats of snarkjs and of the contracts. Never identify a proof by its bytes: anyone can turn it into
- * a different valid proof, such as (-A, -B, C).
+ * Groth16 proofs on BN254, in the formats of snarkjs and of the contracts.
+ * Never identify a proof by its bytes, because proofs are malleable.
+ * For example, anyone can turn (A, B, C) into the valid proof (-A, -B, C).
  */
 import { z } from 'zod';
 import { pointG1Shape, pointG2Shape, type VerifyingKey } from './verifying-key.ts';
@@ -56,7 +57,7 @@ export const provedStatementSchema = z.strictObject({
 });
 export type ProvedStatement = z.infer<typeof provedStatementSchema>;
 
-/** The `VerifyingKey` of contracts/interfaces/IGroth16Verifier.sol, in the same order. */
+/** The `VerifyingKey` struct of contracts/interfaces/IGroth16Verifier.sol. Points have the same form as in {@link ContractProof}. */
 export interface ContractVerifyingKey {
   readonly alpha: ContractProof['a'];
   readonly beta: ContractProof['b'];

@@ -1,6 +1,6 @@
 /**
- * The port for sending transactions. Signing and sending are separate, so callers can store a transaction first. The adapter uses plain
- * Ethereum JSON-RPC and works with any EVM chain.
+ * The port for sending transactions. Signing and sending are separate, so callers can store a signed transaction before they send it.
+ * The adapter uses plain Ethereum JSON-RPC and works with any EVM chain.
  */
 import type { Hex } from '../base/bytes.ts';
 

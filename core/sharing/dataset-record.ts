@@ -7,7 +7,7 @@ const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
 export const DATASET_NAME_LENGTH_MAX = 200;
 
-/** Truncates the text, because older versions saved it without a length limit. */
+/** Truncates a long text instead of refusing it, because older versions saved names and keywords without a length limit. */
 const cutText = z.string().transform((text) => text.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed());
 
 const facts = z.strictObject({
@@ -37,7 +37,7 @@ const encrypted = committed.extend({
   recordedAt: z.int(),
 });
 const recorded = encrypted.extend({
-  /** Null if another account submitted the signed record first. */
+  /** The block that recorded the dataset. Null if another account submitted the owner's signed record first. */
   recordedInBlock: z.int().nullable(),
 });
 const keyed = recorded.extend({ identityKey: hexUpTo(1024) });

@@ -137,7 +137,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
               if ('failure' in answer) throw answer.failure;
               await ports[answer.position]?.uploadCiphertext(file);
             } catch (error) {
-              // The upload needs only `threshold` proxies, so one failing proxy cannot block all owners.
+              // Collect the error and continue, because the upload needs to succeed on only `threshold` proxies.
               if (!(error instanceof AppError)) throw error;
               failures.push(error);
             }

@@ -5,7 +5,10 @@ import type { z } from 'zod';
 export interface Documents {
   /** Returns the validated document, or undefined if it does not exist. Throws AppError if it is damaged. */
   load<Value>(name: string, schema: z.ZodType<Value>): Promise<Value | undefined>;
-  /** Validates the value against the schema and stores it. @throws AppError `DOCUMENT_NOT_SAVED` if the value could not be loaded again */
+  /**
+   * Validates the value against the schema and stores it.
+   * @throws AppError `DOCUMENT_NOT_SAVED` if the value is invalid, so that `load` would later refuse it
+   */
   save<Stored>(name: string, schema: z.ZodType<unknown, Stored>, value: Stored): Promise<void>;
   /** Returns the sorted names of the documents that begin with `prefix`. */
   list(prefix: string): Promise<string[]>;

@@ -1,6 +1,6 @@
 /**
- * The network file, signed by the operator, has everything needed to join a network. It lists the chain, contracts, services with their
- * pinned keys, public parameters and circuits.
+ * The network file, signed by the operator, has everything needed to join a network.
+ * It lists the chain, the contracts, the public parameters, the circuits, and the services with their pinned keys.
  * Invariant: a file is used only after its schema and signature are checked. Circuit files are fetched by their listed hashes.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';

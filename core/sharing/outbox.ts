@@ -1,7 +1,8 @@
 /**
- * The outbox stores each signed transaction under a step name before sending it. After a crash, the step resends the same bytes.
- * Invariant: a step name has at most one pending transaction. A new transaction is signed only after a revert, a nonce conflict, or a
- * deliberate repeat of a completed step.
+ * The outbox stores each signed transaction before sending it, under the name of the workflow step that made it.
+ * After a crash, the step resends the same bytes instead of signing again.
+ * Invariant: a step has at most one pending transaction.
+ * It signs a new one only if the previous one reverted or lost its nonce, or if the caller repeats the step on purpose.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -57,8 +58,8 @@ export class Outbox {
   }
 
   /**
-   * Completes transactions left pending by a crash or an outage. Some steps, such as a payment, have no caller that retries them.
-   * Reverted transactions are dropped.
+   * Completes transactions left pending by a crash or an outage, and drops those that revert.
+   * This is needed because some steps, such as a payment, are not part of a workflow that would retry them.
    */
   async finish(signal?: AbortSignal): Promise<void> {
     const unfinished = async (document: string): Promise<Entry | undefined> => {
@@ -69,7 +70,7 @@ export class Outbox {
       const from = (await unfinished(document))?.from;
       if (from === undefined) continue;
       await this.#enqueue(from, async () => {
-        // An earlier task in the queue may have completed this transaction.
+        // Load the entry again, because an earlier task in the queue may have completed this transaction.
         const entry = await unfinished(document);
         if (entry !== undefined) await this.#settle(document, entry, signal);
       });

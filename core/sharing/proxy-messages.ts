@@ -14,7 +14,7 @@ export const proxyMessagesVersion = 1;
 const version = z.literal(proxyMessagesVersion);
 const decimal256 = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-/** Upper limits only. The decoders check the exact lengths. */
+/** These sizes are only upper limits. The decoders check the exact lengths. */
 const grantBytesMax = 32 * 1024;
 const contextBytesMax = 2 * 1024;
 const headerBytesMax = 1024;
@@ -78,7 +78,7 @@ export const deletionReceiptSchema = z.strictObject({
 });
 export type DeletionReceipt = z.infer<typeof deletionReceiptSchema>;
 
-/** Derives the upload id from owner and file hash, so neither side has to store it. */
+/** Derives the upload id from the owner and the file's hash, so neither the client nor the proxy has to store the id. */
 export function uploadIdOf(owner: Hex, sha256: Hex): string {
   return `${sha256.slice(2)}-${owner.slice(2)}`;
 }

@@ -70,7 +70,7 @@ export interface PkgPort {
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey>;
 }
 
-/** A client of one semi-trusted proxy, acting as one pseudonym. Answers are signed, but the caller must check that they are correct. */
+/** A client of one proxy, acting as one pseudonym. Proxies are not fully trusted, so the caller must verify even signed answers. */
 export interface ProxyPort {
   /** Uploads a file, or resumes an interrupted upload. The call is harmless if the proxy already has the file. */
   uploadCiphertext(file: TransferOptions & { readonly path: string; readonly sha256: Hex; readonly bytes: number }): Promise<void>;

@@ -1,6 +1,9 @@
 /** Formats a short fingerprint of the key that signed a network file, so people can compare it on the phone. */
 
-/** Returns the first 80 bits of the key, in groups of four digits. A forger would have to try about 2^80 keys. */
+/**
+ * Returns the first 80 bits of the key, in groups of four hexadecimal digits.
+ * Finding another key with the same code takes about 2^80 tries.
+ */
 export function signerCode(signer: string): string {
   return signer
     .slice(2, 22)

@@ -1,4 +1,4 @@
-/** Returns whether a deadline has passed. The market still accepts transactions during the deadline's own second. */
+/** Returns whether a deadline has passed. Deadlines are inclusive: the market still accepts a transaction at `lastSecond`. */
 export function isPast(lastSecond: number | bigint, now: number | bigint): boolean {
   return now > lastSecond;
 }

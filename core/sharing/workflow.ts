@@ -1,5 +1,5 @@
 /**
- * Runs workflows as state machines. Each state has a party that must act, and a step that either advances or waits.
+ * Runs workflows as state machines. Each state specifies which party must act next, and has a step that tries to reach the next state.
  * Invariant: the workflow's record is saved before the next step begins. Every step is idempotent, so it can be repeated after a crash.
  */
 import { isAppError } from '../base/app-error.ts';
@@ -24,7 +24,7 @@ export interface Machine<State extends string, Work extends { readonly state: St
   readonly save: (work: Work) => Promise<void>;
 }
 
-/** Runs `work` until it must wait or ends, and saves it after every step. Returns the last record. */
+/** Runs steps until the workflow ends or must wait for a party. Saves the record after every step, and returns the last record. */
 export async function advance<State extends string, Work extends { readonly state: State }>(
   machine: Machine<State, Work>,
   work: Work,
@@ -42,8 +42,8 @@ export async function advance<State extends string, Work extends { readonly stat
 }
 
 /**
- * Sends a signed message that any account may submit. Returns undefined if another account has already submitted it. Treating that case
- * as a failure would block the workflow and could cost the deposit.
+ * Submits a signed message to a contract. Any account may submit such a message, so another account may have done so first.
+ * The function then returns undefined instead of throwing, because an error would block the workflow and could cost the deposit.
  */
 export async function bring<Sent>(isDone: () => Promise<boolean>, send: () => Promise<Sent>): Promise<Sent | undefined> {
   try {

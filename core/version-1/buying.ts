@@ -55,7 +55,7 @@ export function purchases(home: FirstHome): Promise<PurchaseWork[]> {
   return home.records(purchaseDocument(''), purchaseWorkSchema);
 }
 
-/** Advances a purchase as far as possible. Unless the user has decided to accept, it stops just before paying. */
+/** Advances a purchase as far as possible. If the user has not accepted the offer yet, the purchase stops just before the payment. */
 export async function advancePurchase(
   home: FirstHome,
   offerId: bigint,

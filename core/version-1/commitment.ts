@@ -1,7 +1,6 @@
 /**
- * Computes a dataset's root over its cells, keywords, original file, owner and id (docs/version-1.md, "Data and commitment"). It reads
- * one segment at a time to bound memory.
- * Invariant: the root does not depend on how the data is read.
+ * Computes a dataset's root over its cells, keywords, original file, owner and id (docs/version-1.md, "Data and commitment").
+ * Only one segment of rows is in memory at a time. Invariant: the root does not depend on how the data is read.
  */
 
 import { assert } from '../base/assert.ts';

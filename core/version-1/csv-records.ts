@@ -54,8 +54,9 @@ function decode(decoder: TextDecoder, line: number, chunk?: Uint8Array): string 
 }
 
 /**
- * Returns the index of the first line in a chunk that is not valid UTF-8. Line 0 cannot be checked, because it may begin inside a
- * character. So 0 is returned if all other lines are valid.
+ * Returns the index of a chunk's first line with invalid UTF-8.
+ * Line 0 cannot be checked, because the chunk may begin inside a character.
+ * If all other lines are valid, line 0 is assumed to be the cause.
  */
 function malformedLine(chunk: Uint8Array): number {
   const first = chunk.indexOf(NEWLINE) + 1;

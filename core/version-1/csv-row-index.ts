@@ -1,6 +1,7 @@
 /**
  * A sparse index of row offsets, for random access to a CSV file.
- * The file must have passed an import, so its quotes are balanced. A line break then ends a row if an even number of quotes precede it.
+ * A line break ends a row if an even number of quotes precede it.
+ * This rule needs balanced quotes, so use only files that were imported successfully.
  */
 import { createReadStream } from 'node:fs';
 import type { ImportOptions } from './csv-import.ts';

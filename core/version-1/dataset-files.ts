@@ -42,7 +42,7 @@ export class FirstDatasets implements FirstWorkshop {
     options: TransferOptions,
   ): Promise<void> {
     const folder = datasetPaths.received(this.#home, work.offerId);
-    // An existing folder needs no more work, because it gets its final name only after all checks have passed.
+    // If the folder exists, the payload is already unpacked. The folder gets its final name only after all checks have passed.
     if (existsSync(folder)) return;
     const payloadPath = `${folder}.payload`;
     const { onProgress, signal } = options;

@@ -180,7 +180,7 @@ export class DatasetFolder implements ColumnReader {
   }
 
   /**
-   * Opens a folder and checks that its files have the lengths that `dataset.json` says.
+   * Opens a folder and checks the sizes of its files against `dataset.json`.
    * @throws AppError `DATASET_FOLDER_NEWER`, `DATASET_FOLDER_DAMAGED`, `DATASET_STORAGE_FAILED`
    */
   static async open(folder: string): Promise<DatasetFolder> {

@@ -1,6 +1,6 @@
 /**
- * The port for heavy file work and for parsing untrusted datasets of version 1. The command line runs it in-process (dataset-files.ts).
- * The app runs it in a process that holds no keys.
+ * The port for heavy file work and for parsing untrusted datasets of version 1. dataset-files.ts implements it.
+ * The command line does this work in its own process. The app uses a separate process that does not hold the user's private keys.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { FileLabel } from '../crypto/file-stream.ts';
@@ -30,7 +30,7 @@ export interface FirstWorkshop {
     expected: { datasetRoot: bigint; owner: Hex; datasetId: Hex },
     options: TransferOptions,
   ): Promise<void>;
-  /** Copies a received original file to a new file. Fails if it has changed since it was checked. */
+  /** Copies a received original file to a new file. Fails if the original has changed since it was received and checked. */
   saveReceived(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }>;
   /** Recomputes the hashes and the root of a received dataset. @throws AppError `PURCHASE_NOT_RECEIVED` */
   recompute(work: { offerId: string; datasetId: Hex; owner: Hex }, options: TransferOptions): Promise<Recomputed>;

@@ -1,4 +1,4 @@
-/** The parts of an open home that trades of version 1 need. `Participant` implements this interface. */
+/** The services and data of an open home directory that are needed for version 1 trades. `Participant` implements this interface. */
 import type { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';

@@ -8,7 +8,7 @@ export const UNIT_LENGTH_MAX = 32;
 /** Name of the time column, which no other committed column may have. */
 export const TIME_NAME = 'time';
 
-/** Column properties that the type determines. */
+/** Time and category columns always have these properties. */
 export const fixedByType = {
   time: { name: TIME_NAME, unit: 'ms', type: 'time', scale: 0, width: 64 },
   category: { unit: '', type: 'category', scale: 0, width: 64 },

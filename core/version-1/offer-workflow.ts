@@ -34,7 +34,7 @@ import type { MarketOffer, MarketReader, MarketTerms, PostedDelivery } from './m
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-// This schema is not strict, because stored offers may have extra fields that only proving needs.
+// This schema is not strict, because offers that version 1 stored may have extra fields for their proofs.
 const facts = z.object({
   version: z.literal(1),
   offerId: decimal,
@@ -51,7 +51,7 @@ const granted = facts.extend({
   liveUntil: z.int().positive(),
   /** The key shares, each encrypted for its proxy, in the order of the proxies. */
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
-  /** The unsealed shares. The owner needs them to post fragments on the chain if the buyer reports no delivery. */
+  /** The unencrypted shares. The owner needs them to post fragments on the chain if the buyer reports that nothing was delivered. */
   shares: z.array(hexUpTo(1024)).min(1).max(255),
 });
 
@@ -139,7 +139,10 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
     return requirement.terms;
   }
 
-  /** Returns whether the buyer reported no delivery, or half of the delivery window has passed. */
+  /**
+   * Returns whether the owner must post the delivery on the chain.
+   * That is the case if the buyer has reported that nothing was delivered, or if half of the delivery window has passed.
+   */
   async function mustPost(work: OfferWork, offer: MarketOffer): Promise<boolean> {
     if (offer.state !== 'granted') return false;
     if (offer.consumerBond > 0n) return true;
@@ -239,7 +242,9 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
             context: toHex(encodeGrantContext(context)),
             grant: toHex(encodeGrant(engine, grant)),
             grantHash: toHex(grantHash(engine, context, grant)),
-            // The grant is recorded by `dueAt`. Delivery is due one window later, or two if the buyer reports no delivery.
+            // The grant must outlive the latest possible delivery.
+            // The owner records the grant no later than `dueAt`, and then has one delivery window.
+            // A second window starts if the buyer reports that nothing was delivered.
             liveUntil: Number(dueAt + 2n * deliverWindow + GRANT_LIFE_SECONDS),
             shareBoxes,
             shares: shares.map((share) => toHex(encodeProxyShare(engine, share))),

@@ -123,9 +123,9 @@ export type PayloadReading =
   { readonly ok: true; readonly manifest: PayloadManifest; readonly statistics: readonly ColumnStatistics[] } | PayloadRefusal;
 
 /**
- * Reads an untrusted payload. Use the sink's data only after an `ok` verdict. The caller must still check the file's hash and the root.
- * @param length the payload length from the chain. A manifest that disagrees is refused before anything is written.
- * @throws errors of `bytes` and `sink`
+ * Reads an untrusted payload into `sink`. The written data may be used only if the result is `ok`.
+ * The caller must still check the file's hash and the root. Passes on errors from `bytes` and `sink`.
+ * @param length the payload length from the chain. If the manifest implies another length, nothing is written.
  */
 export async function readPayload(bytes: AsyncIterable<Uint8Array>, length: number, sink: PayloadSink): Promise<PayloadReading> {
   const source = new ByteSource(bytes, () => new Refused('length-differs', say`it ends early`));

@@ -43,7 +43,7 @@ const fetched = facts.extend({
 });
 const keyed = fetched.extend({ identityKey: hexUpTo(1024) });
 const opened = keyed.extend({
-  /** The data-encryption key. The whole document is sealed on disk. */
+  /** The data-encryption key. It can be stored here because the whole record is encrypted on disk. */
   key: hexOfLength(32),
 });
 
@@ -352,7 +352,8 @@ async function collect(
   for await (const given of answersOf(proxies(keysOf(work.pseudonymIndex)), ask)) {
     const index = given.position + 1;
     if ('failure' in given) {
-      // A wrong signature is a fault. Being offline or not having the share yet is not.
+      // An invalid signature marks the proxy as faulty.
+      // Other errors do not, because an honest proxy may be offline or may not have its share yet.
       if (given.failure.code === 'PROXY_SIGNATURE_INVALID') faulty.add(index);
       continue;
     }

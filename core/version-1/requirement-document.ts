@@ -33,7 +33,8 @@ export function parseRequirementDocument(value: unknown): RequirementDocument {
 }
 
 /**
- * Returns the stored form of a requirement. Bounds are clamped to the column's width and rounded inwards to its scale.
+ * Returns the stored form of a requirement. Bounds are clamped to the range that the column can store.
+ * Lower bounds are rounded up to the column's decimal places, and upper bounds are rounded down.
  * @throws AppError `REQUIREMENT_INVALID` if a number or time is malformed, or no data can meet the requirement
  */
 export function requirementFields(document: RequirementDocument): RequirementFields {
@@ -92,7 +93,8 @@ function columnBounds(
   const hi = stored(column.between[1], 'high');
   if (lo > hi) throw invalidRequirement(say`no value of "${column.name}" lies between ${column.between[0]} and ${column.between[1]}`);
   if (column.mean === undefined) return { lo, hi, meanLow: lo, meanHigh: hi };
-  // A mean can fall between two cell values, so rounding its bound would change the condition.
+  // Refuse a bound with too many decimals instead of rounding it.
+  // A mean can have more decimals than the cells, so rounding would change the condition.
   const finer = column.mean.find((text) => decimalPlaces(parseDecimal(text, '.') ?? DECIMAL_ZERO) > column.scale);
   if (finer !== undefined)
     throw invalidRequirement(say`the mean's bound ${finer} has more than the ${column.scale} decimals of "${column.name}"`);

@@ -1,4 +1,7 @@
-/** Caches requirements from the chain for offline use. State and escrow may be out of date. The other fields never change. */
+/**
+ * Caches requirements from the chain for offline use.
+ * The cached `state` and `escrow` may be out of date, but the other fields never change on the chain.
+ */
 import { z } from 'zod';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';

@@ -95,7 +95,7 @@ export async function restoreFirstPurchase(
     const facts = { version: 1 as const, offerId: offerId.toString(), requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(name, purchaseWorkSchema, { ...facts, state: 'found' });
   }
-  // Fetches and decrypts only data that is already paid for. It never pays.
+  // With `accept` and `confirm` false, this call only fetches and decrypts data that was bought earlier. It never pays.
   const work = await advancePurchase(home, offerId, { accept: false, confirm: false }, signal ? { signal } : {});
   const offer = await market.marketOffer(offerId);
   if (work.state === 'accepted' && offer?.state !== 'accepted')

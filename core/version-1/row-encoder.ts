@@ -1,6 +1,6 @@
 /**
  * Converts rows to stored values, and collects statistics on missing cells, rounding and range.
- * Values must fit their width. Times must strictly increase, by less than 2^TIME_DELTA_BITS ms per row.
+ * Each value must fit the bit width of its column. Times must strictly increase, by less than 2^TIME_DELTA_BITS ms per row.
  */
 
 import { compareDecimals, DECIMAL_ZERO, type Decimal } from '../dataset/decimal.ts';

@@ -1,6 +1,6 @@
 /**
- * The steps outside a trade's normal flow: revoke, collect money after a timeout, report no delivery, post on the chain. They ensure
- * that no offer can get stuck (docs/version-1.md, "The market").
+ * The steps outside a trade's normal flow, which ensure that no offer can get stuck (docs/version-1.md, "The market").
+ * Examples are revoking an offer, collecting money after a timeout, reporting a missing delivery, and posting a delivery on the chain.
  */
 
 import { AppError, isAppError } from '../base/app-error.ts';
@@ -90,7 +90,7 @@ export async function reclaimEscrow(home: FirstHome, requestId: Hex): Promise<Fi
   });
 }
 
-/** Returns the steps that the contract accepts from a side at `now`, in Unix seconds (docs/version-1.md, "The market"). */
+/** Returns the steps that the contract allows `side` to take (docs/version-1.md, "The market"). `now` is in Unix seconds. */
 export function possibleSteps(
   side: 'owner' | 'consumer',
   offer: Pick<MarketOffer, 'state' | 'dueAt' | 'consumerBond'>,

@@ -28,7 +28,9 @@ interface ReplicaOutput {
   voted(vote: MemberVote): void;
   /** Sends a VIEW-CHANGE to every member. */
   viewChangeSigned(viewChange: ProvenViewChange): void;
-  /** Requests execution on top of the last final block. Only a fresh block's timestamp is checked. */
+  /**
+   * Requests execution on top of the last final block. The timestamp is checked only if the block is fresh (first proposed in this view).
+   */
   execute(block: ProposedBlock, isFresh: boolean): void;
   finalized(block: ProposedBlock, certificate: Certificate): void;
   /** Requests a missing block body. */

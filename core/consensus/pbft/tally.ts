@@ -1,6 +1,7 @@
 /**
- * Combines member votes into group votes, and group votes into certificates. Memory is bounded per member and per group, so a flooding
- * member evicts only its own votes. The highest slots are kept, because honest members vote in ascending order.
+ * Combines member votes into group votes, and group votes into certificates.
+ * Memory is bounded per member and per group, so a member that sends too many votes evicts only its own.
+ * The votes of the lowest views are evicted first, because honest members vote in ascending order.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -33,7 +34,7 @@ export class Tally {
     this.#groupVotes = Array.from({ length: committee.groups }, () => new Map());
   }
 
-  /** Counts a member's vote. Returns the group vote if this vote completes it. */
+  /** Counts a member's vote. If the vote completes a majority in the member's group, returns the resulting group vote. */
   addMemberVote(vote: MemberVote): GroupVote | null {
     if (!this.#rememberMemberVote(vote)) return null;
     const group = this.#committee.groupOf(vote.member);

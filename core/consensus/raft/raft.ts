@@ -23,8 +23,8 @@ import {
 import { type MemberSignature, type Sign, signedIn, type Verify } from '../signing.ts';
 
 /**
- * During its cooldown, a recent candidate gets no votes. Cooldowns end when the group has had no leader, or a stable leader, for this
- * long.
+ * During its cooldown, a recent candidate gets no votes.
+ * Cooldowns end after the group has been without a leader for this long. They also end if one leader has worked for this long.
  */
 const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
@@ -189,7 +189,7 @@ export class Raft<Entry> {
   #base = 0;
   #commitIndex = 0;
   readonly #followers = new Map<MemberId, Follower>();
-  /** Recent candidates and leaders, which get no vote for now. `until` is an election count and `since` is a tick. */
+  /** Recent candidates and leaders, for which this member does not vote. `until` is a value of `#elections`, and `since` is a tick. */
   readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
   /** The number of terms that this member has seen. Cooldowns use this count, because a faulty candidate can skip term numbers. */
   #elections = 0;
@@ -248,7 +248,7 @@ export class Raft<Entry> {
     return { term: this.#logTerm, base: this.#base, entries: this.#log };
   }
 
-  /** Heartbeats from a suspected leader do not reset the election timer. */
+  /** Sets whether this member suspects its leader. Heartbeats from a suspected leader do not reset the election timer. */
   setLeaderSuspected(isLeaderSuspected: boolean): void {
     if (this.#leader !== null && isLeaderSuspected !== this.#isLeaderSuspected)
       this.#logTransition(`${isLeaderSuspected ? 'suspects' : 'stopped suspecting'} leader ${this.#leader}`);
@@ -337,7 +337,7 @@ export class Raft<Entry> {
 
   #onVoteRequest(from: MemberId, term: number): void {
     if (this.#isMute || term < this.#votedTerm) return;
-    // A candidate can save pre-votes for later, so the pre-vote checks apply again here.
+    // A faulty candidate could collect pre-votes and use them much later, so the pre-vote checks are repeated here.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
     if (term > this.#votedTerm) this.#becomeFollower(term, null);
     if (this.#vote !== null && this.#vote !== from) return;
@@ -512,8 +512,8 @@ export class Raft<Entry> {
   }
 
   /**
-   * Returns whether the leader worked for at least `cooldownMs`. If so, any other member may succeed it. Current suspicion is ignored,
-   * because a crashed leader misses deadlines too.
+   * Returns whether the leader has worked for at least `cooldownMs`. If so, any other member may become the next leader.
+   * A suspected leader can still count as stable, because an honest leader also misses deadlines when it crashes.
    */
   #isLeaderStable(): boolean {
     return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(cooldownMs);

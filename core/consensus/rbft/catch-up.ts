@@ -49,8 +49,8 @@ export class CatchUp {
     if (own !== finalHeight) return;
     if (lock !== null) this.#parts.out.send(to, { kind: 'certificate', certificate: lock });
     for (const vote of this.#parts.book.votesAt(own + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
-    // Blocks are large, so send them at most once per poll interval. Send them only for this member's view or the peer's, whichever is
-    // higher.
+    // Blocks are large, so send them at most once per poll interval.
+    // If this member and the peer are in different views, send only the blocks of the higher view.
     if (now - (this.#prePrepareSentAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
     for (const prePrepare of this.#parts.prePrepares.at(own + 1, Math.max(view, this.#parts.replica.view))) {
       if (prePrepare.groupVote === null) continue;
@@ -67,7 +67,7 @@ export class CatchUp {
   /** Requests a body from this group and one random peer. Each poll repeats the request. */
   want(blockHash: Hex): void {
     if (this.#wanted.has(blockHash)) return;
-    // Drop the oldest request, because its block may not exist.
+    // If there are too many requests, drop the oldest one. It may be for a block that does not exist.
     if (this.#wanted.size >= wantedBodiesMax) for (const oldest of [...this.#wanted].slice(0, 1)) this.#wanted.delete(oldest);
     this.#wanted.add(blockHash);
     const message: Message = { kind: 'body-wanted', height: this.#parts.replica.final.height + 1, blockHash };

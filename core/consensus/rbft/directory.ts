@@ -47,7 +47,10 @@ export class Directory {
   }
 }
 
-/** The supervisor is the follower that also receives the other groups' votes directly. The role rotates with the term. */
+/**
+ * Returns a group's supervisor: the follower that receives the other groups' votes directly, as the leader does.
+ * The role rotates each term.
+ */
 export function supervisorOf(committee: Committee, group: GroupId, leader: { readonly member: MemberId; readonly term: number }): MemberId {
   const followers = committee.members(group).filter((member) => member !== leader.member);
   if (followers.length === 0) return leader.member;

@@ -19,7 +19,7 @@ export type Input =
   | { readonly kind: 'built'; readonly height: number; readonly view: number; readonly block: ProposedBlock | null }
   /** Whether the mempool has an executable transaction. */
   | { readonly kind: 'executable'; readonly waits: boolean }
-  /** An executable transaction was left out of too many blocks that had room. */
+  /** Too many blocks have omitted an executable transaction although they had room for it. */
   | { readonly kind: 'left-out' };
 
 /** Work for the runtime, to be done after the step's records are durable. */
@@ -32,7 +32,7 @@ export type Action =
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
   /** Send the final blocks and their certificates to a member, starting at `fromHeight`. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** A peer holds a signature that is missing from the vote log. Stop signing permanently. */
+  /** Stop signing permanently, because a peer holds a signature by this member that is missing from the vote log. */
   | { readonly kind: 'votes-lost' }
   /** Recovery is complete. Every height at which this member may have forgotten a vote is now final. */
   | { readonly kind: 'recovered' }
@@ -60,6 +60,6 @@ export interface MachineOptions {
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether the vote log may be incomplete. If so, the member asks its peers before it signs. */
+  /** Whether the vote log may be incomplete. If so, the member asks its peers for its earlier votes before it signs again. */
   readonly needsRecovery?: boolean;
 }

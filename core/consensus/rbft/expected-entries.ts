@@ -1,6 +1,7 @@
 /**
- * Detects a leader that sends heartbeats but does not replicate. A follower that learns an entry from another peer expects it from the
- * leader too. If the entry is overdue, the follower suspects the leader.
+ * Detects a leader that sends heartbeats but does not replicate entries.
+ * When a follower receives an entry from another peer, it expects the leader to send the same entry.
+ * If the leader does not do so in time, the follower suspects the leader of being faulty.
  */
 import { expectedEntriesMax, replicationTimeoutMs, tickMs } from '../limits.ts';
 import type { Proposal } from '../proposal.ts';
@@ -37,7 +38,7 @@ export class ExpectedEntries {
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
-    // Only the oldest COMMIT certificate is tracked. The leader also meets that deadline by replicating a later certificate.
+    // Only the oldest COMMIT certificate gets a deadline. The leader can meet it by replicating that certificate or a later one.
     if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
@@ -53,7 +54,7 @@ export class ExpectedEntries {
     for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isFinality(entry)) this.#pending.delete(key);
   }
 
-  /** Returns whether any entry is overdue, and the overdue entries that the group has not been sent yet. */
+  /** Returns whether any entry is overdue. `toBroadcast` lists the overdue entries that this member has not yet sent to its group. */
   late(now: number): { readonly isLate: boolean; readonly toBroadcast: readonly LogEntry[] } {
     let isLate = false;
     const toBroadcast: LogEntry[] = [];

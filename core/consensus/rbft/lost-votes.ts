@@ -1,7 +1,7 @@
 /**
- * Recovers a validator whose vote log was truncated or restored from a backup. Before it signs again, it asks a quorum which of its
- * signatures they hold. It never signs in a view that it may have voted in, and it adopts the highest reported lock. The steps and the
- * reasoning are in docs/consensus.md, "Vote recovery".
+ * Recovers a validator whose vote log was truncated or restored from a backup (docs/consensus.md, "Vote recovery").
+ * Before the validator signs again, it asks a quorum of groups for any signatures that they have received from it.
+ * It then skips every view in which it may have voted, and adopts the highest lock that its peers report.
  */
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
@@ -127,8 +127,8 @@ export class LostVotes {
   }
 
   /**
-   * Returns the highest view that Q - F groups may have reached. If `countsSilent` is true, members that have not replied count as
-   * being in any view.
+   * Returns the highest view that Q - F groups may have reached. Q is the quorum, and F is the tolerated number of unsafe groups.
+   * If `countsSilent` is true, members that have not replied are assumed to be in an arbitrarily high view.
    */
   #highestView(countsSilent: boolean): number {
     const { committee } = this.#parts;

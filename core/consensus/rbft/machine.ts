@@ -229,7 +229,10 @@ export class RbftMachine {
     this.#hasReady = false;
   }
 
-  /** Returns and clears the log lines of state transitions. They are separate from `ready` because they need not wait for the disk. */
+  /**
+   * Returns and clears the log lines that describe state transitions.
+   * Unlike the effects in `ready`, the caller may output them before the records are durable.
+   */
   takeTransitions(): readonly string[] {
     return this.#out.takeTransitions();
   }
@@ -311,7 +314,7 @@ export class RbftMachine {
     }
   }
 
-  /** A leader replicates the entry. A follower tracks whether its leader does so. */
+  /** If this member is the leader, replicates the entry. Otherwise tracks whether the leader replicates it. */
   #share(entry: LogEntry, byLeader: boolean): void {
     if (this.#raft.isLeader) {
       // The leader also relays entries of views that it has left, because its followers may still vote in those views.
@@ -367,7 +370,8 @@ export class RbftMachine {
     }
     this.#watch.onProposal(proposal);
     const isOwn = this.#committee.primaryOf(proposal.view) === this.#group;
-    // A proposal from another group needs that group's vote. Inside the primary group, the leader's log is enough.
+    // A proposal from another group is accepted only with that group's vote.
+    // Members of the primary group also accept it from their leader's log.
     if (groupVote === null && !(isOwn && (byLeader || this.#raft.isLeader))) return;
     if (groupVote !== null) this.#countGroupVote(groupVote);
     if (proposal.view < this.#replica.view) return;
@@ -478,8 +482,8 @@ export class RbftMachine {
       const shouldPropose = isEntered && proposal === null && this.#replica.mayPropose;
       isIdle = this.#isOld(this.#newViewSince) || (shouldPropose && this.#isOld(this.#executableSince));
     }
-    // Followers cannot see whether their leader withholds votes from other groups. They suspect it after more than F failed views in a
-    // row.
+    // Followers cannot see whether their leader sends the group's votes to the other groups.
+    // So they suspect the leader if more than F views fail in a row.
     const hasFailedViews = this.#failedViews > this.#committee.unsafeGroupsMax;
     this.#raft.setLeaderSuspected((isLate || isIdle || hasFailedViews) && !this.#raft.isLeader);
   }
@@ -553,7 +557,10 @@ export class RbftMachine {
     }
   }
 
-  /** A follower forwards another group's message to its leader. The supervisor does not, because the leader gets its own copy. */
+  /**
+   * Forwards another group's message to this member's leader.
+   * The supervisor skips this step, because senders address both it and the leader.
+   */
   #forward(from: MemberId, message: Message): void {
     const leader = this.#raft.leader;
     if (leader === null || leader === this.#self || this.#committee.groupOf(from) === this.#group) return;

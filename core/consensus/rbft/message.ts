@@ -73,7 +73,7 @@ export type Message =
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
   /** Reports the sender's height and view, and requests any newer data. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
-  /** A recovering member requests its own signatures. The nonce matches replies to this request. */
+  /** A recovering member asks a peer for the signatures that the member made earlier. The nonce matches replies to this request. */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
   /** The reply to `votes-wanted`. It holds the signatures that the recovering member made, and the sender's view and certificates. */
   | {

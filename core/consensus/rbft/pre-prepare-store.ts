@@ -1,4 +1,7 @@
-/** Stores the PRE-PREPAREs of the current and upcoming heights and views. They are retried later, and sent to a new leader. */
+/**
+ * Stores the PRE-PREPAREs of the current and upcoming heights and views.
+ * The state machine processes them again when its height or view changes, and sends them to each new leader.
+ */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';
 import type { PrePrepare } from './message.ts';

@@ -1,5 +1,5 @@
 /**
- * The primary group's leader builds the NEW-VIEW and proposes blocks. It chooses a block in this order:
+ * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. It proposes the first of these that exists:
  * 1. The block that the NEW-VIEW locks, or the leader's own proposal from before a restart.
  * 2. A valid block from an earlier leader.
  * 3. A newly built block.
@@ -38,8 +38,8 @@ export class Proposer {
   }
 
   /**
-   * Handles a new height, view or leader. Only a new leader waits for unknown blocks. Otherwise a false vote could delay every
-   * proposal.
+   * Handles a new height, view or leader. Only a new leader waits to fetch unknown blocks that members have voted for.
+   * Otherwise a faulty member could delay every proposal by voting for a block that does not exist.
    */
   onSlot(now: number, isNewLeader: boolean): void {
     this.#building = null;
@@ -106,7 +106,7 @@ export class Proposer {
   onBuilt({ height, view }: Slot, block: ProposedBlock | null, now: number): void {
     if (this.#building?.height !== height || this.#building.view !== view) return;
     this.#building = null;
-    // The ledger reports when it has executable transactions again.
+    // There were no transactions. Stop building until the ledger reports an executable transaction.
     if (block === null) this.#parts.replica.setExecutable(false);
     if (
       block === null ||

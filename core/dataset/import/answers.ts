@@ -23,7 +23,7 @@ const texts = z.array(text).max(1000).readonly();
 /** Omitted settings are detected or guessed. Columns are identified by name or number. */
 export const readingAnswers = z.strictObject({
   encoding: z.enum(encodings).exactOptional(),
-  /** A space stands for aligned columns. */
+  /** The character between cells. A space means that the columns are aligned with any number of spaces. */
   delimiter: z
     .string()
     .regex(/^[^"\r\n]$/)
@@ -55,7 +55,10 @@ export const readingAnswers = z.strictObject({
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
   /** Reads times as UTC if neither `zone` nor the file specifies a zone. An import sets this, because stored times need a zone. */
   defaultsToUtc: z.boolean().exactOptional(),
-  /** One hour repeats when summer time ends. If the file contains that hour only once, this chooses between summer and standard time. */
+  /**
+   * One hour repeats when summer time ends.
+   * If the file contains that hour only once, this answer says whether it is summer or standard time.
+   */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });
 export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;

@@ -124,7 +124,7 @@ export class TimeCells {
     this.#zone = zone;
     this.#title = title;
     const needed = times.decimals;
-    // `times.gap` ignores fractions, which can add up to one second.
+    // Add one second if the times have fractions, because `times.gap` counts whole seconds only.
     const gap = times.gap + (needed > 0 ? 1 : 0);
     let decimals = needed;
     while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
@@ -172,7 +172,10 @@ function decimalOf({ seconds, nanos }: Moment): Decimal {
   return { digits: BigInt(seconds) * powerOfTen(NANO_DECIMALS) + BigInt(nanos), exponent: -NANO_DECIMALS };
 }
 
-/** Returns the highest number of decimals, up to `needed`, at which all numbers fit a column. Returns null if they never fit. */
+/**
+ * Returns the highest number of decimals, up to `needed`, at which a column can store the whole range.
+ * Returns null if there is no such number.
+ */
 function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
   for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {
     const [low, high] = [toFixedPoint(least, decimals)?.integer, toFixedPoint(greatest, decimals)?.integer];

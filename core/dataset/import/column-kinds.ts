@@ -100,7 +100,8 @@ function settleNumbers(
   const isMeasured =
     numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
   if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
-  // A column without numbers keeps all its words. For example, `off` is a state here even if it marks a missing number elsewhere.
+  // In a column without numbers, no word counts as missing.
+  // For example, `off` is a value here, even if it marks a missing number in another column.
   if (numbers.count === 0) return { ...plain, kind: column.words.size < 50 ? 'category' : 'text' };
   explainText(name, column, words, decisions);
   return { ...settled, sentinels: plain.sentinels, kind: 'text' };
@@ -141,7 +142,7 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
   const [unitInCells] = column.units;
   const unit =
     layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
-  // If each sensor becomes its own column, the file's columns are not recorded. Decisions about them are then not reported.
+  // If each sensor becomes a column, the file's own columns are not part of the dataset, so do not report decisions about them.
   const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
   return { ...base, ...settled, unit: settled.kind === 'number' ? unitMeant(unit, name) : null };
 }
@@ -153,7 +154,7 @@ function explainText(name: string, { code, units, words: found }: ColumnSummary,
     decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
 }
 
-/** Copies the unit from each "Unit" column to the nearby numeric column. This requires the same unit, such as `kWh`, in every row. */
+/** Copies the unit from each "Unit" column to the nearby numeric column, provided that every row has the same unit, such as `kWh`. */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
   for (const { name, kind, position } of columns) {

@@ -168,8 +168,8 @@ export function toNumber({ digits, exponent }: Decimal): number {
 }
 
 /**
- * Returns whether `value` is an outlier, meaning that its distance from the other values exceeds their range. A repeated negative value
- * also counts if no other value is negative.
+ * Returns whether `value` is an outlier: further from the range `least` to `greatest` than that range is wide.
+ * A negative value is also an outlier if it occurs more than once and no other value is negative.
  */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
   if (value >= least && value <= greatest) return false;

@@ -4,7 +4,7 @@ import type { Layout } from './layout.ts';
 import { parseNumber } from './numbers.ts';
 import type { RowSource } from './rows.ts';
 
-/** Detects the decimal mark. If it is ambiguous, `open` holds an example such as `1,234`. */
+/** Detects the decimal mark. If the mark is ambiguous, the result's `open` field holds an ambiguous cell such as `1,234`. */
 export function decimalMarkOf(
   sample: readonly (readonly string[])[],
   delimiter: string,
@@ -28,8 +28,8 @@ export function decimalMarkOf(
   if (evidence['.'] > 0) return { mark: '.', open: null };
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
-  // In a comma-separated file, the comma in a quoted `1,234` separates thousands. In other files, compare with the rest of the column.
-  // Next to `987`, `1,234` means 1234. Next to `100`, `99,123` means 99.123.
+  // In a comma-separated file, the comma in a quoted `1,234` separates thousands. In other files, the column's integers decide.
+  // For example, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>
     cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);

@@ -13,7 +13,10 @@ export interface Question {
   readonly about: Said;
   readonly choices: readonly Said[];
   readonly suggested: Said;
-  /** The answers to pass to `readTable` for each choice. Empty for zone, sheet and table, which have their own fields in the app. */
+  /**
+   * The answers to pass to `readTable` for each choice.
+   * The list is empty for questions about the zone, sheet or table, because the app has separate input fields for those.
+   */
   readonly answers: readonly ReadingAnswers[];
 }
 
@@ -106,7 +109,9 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   questions.push({ about: say`In which time zone are the times?`, choices: [say`local`, 'UTC'], suggested: say`local`, answers: [] });
 }
 
-/** Reports the zone. Asks about repeated hours that the row order does not resolve. */
+/**
+ * Reports the time zone. One hour repeats when summer time ends. If the row order does not show which of the two is meant, asks the user.
+ */
 export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: Said[], questions: Question[]): void {
   const { single, skipped, isDescending } = clock;
   decisions.push(say`Times without a zone are read as ${zone.name}.`);

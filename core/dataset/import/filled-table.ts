@@ -120,7 +120,10 @@ class OpenBlocks {
     this.#put = put;
   }
 
-  /** Makes room for `row` and writes the blocks that end before `first`. The caller must not change rows before `first` again. */
+  /**
+   * Allocates blocks up to row `row`, and writes out the blocks that end before row `first`.
+   * After this call, rows before `first` must not change.
+   */
   reach(row: number, first: number): void {
     if (row >= this.rows) this.rows = row + 1;
     while (this.#rowsWritten + BLOCK_ROWS <= first && this.#open.length > 0) this.#pass(BLOCK_ROWS);

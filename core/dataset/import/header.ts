@@ -44,7 +44,8 @@ function distinctCount({ cells }: Row): number {
 
 export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice: Row | null | undefined): Header {
   const width = classes.length;
-  // Rows wider than the table are titles. The row directly above the data is exempt, because its last columns may have no data.
+  // A row that is wider than the table is assumed to be a title.
+  // The row directly above the data is an exception, because a header can have names for columns without data.
   const candidates = above
     .slice(-HEADER_ROWS_MAX)
     .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
@@ -75,7 +76,7 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
 
 function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   if (cells.length === 1 && classes.length > 1) return false;
-  // Campbell loggers allow any text as a unit.
+  // Campbell loggers allow any text as a unit, so their row of units is recognized by its first two cells.
   if (cells[0] === 'TS' && cells[1] === 'RN') return true;
   const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
   // A bare `C` or `F` counts as a unit here.
@@ -86,7 +87,7 @@ function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
 export function unitOf({ units, groups }: Header, name: string, column: number): string | null {
   const own = unitInCell(units?.cells[column] ?? '') ?? unitInName(name);
   if (own !== null || groups === null) return own;
-  // An empty cell belongs to the group on its left.
+  // A group title spans several columns, so use the nearest non-empty title to the left.
   return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');
 }
 
@@ -110,7 +111,7 @@ export function namesOf(
       .join(' ')
       .replace(/^[#%] /, '')
       .split(/ (?![[(])/);
-  // An empty last column comes from a trailing delimiter.
+  // The code below handles a header with one name too few. An empty last column needs no name, because it comes from a trailing delimiter.
   if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;
   const time = classes.indexOf('time');
   if (time >= 0 && timeName.test(names[time] ?? ''))

@@ -1,4 +1,4 @@
-/** Reads Australian NEM12 meter files. Each line holds one day of one channel and becomes one row per value. */
+/** Reads Australian NEM12 meter files. Each data line holds one channel's values for a whole day, and each value becomes a row. */
 import { say } from '../../base/sentence.ts';
 import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
@@ -33,7 +33,7 @@ export function intervalRows(source: RowSource): RowSource {
   };
 }
 
-/** Expands day records into rows. The 400 records after a day give the quality of its values. */
+/** Expands day records (type 300) into rows. Records of type 400 may follow a day record, and give the quality of that day's values. */
 class Unfolder {
   readonly #sink: RowSink;
   #meter: string | undefined;
@@ -53,7 +53,7 @@ class Unfolder {
     }
     this.end();
     if (cells[0] === '200') {
-      // Channel names such as E1 are unique only within one meter.
+      // Channel names such as E1 are unique only within one meter, so the channels of further meters get the meter's id appended.
       this.#meter ??= cells[1];
       this.#channel = cells[1] === this.#meter ? (cells[4] ?? '') : `${cells[4]} ${cells[1]}`;
       this.#minutes = Number(cells[8]) || this.#minutes;

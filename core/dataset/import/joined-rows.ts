@@ -20,7 +20,7 @@ export interface NamedSource {
 interface Part extends NamedSource {
   readonly plan: Plan;
   readonly units: readonly (string | null)[];
-  /** For each column of the first file, its index in this file. */
+  /** For each column of the first file, the index of the same column in the file that this part represents. */
   readonly places: readonly number[];
 }
 
@@ -111,7 +111,10 @@ function isCounted({ time }: Plan): boolean {
   return time?.parts[0]?.part === 'seconds since the start';
 }
 
-/** Returns a function that reorders cells to match the first file. Elapsed times become absolute, because each file has its own start. */
+/**
+ * Returns a function that puts a row's cells into the column order of the first file.
+ * The function also converts elapsed times to absolute times, because each file counts from its own start.
+ */
 function arrangerOf({ places, plan }: Part): (cells: readonly string[]) => readonly string[] {
   const isOrdered = places.every((place, column) => place === column);
   if (plan.time === null || !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');

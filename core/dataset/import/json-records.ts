@@ -29,7 +29,9 @@ const QUOTE = '"';
 /** Receives the text of each record and its first line number. */
 export type RecordSink = (text: string, line: number) => void;
 
-/** Splits a text into the elements of a list, or into values that follow each other. Looks at each character once. */
+/**
+ * Splits streamed JSON into records: the elements of a list, or consecutive top-level values as in JSON Lines. Reads each character once.
+ */
 export class RecordReader {
   readonly #sink: RecordSink;
   /** The parts of the incomplete record that arrived in earlier calls to `push`. */
@@ -80,7 +82,7 @@ export class RecordReader {
         this.#sink(record, line);
       }
     }
-    // The character after a backslash may be in the next piece.
+    // If this piece ends with a backslash, skip the escaped character at the start of the next piece.
     this.#skip += at - text.length;
     if (this.#beginLine === null) return;
     this.#parts.push(text.slice(begin));
@@ -98,7 +100,7 @@ export class RecordReader {
   }
 }
 
-/** Locates the records from the start of a text. Returns null if there is no list of records to stream. */
+/** Finds where the records are, given the beginning of a JSON file. Returns null if there is no list of records to stream. */
 export function placeOf(text: string): RecordPlace | null {
   if (/^\s*\{[^\n]*\}\s*\n\s*\{/.test(text) || /^\s*\[[^\n]*\]\s*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
   if (pandasSplit.test(text)) return null;

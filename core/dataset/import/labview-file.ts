@@ -1,4 +1,8 @@
-/** Reads LabVIEW measurement files. Each segment's header gives its start, its units and the interval for rows without a time. */
+/**
+ * Reads LabVIEW measurement files, which consist of segments.
+ * Each segment's header gives the start time, the units and the sampling interval.
+ * If a row has no time, the time is computed from that interval.
+ */
 import { say } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
 import type { Row } from './layout.ts';
@@ -8,7 +12,10 @@ import type { RowSource } from './rows.ts';
 import { startOf } from './titles.ts';
 import { unitInCell, unitInName } from './units.ts';
 
-/** X0 is the time of a segment's first row, in seconds. Above this limit, X0 counts from 1904 instead of the start of the measurement. */
+/**
+ * X0 is the time of a segment's first row, in seconds. Values above this limit count from 1904.
+ * Smaller values count from the start of the measurement.
+ */
 const RELATIVE_MAX = 1e9;
 const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value']);
 type Entries = ReadonlyMap<string, Row>;
@@ -81,7 +88,7 @@ class Segments {
       const seconds = x === '' ? x0 + shift + step * segment.rows : toNumber(x) + shift;
       segment.rows++;
       const time = x !== '' && shift === 0 ? x : seconds.toFixed(x !== '' && x0 > RELATIVE_MAX ? 6 : 9).replace('.', this.#mark);
-      // Most rows omit the comment cell.
+      // Most rows omit the final comment cell, so add an empty one.
       this.#sink([time, ...cells.slice(1), ...(cells.length === width - 1 ? [''] : [])], line);
     }
   }
@@ -92,7 +99,7 @@ class Segments {
     const [x0 = 0, step = 0] = ['X0', 'Delta_X'].map((name) => toNumber(this.#latest.get(name)?.cells[1]));
     const [first, own] = [this.entries, this.#latest].map((entries) => startOf({ titles: startRows(entries) }, {}, false));
     const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
-    // A segment either counts from its own start or continues the count of the first segment.
+    // Make the times relative to the first segment. If X0 is 0, this segment counts from its own start and must be shifted.
     const shift = x0 > RELATIVE_MAX ? -toNumber(this.entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0;
     this.#segment = { width: names.length, x0, step, shift, rows: 0 };
   }

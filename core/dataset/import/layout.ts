@@ -114,7 +114,7 @@ function regularRows(rows: readonly Row[]): readonly Row[] {
 
 /** Returns the last third of the rows, which is unlikely to contain titles or headers. */
 function bodyOf(rows: readonly Row[]): readonly Row[] {
-  // Remarks below the table may have the same width as the table.
+  // Skip trailing rows without numbers, because remarks below the table can have as many cells as a data row.
   const end = rows.findLastIndex(({ cells }) => cells.some((cell) => classOf(cell) === 'number')) + 1;
   return rows.slice(0, end * 2 > rows.length ? end : rows.length).slice(-Math.max(3, Math.ceil(rows.length / 3)));
 }
@@ -142,7 +142,7 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
     return { ...layoutOf(source, { ...answers, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
   const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
-  // In aligned text, a single space may be part of a name.
+  // In aligned text, a name may contain a single space, so also try splitting the header at two or more spaces.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
   const words = namesOf(header, above, classes, delimiter);
   const names = words.length > usualWidth && phrases?.length === usualWidth ? phrases : words;

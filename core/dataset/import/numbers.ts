@@ -93,7 +93,7 @@ export class NumberSummary {
   /** The minimum and maximum passed to {@link addDecimal}. */
   #leastLong: Decimal | null = null;
   #greatestLong: Decimal | null = null;
-  /** Partial sums, indexed by the number of decimals. Each moves to `#totals` before it reaches 2^53 and loses precision. */
+  /** Partial sums, indexed by the number of decimals. A sum is moved to `#totals` before it reaches 2^53, where it would lose precision. */
   readonly #parts: number[] = [];
   readonly #totals: bigint[] = [];
   #sumLong: Decimal = { digits: 0n, exponent: 0 };
@@ -127,7 +127,7 @@ export class NumberSummary {
     }
   }
 
-  /** Adds a number `times` times. */
+  /** Adds `value` to the summary. `times` is the number of cells that hold this value. */
   addDecimal(value: Decimal, times = 1): void {
     this.count += times;
     this.decimals = Math.max(this.decimals, decimalPlaces(value));

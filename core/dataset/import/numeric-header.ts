@@ -1,10 +1,10 @@
 /** Detects a header that consists of numbers, such as depths, wavelengths or channel codes. */
 import { classOf } from './cell-class.ts';
 
-/** The fewest rows needed to judge which values are normal. */
+/** The minimum number of data rows needed to estimate the usual range of a column. */
 const ROWS_MIN = 4;
 
-/** Returns whether the first row clearly does not fit the rows below it. */
+/** Returns whether the first row differs so much from the rows below it that it is probably a header. */
 export function isNumericHeader([first = [], ...rest]: readonly (readonly string[])[]): boolean {
   // A row of equal numbers is data: some loggers write placeholders at startup.
   if (rest.length < ROWS_MIN || new Set(first.filter((cell) => classOf(cell) === 'number')).size < 2) return false;

@@ -51,7 +51,7 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   const look = (cells: readonly string[], line: number): void => {
     if (!troubles.includes(line) || found.has(line)) return;
     const row = shown({ cells, line });
-    // Joined files share line numbers, so check that this row really has the problem.
+    // If several files are joined, a line number occurs once per file. So check that this row really has the problem.
     if (row.cells.some(({ text, kind }, place) => kind === 'odd' || columns[place]?.odd.some((word) => word.text === text)))
       found.set(line, row);
   };

@@ -23,7 +23,9 @@ export async function readFiles(
   return readTable(joinedRows(parts, answers), others, withScratch);
 }
 
-/** Reads one file. To save a pass, this assumes that the file holds a single table, and starts again if more tables appear. */
+/**
+ * Reads one file. To avoid an extra pass over the file, the function first assumes a single table. It starts again if it finds more tables.
+ */
 async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)
     return readTable(await oneTable(source, await tablesIn(source), answers), answers, withScratch);

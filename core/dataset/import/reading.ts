@@ -129,7 +129,9 @@ export async function readTable(
   return readingOf(source, plan, pass, answers);
 }
 
-/** Returns a new plan if the whole file contradicts the sample, and null otherwise. */
+/**
+ * The plan is based on a sample. Returns a corrected plan if the full file needs another date order or decimal mark, and null otherwise.
+ */
 function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
   const isOrderRight = isOrderKnown || notes.redated === 0;
   const { time, mark } = plan;

@@ -11,7 +11,7 @@ const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 
-/** Copies a cell. In V8, a substring keeps its whole parent string in memory. */
+/** Copies a cell's text. In V8, keeping the original substring would keep its whole parent string in memory. */
 export function ownText(cell: string): string {
   return [...cell].join('');
 }

@@ -6,7 +6,7 @@ import type { Moment } from './times.ts';
 /** `seconds` is null for a row without a time. */
 type TimedRow = readonly [seconds: number | null, nanos: number, cells: readonly string[]];
 
-/** Memory use is estimated in characters. Each cell and each time adds this overhead. */
+/** Memory use is estimated in characters. This is the assumed overhead of each cell and of each row's timestamp. */
 const CELL_LENGTH = 32;
 const RUN_LENGTH = 2_000_000;
 /** A run is a sorted batch of rows, stored in pieces of this length. A merge keeps one piece of each run in memory. */
@@ -94,7 +94,7 @@ class Run {
     this.#length = 0;
   }
 
-  /** Returns the next piece with its earliest row last, or an empty list at the end. */
+  /** Returns the rows of the next piece in reverse order, so `pop` gives the earliest row. Returns an empty list after the last piece. */
   async nextPiece(): Promise<TimedRow[]> {
     const size = this.#sizes.shift();
     if (size === undefined) return [];
@@ -119,7 +119,7 @@ async function merge(runs: readonly Run[], visit: (row: TimedRow) => void): Prom
     const row = rest.pop();
     if (row !== undefined) heads.push({ row, rest, run, index });
   }
-  // `heads` is a binary min-heap. A sorted list is a valid heap.
+  // `heads` is a binary min-heap. Sorting initializes it, because a sorted array is a valid heap.
   heads.sort(byHead);
   for (let top = heads[0]; top !== undefined; top = heads[0]) {
     visit(top.row);

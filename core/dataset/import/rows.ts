@@ -40,7 +40,7 @@ export interface RowSource {
   rows(sink: RowSink): Promise<void>;
 }
 
-/** The settings for reading cells. They come from the sample, and are corrected if the rest of the file contradicts it. */
+/** The settings for reading cells. They are detected from a sample of rows, and corrected if they do not fit the rest of the file. */
 export interface Plan {
   readonly layout: Layout;
   readonly mark: DecimalMark;
@@ -54,7 +54,10 @@ export interface Plan {
   readonly series: SeriesColumns | null;
   /** The time zone to use for times without a zone. Null if unknown. */
   readonly zone: Zone | null;
-  /** The user's choice for each repeated hour that the file contains only once. */
+  /**
+   * Summer or standard time, as chosen by the user.
+   * It applies to an hour that repeats when summer time ends, but occurs only once in the file.
+   */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
 }
 
@@ -140,7 +143,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
   };
   const release = (): void => {
     const released = held.splice(0);
-    // A repeated header may come with its titles and units.
+    // A repeated header may come with title and unit rows. So if there is one, skip all held rows that have no time.
     const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
       if (

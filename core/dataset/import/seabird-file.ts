@@ -8,7 +8,7 @@ import { daysSince1970, isoTime, TimeScanner } from './times.ts';
 const CELL_WIDTH = 11;
 const DAY = 86_400;
 
-/** The time of a row is `start + count * step`, in seconds. Without a column, the row number is the count. */
+/** The time of a row is `start + count * step`, in seconds. `count` is the value in `column`, or the row's index if `column` is null. */
 interface Clock {
   readonly column: number | null;
   readonly start: number;
@@ -57,7 +57,7 @@ export function seabirdRows(lines: RowSource): RowSource {
   };
 }
 
-/** Splits a line at spaces. Falls back to fixed-width cells, because a long number leaves no space before it. */
+/** Splits a line at spaces. If that gives too few cells, splits it at fixed widths, because a long number can touch the previous one. */
 function cellsOf(text: string, width: number): readonly string[] {
   const cells = text.split(/\s+/);
   if (cells.length >= width || Math.ceil(text.length / CELL_WIDTH) !== width) return cells;
@@ -91,7 +91,10 @@ function clockOf(names: readonly string[], startText: string, interval: string):
   return clocks.find((clock) => clock.column !== -1 && Number.isFinite(clock.start + clock.step)) ?? null;
 }
 
-/** Converts a count to an ISO time, rounded to the millisecond. Returns an invalid count unchanged, so that its row is reported. */
+/**
+ * Converts a count to an ISO time, rounded to the millisecond.
+ * An invalid count is returned unchanged, so the import later reports it as an invalid time.
+ */
 function timeText({ start, step }: Clock, count: string, offset: number | null): string {
   const milliseconds = Math.round((start + Number(count) * step) * 1000);
   if (count === '' || !(milliseconds >= 0 && milliseconds < 1e14)) return count;

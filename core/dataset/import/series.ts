@@ -22,7 +22,7 @@ const vagueName =
   /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
 const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
 export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
-/** The fixed columns of an InfluxDB export. All other columns are tags. */
+/** The standard columns of an InfluxDB export. All other columns are tags. */
 const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 
 /**
@@ -36,7 +36,7 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
   const free = [...names.keys()].filter((column) => !keys.includes(column) && !time?.parts.some((part) => part.column === column));
   const hasNumbers = (column: number) => sample.some((cells) => classOf(cells[column] ?? '') === 'number');
   const named = free.filter((column) => valueName.test(names[column] ?? ''));
-  // In `time, sensor, temperature`, only one column can hold the values.
+  // If only one column is left, as in `time, sensor, temperature`, it must hold the values, regardless of its name.
   const others = free.filter((column) => !unitName.test(names[column] ?? ''));
   const isLong =
     sensor !== undefined || (others.length === 1 && keys.some((key) => sample.some((cells) => cells[key] !== sample[0]?.[key])));

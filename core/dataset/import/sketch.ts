@@ -1,4 +1,6 @@
-/** Data for a column's small chart: the minimum and maximum of each group of rows. Its size does not depend on the number of rows. */
+/**
+ * Collects the data for a column's sparkline. The rows are divided into at most 64 parts, and each part keeps only its minimum and maximum.
+ */
 
 const PARTS = 64;
 
@@ -15,7 +17,7 @@ export class Sketch {
     this.#least ??= new Float64Array(PARTS).fill(Number.NaN);
     this.#greatest ??= new Float64Array(PARTS).fill(Number.NaN);
     const part = row >>> this.#shift;
-    // An empty part holds NaN, so the negated comparison is true for it.
+    // The comparisons are negated so that they are also true for an empty part, which holds NaN.
     if (!((this.#least[part] as number) <= value)) this.#least[part] = value;
     if (!((this.#greatest[part] as number) >= value)) this.#greatest[part] = value;
     this.#parts = part + 1;

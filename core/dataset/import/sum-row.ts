@@ -5,8 +5,8 @@ import type { Plan } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
 /**
- * Returns a function that tests whether a row without a time holds column sums. The sample may cover only part of the file, so any
- * number at or above the sample's sum matches.
+ * Returns a function that tests whether a row without a time holds column sums.
+ * Only the sums of the sampled rows are known, so a number counts as a sum if it is at least that large.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;

@@ -53,7 +53,8 @@ export class TableFinder {
     if (!classes.includes('number') || (classes[0] !== 'number' && !classes.includes('time'))) return;
     const header = gap.headers.findLast(({ length }) => length >= cells.length - 1)?.join();
     const time = cells.filter((_, column) => classes[column] === 'time').join();
-    // A repeated header continues the table, unless the times restart and no cell could be a sensor name.
+    // A repeated header usually continues the same table.
+    // It starts a new table if the times restart and the row has no text that could be a sensor name.
     const beginsAgain = time !== '' && time === this.#firstTime && !classes.includes('text');
     const isOther = header !== undefined && (beginsAgain || this.#headers.every((known) => known.join() !== header));
     this.#gap = null;

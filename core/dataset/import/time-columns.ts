@@ -64,7 +64,10 @@ const partNames: readonly (readonly [TimePart, RegExp, number, number])[] = [
 const dayOfYearName = /^(doy|jday|jd|julian.*|yday|yearday|day.?of.?(the.?)?year|day)$/i;
 const hourMinuteName = /^(hhmm|time|hour.?minute|hrmn|zeit|[a-z]+_time|[ecmp]st|utc)$/i;
 const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)zeit/i;
-/** The first year and the decimals of each epoch: .NET ticks, Windows file times, LabVIEW, and Unix in s, ms, us and ns. */
+/**
+ * The start year and the resolution (decimal places of a second) of each epoch format.
+ * The formats are .NET ticks, Windows file times, LabVIEW, and Unix time in s, ms, us and ns.
+ */
 const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
 const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
 /** The scale of an elapsed time, by its unit. */
@@ -214,7 +217,7 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   if (column.length < (cells[last]?.length ?? 0)) return [];
   if (mostly(column, (cell) => /^[ap]m$/i.test(cell))) return [[last + 1, 'half of the day']];
   const isMillisecond = /^(ms|msec|millitm|milli(second)?s?)$/i.test(name) && mostly(column, (cell) => /^\d{1,3}$/.test(cell));
-  // After a full timestamp, `ms` may be a reading. It is part of the time only if the timestamps repeat.
+  // A column called `ms` after a full timestamp may hold readings. It counts as the timestamp's milliseconds only if the timestamps repeat.
   const times = cells[last] ?? [];
   if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
     return [[last + 1, 'millisecond']];
@@ -289,7 +292,7 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
     return daysSince1970(full, month, day) === daysSince1970(full, 1, ofYear);
   });
   const parts = following(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
-  // If the earlier parts already make each time unique, the next varying column is a reading.
+  // Stop once the parts so far give every row a unique time. The next column that varies is then a reading, not a part of the time.
   const different = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
   const end = parts.findIndex(
     (part, place) => place > 1 && different([[year, 'year'], ...parts.slice(0, place)]) === layout.sample.length && different([part]) > 1,
@@ -340,8 +343,8 @@ function counted(layout: Layout, cells: Columns): PartialPlan | null {
 }
 
 /**
- * Finds a column of elapsed time. A column without a unit is read as seconds if its name implies seconds. The same applies if the user
- * chose the column or the start.
+ * Finds a column of elapsed time. A column without a unit is read as seconds if its name implies seconds.
+ * It is also read as seconds if the user chose the time column or entered a start time.
  */
 function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): PartialPlan | null {
   for (const [position, name] of names.entries()) {

@@ -23,7 +23,7 @@ const greatest = {
 } as const;
 
 export class TimeReader {
-  /** Seconds since 1970, in UTC. They are local time if `offset` is null. */
+  /** Seconds since 1970. The value is in UTC if `offset` is known, and in local time if `offset` is null. */
   seconds = 0;
   nanos = 0;
   /** Minutes east of UTC, if the cell or the file specifies a zone. */

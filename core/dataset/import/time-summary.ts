@@ -7,7 +7,7 @@ export class TimeSummary {
   count = 0;
   earliest: Moment | null = null;
   latest: Moment | null = null;
-  /** The number of rows with the same time as the previous row. For sorted rows, this counts all duplicates. */
+  /** The number of rows whose time equals that of the previous row. If the rows are sorted, this is the total number of duplicates. */
   repeated = 0;
   /** The largest number of decimal places in the seconds of any timestamp. */
   decimals = 0;
@@ -55,7 +55,9 @@ export class TimeSummary {
     this.#lastNanos = nanos;
   }
 
-  /** Corrects `repeated` and `gap` for an unsorted table. Pass all timestamps again, in ascending order. */
+  /**
+   * Corrects `repeated` and `gap` for an unsorted table. After the last `add`, call this method with every timestamp in ascending order.
+   */
   addSorted(time: Moment): void {
     const last = this.#lastSorted;
     this.#lastSorted = time;

@@ -239,12 +239,12 @@ export class TimeScanner {
     }
     if (lengthA === 8) return this.#setDate(Math.floor(a / 10_000), Math.floor(a / 100) % 100, a % 100) ? 1 : 0;
     if (lengthA === 14 || lengthA === 12) return this.#readPacked(lengthA === 14 ? a : a * 100) ? 1 : 0;
-    // `2024013008`. Unix times also have ten digits, but stay below 1.9e9 until 2030.
+    // `2024013008`. A Unix time also has ten digits, but cannot be confused with this format, because it stays below 1.9e9 until 2030.
     if (lengthA === 10) return a >= 1.9e9 && this.#count === 1 && this.#readPacked(a * 10_000) ? 1 : 0;
     // `2024-01`
     if (this.#count === 2 && lengthA === 4 && lengthB === 2 && (this.#signs[1] === MINUS || this.#signs[1] === SLASH))
       return this.#setDate(a, b, 1) ? 2 : 0;
-    // `2024-030T08:00`. Without a time of day, such a text is more likely an ID.
+    // A year and a day of the year, as in `2024-030T08:00`. The time of day is required, because `2024-030` alone is more likely an ID.
     if (this.#count > 2 && lengthA === 4 && lengthB === 3 && this.#signs[1] === MINUS && b > 0 && b <= 366) {
       const isYear = this.#setDate(a, 1, 1);
       this.days += b - 1;
@@ -264,7 +264,7 @@ export class TimeScanner {
   /** Parses a date and time without separators, such as `20240131120000`. */
   #readPacked(packed: number): boolean {
     const date = Math.floor(packed / 1e6);
-    // The rest is read as if it had been written with colons.
+    // Split the digits after the date into hour, minute and second, as if the text had colons.
     if (this.#count > 2 || !this.#setDate(Math.floor(date / 10_000), Math.floor(date / 100) % 100, date % 100)) return false;
     const fraction = this.#count === 2 ? [this.#numbers[1] as number, this.#lengths[1] as number] : null;
     for (const [index, divisor] of [1e4, 100, 1].entries()) {
@@ -306,7 +306,7 @@ export class TimeScanner {
       hour = Math.floor(packed / 100);
       minute = packed % 100;
     } else if (length > 2) return false;
-    // Small loggers write `8:5:3`.
+    // Allow one-digit minutes and seconds, because simple loggers write times such as `8:5:3`.
     const shortest = this.#signs[first + 1] === COLON && (count > 2 || first > 0) ? 1 : 2;
     if (count > 1) {
       const sign = this.#signs[first + 1];

@@ -39,7 +39,7 @@ export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, is
     const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
     return {
       seconds: days * 86_400 + clock,
-      // Truncate to microseconds. LabVIEW's rows have six decimal places, but its start time has many more.
+      // Truncate to microseconds. LabVIEW writes the start time with many more decimal places than the six that the rows' times have.
       nanos: Math.floor(nanos / 1000) * 1000,
       offset,
       ambiguity: isAmbiguous ? { order, otherOrder, example } : null,

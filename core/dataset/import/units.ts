@@ -148,7 +148,7 @@ export function unitInCell(cell: string): string | null {
   return noUnit.has(unit.toLowerCase()) ? null : unit;
 }
 
-/** Unit suffixes, as in `power_kw`. A single letter counts only after the name of its quantity. */
+/** Unit suffixes, as in `power_kw`. One-letter units are in `letters`, because they count only after a matching word, as in `temp_c`. */
 const endings = /[_ ](kwh|wh|mwh|kw|kva|hpa|kpa|mbar|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3)$/i;
 const letters: readonly (readonly [RegExp, string])[] = [
   [/temp\w*([_ ]c|\(c\))$/i, '°C'],

@@ -4,7 +4,7 @@
  */
 import type { Zone } from './zones.ts';
 
-/** The choice for a repeated hour that the file contains only once. */
+/** The user's choice for an hour that repeats when summer time ends, but occurs only once in the file. */
 export type RepeatedHour = 'summer' | 'standard';
 
 const DAY = 86_400;
@@ -21,7 +21,7 @@ interface Last {
 }
 
 export class ZoneClock {
-  /** The repeated hours that the file contains only once. */
+  /** The hours that repeat when summer time ends, but occur only once in the file. */
   readonly single = new Set<string>();
   /** Whether the newest rows come first. */
   isDescending = false;
@@ -77,7 +77,10 @@ export class ZoneClock {
   }
 }
 
-/** Returns whether a step restarts the repeated hour. For hourly readings, that step is 0. */
+/**
+ * Returns whether the time difference `step` shows that the clock was set back.
+ * With hourly readings, the same time appears twice, so `step` is 0.
+ */
 function beginsAgain({ step: usual }: Last, step: number): boolean {
   return step <= -HALF_HOUR || (step <= 0 && Math.abs(usual) > HALF_HOUR);
 }

@@ -31,7 +31,11 @@ export class Zone {
     }
   }
 
-  /** Returns the possible offsets of a local time. A repeated hour has two, with summer time first. A skipped hour has none. */
+  /**
+   * Returns the possible offsets of a local time.
+   * The hour that repeats when summer time ends has two offsets, and the summer offset comes first.
+   * The hour that is skipped when summer time begins has no offset.
+   */
   offsetsOf(clock: number): readonly number[] {
     if (this.#format === null) return this.#fixed;
     const [before, after] = [this.offsetAt(clock - DAY), this.offsetAt(clock + DAY)];

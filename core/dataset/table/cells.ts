@@ -1,7 +1,7 @@
 /**
- * Encodes a number or time column for the commitment, and checks its limits (docs/data-and-proofs.md, "The commitment"). A cell has 32
- * bits. An empty cell is 1, and any other cell is 2 plus a distance. For a number, this is the distance from the column's minimum. For
- * a time, it is the distance from the previous time.
+ * Encodes a number or time column for the commitment, and checks its limits (docs/data-and-proofs.md, "The commitment").
+ * Each cell is encoded in 32 bits: an empty cell as 1, and any other cell as `distance + 2`.
+ * A number's distance is its difference from the column's minimum. A time's distance is its difference from the previous time.
  */
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
@@ -106,7 +106,9 @@ class Collector {
   }
 }
 
-/** Returns the distance at each given rank, where rank 0 is the smallest. Two counting passes of 16 bits each avoid a sort. */
+/**
+ * Returns the distance at each given rank, where rank 0 is the smallest. Uses radix selection (two passes of 16 bits) instead of sorting.
+ */
 export function distancesAt(cells: Uint32Array, ranks: readonly number[]): number[] {
   const high = new Uint32Array(2 ** 16);
   for (const cell of cells) if (cell >= FIRST_VALUE) count(high, (cell - FIRST_VALUE) >>> 16);

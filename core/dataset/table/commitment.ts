@@ -1,6 +1,7 @@
 /**
- * Commits to a table with one root over every column's facts, cells and description (docs/data-and-proofs.md, "The commitment"). Only
- * one column is in memory at a time.
+ * Computes a table's commitment: a root hash that covers every column's facts, cells and description
+ * (docs/data-and-proofs.md, "The commitment").
+ * Only one column is in memory at a time.
  */
 import { assert } from '../../base/assert.ts';
 import { Encoder } from '../../base/codec.ts';
@@ -58,7 +59,7 @@ export interface Commitment {
   readonly columns: readonly ColumnCommitment[];
 }
 
-/** The inputs of the root other than the table. */
+/** The values that go into the root hash in addition to the table. */
 export interface CommittedFacts {
   /** 32 random bytes, known to the owner and the receivers. */
   readonly seed: Uint8Array;

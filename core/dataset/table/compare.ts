@@ -1,6 +1,6 @@
 /**
- * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times. Large tables are sampled, at
- * the same times in both tables.
+ * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times.
+ * For large tables, only a sample is compared. The sample contains the same timestamps in both tables.
  */
 import { decimalText } from './facts.ts';
 import { powerOfTen } from './integers.ts';
@@ -23,7 +23,7 @@ export interface Comparison {
 }
 
 const SAMPLE_ROWS = 50_000;
-/** This many rows are compared first. Two columns that differ in most of them are not compared further. */
+/** The number of rows in a quick first comparison. If two columns differ in most of these rows, the remaining rows are skipped. */
 const FIRST_ROWS = 200;
 const COLUMNS_REPORTED = 20;
 const TIME_DECIMALS = 9;

@@ -3,7 +3,7 @@
  * proof and proving key.
  */
 
-/** A kind's number is its index here plus one. */
+/** The column kinds. In the commitment, a kind is encoded as its index in this list plus one. */
 export const KINDS = ['number', 'time', 'text'] as const;
 
 /** The maximum number of columns in a table. The tree over the columns has room for more (16^3 leaves). */
@@ -16,7 +16,7 @@ export const BLOCK_ROWS = 16_384;
 export const SEGMENT_CELLS = 3024;
 /** Cells in one field element, 32 bits each. */
 export const PACK_CELLS = 7;
-/** The maximum distance between two numbers of a column, or between neighbouring times. The distance plus 2 must fit in 32 bits. */
+/** The maximum distance between two numbers of a column, or between neighbouring times. A cell stores `distance + 2` in 32 bits. */
 export const SPREAD_MAX = 2 ** 32 - 3;
 /** Levels of the tree over the columns. */
 export const COLUMN_LEVELS = 3;

@@ -47,8 +47,8 @@ export function quantityOf({ si }: Pick<UnitInSi, 'si'>): bigint {
 }
 
 /**
- * Returns the unit to record for a number column. If the column's values in SI units would not fit the circuit, the unit is put in
- * braces. A unit in braces is not converted.
+ * Returns the unit to record for a number column.
+ * If the values in SI units would not fit the circuit, returns the unit in braces, which turns off the conversion to SI.
  */
 export function recordedUnit(column: Pick<Column, 'unit' | 'decimals'>, least: bigint, greatest: bigint): string {
   const { numerator, denominator, shift } = conversionOf({ ...column, kind: 'number' });

@@ -10,7 +10,10 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
-/** Returns each column's name with its unit. `includesZone` adds the zone to the time column's name. */
+/**
+ * Returns each column's name with its unit. `includesZone` adds the zone to the time column's name.
+ * Use it if the format cannot store zones.
+ */
 export function exportedNames(columns: readonly Column[], includesZone: boolean): readonly string[] {
   const names = new Set<string>();
   for (const { title, unit, kind } of columns) {

@@ -20,7 +20,7 @@ export async function extentOf(table: Table): Promise<Extent> {
   if (column === undefined) return { rows, period: null };
   let first: bigint | undefined;
   let last: bigint | undefined;
-  // Rows are sorted by time.
+  // Rows are sorted by time, so the first and last non-empty cells give the period.
   for await (const block of table.integers(position)) {
     first ??= block.find((time) => time !== EMPTY);
     last = block.findLast((time) => time !== EMPTY) ?? last;

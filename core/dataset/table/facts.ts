@@ -29,7 +29,7 @@ const names = {
   text: { values: 0, empty: 1, emptyPerMillion: 2, different: 3, mostFrequent: 4, share: 5 },
 } as const satisfies Record<ColumnKind, Record<string, number>>;
 
-/** Facts before this index are counts and texts. The others have the column's unit. */
+/** Facts below this index are counts, shares or text hashes. Facts from this index on are values in the column's unit. */
 export const FIRST_MEASURE = 6;
 const MILLION = 1_000_000n;
 /** Limits for the cache in {@link textNumbers}: the number of entries, and the length of a cached text. */
@@ -104,7 +104,7 @@ export async function textFacts(
     const number = sorted[first] as bigint;
     while (next < values && sorted[next] === number) next++;
     different++;
-    // In a tie, the smaller number wins because it comes first.
+    // If two texts are equally frequent, the text with the smaller hash is chosen, because the hashes are sorted.
     if (next - first > mostCount) [most, mostCount] = [number, next - first];
   }
   facts[3] = BigInt(different);
@@ -113,10 +113,10 @@ export async function textFacts(
   return { facts, content: fieldInteger(hash.digest()) };
 }
 
-/** Maps a text to a number, ignoring the case of A to Z. */
+/** Hashes a text to a 63-bit number, ignoring the case of A to Z. */
 export function textNumber(text: string): bigint {
   const folded = utf8(text);
-  // Works on bytes, because a string replacement in a text of many megabytes takes gigabytes.
+  // Convert the bytes to lower case in place. A string replacement would need gigabytes of memory for a text of many megabytes.
   for (let index = 0; index < folded.length; index++) {
     const byte = folded[index] as number;
     if (byte >= 0x41 && byte <= 0x5a) folded[index] = byte + 0x20;

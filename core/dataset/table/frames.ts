@@ -28,7 +28,7 @@ function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
   for (let row = 0; row < length; row++) {
     const high = view.getInt32(8 * row + 4, true);
     const low = view.getUint32(8 * row, true);
-    // Compare the halves, because integers near EMPTY round to the same JavaScript number.
+    // Compare the two 32-bit halves separately. As a JavaScript number, EMPTY cannot be distinguished from nearby integers.
     if (high === EMPTY_HIGH && low === 0) continue;
     const value = high * HALF + low;
     if (value >= PLAIN_END || value <= -PLAIN_END) return null;

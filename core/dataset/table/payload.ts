@@ -49,7 +49,10 @@ export function encodeManifest(value: Manifest): Uint8Array {
   return concatBytes(utf8(MAGIC), new Encoder().uint(PAYLOAD_VERSION, 2).bytes(text).finish());
 }
 
-/** This program cannot read the payload's version. This does not mean that the owner is at fault. */
+/**
+ * Thrown if this program does not support the payload's version.
+ * Unlike {@link MalformedTable}, the error does not mean that the owner is at fault.
+ */
 export class UnknownPayloadVersion extends Error {
   override name = 'UnknownPayloadVersion';
   readonly version: number;

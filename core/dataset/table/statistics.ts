@@ -21,8 +21,8 @@ export interface Statistics {
 }
 
 /**
- * An interval is a gap if it exceeds the median interval by this factor. A missed reading causes a gap, but a slightly late reading
- * does not.
+ * An interval counts as a gap if it is longer than this multiple of the median interval.
+ * With 1.5, a missed reading causes a gap, but a slightly late reading does not.
  */
 const GAP_STEPS = 1.5;
 const GAPS_LISTED = 5;

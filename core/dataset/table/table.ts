@@ -37,7 +37,7 @@ export interface Table {
   texts(position: number): AsyncIterable<readonly string[]>;
 }
 
-/** A table breaks a rule of the format. The owner who recorded it is at fault. */
+/** Thrown if a table breaks a rule of the format. The owner who recorded the table is at fault. */
 export class MalformedTable extends Error {
   override name = 'MalformedTable';
 }

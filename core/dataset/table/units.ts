@@ -1,6 +1,6 @@
 /**
- * Converts UCUM units to SI (docs/data-and-proofs.md, "Units"). A unit is a product of known symbols, such as `kW.h` or `m3/h`. Any
- * other text counts as its own SI unit.
+ * Converts UCUM units to SI (docs/data-and-proofs.md, "Units").
+ * A unit is converted if it is a product of known symbols, such as `kW.h` or `m3/h`. Any other unit is left unchanged.
  * Do not add, rename or correct symbols within version 2. Each column's hash covers its conversion, so recorded roots would change.
  */
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';
@@ -27,8 +27,8 @@ const ONE: Fraction = [1n, 1n];
 const ZERO: Fraction = [0n, 1n];
 
 /**
- * The base units, in their order within a product. Angles, light, radiation and information have separate bases, so luminous flux
- * differs from intensity.
+ * The base units, in the order in which a product lists them.
+ * Unlike in SI, angles, light, radiation and information have their own base units. Otherwise lumens would equal candelas, for example.
  */
 const bases = ['kg', 'm', 's', 'A', 'K', 'mol', 'cd', 'lm', 'deg', 'rad', 'Bq', 'Gy', 'Sv', 'bit'];
 

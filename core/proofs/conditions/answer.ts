@@ -1,6 +1,6 @@
 /**
- * An answer lists the columns that an owner offers for a requirement. The buyer reads the answer as JSON, and the proof contains its
- * hash.
+ * An answer lists the columns that an owner offers for a requirement.
+ * The buyer reads the answer as JSON, and the offer's proof contains the answer's hash.
  */
 import { z } from 'zod';
 import type { FieldHash } from '../../dataset/field.ts';

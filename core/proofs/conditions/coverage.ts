@@ -3,7 +3,10 @@ import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
 const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
-/** Splits a requirement, for a request that demands proofs of every reading. A part is null if it has no conditions. */
+/**
+ * Splits a requirement into the conditions that are proved and those that are checked after delivery. A part without conditions is null.
+ * The split applies only if the request demands a proof of every reading.
+ */
 export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
   const part = (proved: boolean): Requirement | null => {
     const slots = requirement.slots.flatMap((slot) => {

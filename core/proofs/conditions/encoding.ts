@@ -31,7 +31,7 @@ const BOUND_END = 1n << 127n;
 const PARTS = 1000n;
 const unusedClaim: EncodedClaim = { fact: 0, most: false, bound: 0n };
 const decimalPattern = /^(-?)(\d+)(?:\.(\d+))?$/;
-/** A time without a zone is in UTC, on every machine. */
+/** A time without a zone is read as UTC, so every machine computes the same bound. */
 const timePattern = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d:\d\d)?)?$/;
 
 /** Thrown if the bound of a claim cannot be encoded. */
@@ -72,7 +72,10 @@ function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
   return { fact, most, bound };
 }
 
-/** Returns null if the text is not a valid bound, or is too small for steps of 10^-18 SI units. */
+/**
+ * Converts a bound from text to an integer.
+ * Returns null if the text is invalid, or if rounding to 10^-18 SI units changes the bound too much.
+ */
 function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, text: string, most: boolean): bigint | null {
   if (name === 'mostFrequent') return textNumber(text.normalize('NFC').trim());
   if (name === 'earliest' || name === 'latest') {

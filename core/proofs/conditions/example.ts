@@ -1,7 +1,7 @@
 /**
- * Invents example columns that meet a requirement, so a buyer can prove that the requirement is satisfiable. The columns need no cells,
- * because the circuit sees only their statistics (facts), summary and description. They use the requested units, with enough decimals
- * for the bounds.
+ * Invents example columns that meet a requirement, so a buyer can prove that the requirement is satisfiable.
+ * The columns need no cells, because the circuit sees only their statistics (facts), summary and description.
+ * Each column uses the requested unit if possible, and has enough decimals to meet the bounds.
  */
 import type { Random } from '../../base/ports.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
@@ -45,8 +45,8 @@ interface Asked {
 }
 
 /**
- * Returns the commitment of an invented table that meets the requirement. Returns null if none is found, which callers treat as
- * contradictory conditions.
+ * Returns the commitment of an invented table that meets the requirement.
+ * Returns null if no such table is found. Callers then assume that the conditions contradict each other.
  * @throws UnusableClaim
  */
 export function exampleFor(requirement: Requirement, random: Random, hash: FieldHash): Commitment | null {
@@ -158,7 +158,7 @@ function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   return facts[0] > 0n && [0, 1, 2].every((factIndex) => fits(facts[factIndex] as bigint, ranges(factIndex))) ? facts : null;
 }
 
-/** Chooses the facts of a number column, as close to their mean as the bounds allow. */
+/** Chooses the facts of a number column. Minimum, maximum and percentiles are as close to the column's mean as their bounds allow. */
 function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const count = facts[0] as bigint;
   const ends = ascending.map(ranges);

@@ -32,7 +32,10 @@ export function tryColumns(
   );
 }
 
-/** Finds the best match. A column with the requested title always fills its slot. The remaining columns are assigned to the other slots. */
+/**
+ * Finds the best assignment of columns to slots. If a column has the title that a slot asks for, the two are always paired.
+ * The remaining columns are assigned to the other slots.
+ */
 export function matchOf(requirement: Requirement, columns: readonly KnownColumn[]): Match {
   const named = columnsAsked(requirement, columns);
   const table = requirement.slots.map((slot, index) =>

@@ -1,4 +1,7 @@
-/** Detects hash collisions with a requested text. Proofs identify a text only by a 63-bit hash (`textNumber`). */
+/**
+ * Detects texts in a column that have the same hash as the text that a buyer requested.
+ * A proof cannot tell such texts apart, because it identifies a text only by a 63-bit hash (`textNumber`).
+ */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { Requirement } from './words.ts';

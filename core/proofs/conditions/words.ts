@@ -1,6 +1,7 @@
 /**
- * Defines the readable JSON form of a requirement (docs/data-and-proofs.md, "The requirement"). The contract calls this JSON `words`.
- * It is published together with the requirement's hash, and every reader must check it against that hash.
+ * Defines the readable JSON form of a requirement (docs/data-and-proofs.md, "The requirement").
+ * In the contract, this JSON is named `words`.
+ * The buyer publishes the JSON together with the requirement's hash. Code that reads the JSON must check it against that hash.
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
@@ -20,7 +21,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   const bound = text(1024).min(1);
   const claimOf = (kind: ColumnKind) => {
     const fact = z.literal(factNames(kind) as [string, ...string[]]);
-    // The objects are strict. Otherwise parsing would silently drop one bound of a claim that has both.
+    // Strict objects refuse a claim that has both `atLeast` and `atMost`. Otherwise parsing would silently drop one of the two bounds.
     return z.union([z.strictObject({ fact, atLeast: bound }), z.strictObject({ fact, atMost: bound })]);
   };
   const slotOf = <Kind extends ColumnKind>(kind: Kind) => ({
@@ -48,7 +49,10 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   });
 }
 
-/** The circuit can only compare a text's hash with a bound. To require one text, `atLeast` and `atMost` must both give that text. */
+/**
+ * The circuit has no test for equality, only lower and upper bounds.
+ * To require a specific text, `atLeast` and `atMost` must both give that text.
+ */
 function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): boolean {
   const asked = claims.filter(({ fact }) => fact === 'mostFrequent');
   const texts = new Set(asked.map((claim) => ('atMost' in claim ? claim.atMost : claim.atLeast)));

@@ -1,6 +1,7 @@
 /**
  * Signed entries of the catalogue (docs/catalogue-and-terms.md).
- * Invariant: a dataset's entry with the highest serial wins. A removal is also an entry, so an older listing cannot be replayed.
+ * Invariant: if a dataset has several entries, only the entry with the highest serial number counts.
+ * Removing a listing creates a new, empty entry, so nobody can bring the listing back by replaying its old entry.
  */
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';

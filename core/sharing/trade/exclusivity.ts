@@ -3,8 +3,8 @@ import { isPast } from '../terms.ts';
 import type { DatasetUse, RequestTerms } from './market.ts';
 
 /**
- * `reserved` means that an exclusive offer or sale blocks all new offers. `sold` and `offered` block only offers for exclusive
- * requests.
+ * The reasons for refusing an offer. `reserved` means that the dataset has an exclusive offer or sale, which blocks all new offers.
+ * `sold` and `offered` mean that it has an earlier sale or a running offer, which blocks only exclusive offers.
  */
 export type ExclusiveConflict = 'reserved' | 'sold' | 'offered';
 

@@ -1,4 +1,4 @@
-/** A dataset's description in the catalogue. It contains no readings and no figures computed from their values. */
+/** A dataset's description in the catalogue. It contains neither readings nor statistics of the readings' values. */
 import { z } from 'zod';
 import { COLUMNS_MAX, KINDS } from '../../dataset/table/constants.ts';
 import { extentShape } from '../../dataset/table/extent.ts';

@@ -78,7 +78,10 @@ export interface TradeReader {
   usageOf(datasetId: Hex): Promise<DatasetUse>;
   /** Returns whether every reading of the column with this summary is proved. */
   isProved(summary: bigint): Promise<boolean>;
-  /** Returns the state hash that this prover's proofs of a column's readings have reached. The next proof must start from this state. */
+  /**
+   * A column's readings are proved in a series of proofs.
+   * Returns the state hash after this prover's latest proof, which is where the next proof must start.
+   */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
   balanceOf(account: Hex): Promise<bigint>;
   /** Returns the time of the newest final block. It does not advance while the chain is idle. */
@@ -94,7 +97,7 @@ export function depositOf({ price }: Pick<RequestTerms, 'price'>): bigint {
   return price / 10n;
 }
 
-/** How long proxies keep the buyer's data after the owner was paid. */
+/** How long the buyer can still fetch the data from the proxies after the owner was paid. */
 export const KEPT_SECONDS = 30n * 24n * 3600n;
 
 /** Returns whether the PKG and the proxies may currently help the buyer to decrypt the offer's data. */

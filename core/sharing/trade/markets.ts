@@ -9,7 +9,7 @@ import { noContract } from '../chain.ts';
 import type { TradeMarket } from '../network-file.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 
-/** Lists, balances and dataset usage cover all markets. Proofs of readings come from the newest market only. */
+/** A reader of all markets. Lists, balances and dataset usage are combined, but `isProved` and `readingsOf` read only the newest market. */
 export interface Markets extends TradeReader {
   /** Returns the markets, oldest first. */
   markets(): readonly TradeMarket[];

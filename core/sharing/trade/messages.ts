@@ -138,7 +138,10 @@ function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHas
   return TypedDataEncoder.hash(contractDomain(chainId, market, '2'), receiptTypes, { offerId: offer, grantHash });
 }
 
-/** Hashes an offer's description for the contract's `buy`. The market refuses the payment if the offer has changed since. */
+/**
+ * Hashes an offer's description.
+ * The buyer passes the hash to the contract's `buy`, which refuses the payment if the owner has changed the offer.
+ */
 export function describedHash(answer: bigint, words: string): Hex {
   return toHex(keccak_256(concatBytes(toBigEndian(answer, 32), utf8(words))));
 }

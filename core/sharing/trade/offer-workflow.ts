@@ -1,7 +1,7 @@
 /**
  * The owner's side of a trade: prove, grant, collect receipts, offer. After that the owner may go offline.
- * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant. The offer is sent only with receipts from
- * 2t-1 proxies for that grant.
+ * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant.
+ * The offer is sent only after 2t-1 proxies have signed a receipt for that grant, where t is the market's threshold.
  */
 
 import { z } from 'zod';
@@ -170,7 +170,7 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   const sign = async (proxy: SaleProxy, position: number, signal: AbortSignal): Promise<Hex> => {
     const keep = () => proxy.keepGrant(offerId, { requestId, grant, context, shareBox: work.shareBoxes[position] as Hex }, signal);
     return keep().catch(async (error: unknown) => {
-      // The proxy may have missed the upload or lost its disk.
+      // Upload the files again. The proxy may have been offline during the first upload, or may have lost its data.
       if (!isAppError(error) || (error.code !== 'PROXY_HEADER_UNKNOWN' && error.code !== 'PROXY_FILE_MISSING')) throw error;
       await uploadFiles(tools, ports, proxy, signal);
       return keep();
@@ -228,7 +228,7 @@ async function sendOffer(
   const deposit = depositOf(request);
   const offer = { requestId, datasetId, grantHash: hash, statement: contractStatement(statement), receipts, words };
   const call = { contract: 'tradeMarket', method: 'offer', arguments: [offer], value: held < deposit ? deposit - held : 0n } as const;
-  // An offer that ended unsold can be made again under the same id.
+  // Use `performAgain`, because an offer that ended unsold can be made again under the same id.
   await bring(
     async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open',
     () => outbox.performAgain(`offer-${work.offerId}`, account, call),

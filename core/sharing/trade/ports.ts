@@ -23,7 +23,7 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
 export type SaleProxies = (keys: PseudonymKeys) => readonly SaleProxy[];
 
 export interface TradePkg extends PkgPort {
-  /** Returns the data-encryption key of a sold offer, after checking the PKG's answer against the header. */
+  /** Asks the PKG to decrypt the header of a sold offer. Checks the answer against the header, and returns the data-encryption key. */
   opening(keys: PseudonymKeys, offerId: bigint, header: Header, context: SourceContext): Promise<Uint8Array>;
 }
 

@@ -1,7 +1,7 @@
 /**
  * The buyer's side of a trade: fetch the encrypted data, buy, decrypt, compare with the chain, confirm.
- * Invariants: the buyer has the recorded ciphertext and header before paying. It confirms only data that is on disk and matches the
- * chain. Otherwise the judge decides.
+ * Invariants: the buyer has the recorded ciphertext and header before paying.
+ * The buyer confirms only if the data is on disk and matches the chain. Without a confirmation, the operator's judge decides the trade.
  */
 
 import { z } from 'zod';
@@ -34,7 +34,7 @@ const facts = z.strictObject({
   pseudonymIndex: z.int().min(0),
 });
 const fetched = facts.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
-/** `key` decrypts the data. The whole document is sealed on disk. */
+/** `key` decrypts the data. It can be stored here because the whole record is encrypted on disk. */
 const opened = fetched.extend({ key: hexOfLength(32) });
 
 /** A buyer's purchase in each state of its workflow. */
@@ -88,7 +88,10 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
     return outcome && { ...factsOf(work), state: 'ended', outcome, received };
   }
 
-  /** Returns the final record if the offer ended unpaid. Steps that can keep failing call this first, so they never block a refund. */
+  /**
+   * Returns the final record if the offer ended unpaid.
+   * Steps call this before their own work, so a step that keeps failing cannot block a refund.
+   */
   async function refunded(work: BoughtWork): Promise<BoughtWork | undefined> {
     const end = await ended(work, false);
     return end?.state === 'ended' && end.outcome === 'paid' ? undefined : end;

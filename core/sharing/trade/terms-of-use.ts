@@ -1,4 +1,4 @@
-/** Hashes terms of use, and parses the unproved fields of an offer (docs/catalogue-and-terms.md). */
+/** Hashes terms of use, and parses the fields of an offer that its proof does not cover (docs/catalogue-and-terms.md). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';

@@ -61,7 +61,7 @@ export async function endOf(
   try {
     await outbox.perform(name, account, { contract: 'tradeMarket', method: 'settle', arguments: [offerId] }, transfer.signal);
   } catch (error) {
-    // Another account settled first, or this machine's clock is ahead.
+    // A rejection is harmless. Either another account settled first, or this machine's clock is ahead and the offer has not expired yet.
     if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
   }
   const settled = (await trade.offer(offerId))?.state;

@@ -1,4 +1,7 @@
-/** Determines who acts next in a trade, which actions are possible, and the deadline. The command line, services and window all use it. */
+/**
+ * Determines who acts next in a trade, which actions are possible, and the deadline.
+ * The command line, services and window share these rules.
+ */
 import { isPast } from '../terms.ts';
 import type { MarketOutcome, SaleState } from './market.ts';
 
