@@ -97,7 +97,7 @@ async function compile(circuit: CircuitEntry, sources: string): Promise<void> {
   }
 }
 
-/** Removes the temporary files of killed processes. Their names end in the process id and `.partial`. */
+/** Removes the temporary files of killed processes. The names of these files end in the process id and `.partial`. */
 export function removeLeftovers(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const maker = /\.(\d+)\.partial$/.exec(name)?.[1];

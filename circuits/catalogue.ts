@@ -1,7 +1,7 @@
 /** Typed access to the statements and circuits in circuits.json. */
 import catalogue from './circuits.json' with { type: 'json' };
 
-/** One of the two kinds of statement. */
+/** The name of a statement that can be proved: `requirement` or `readings`. */
 export type StatementName = keyof typeof catalogue.statements;
 
 /** A circuit: a statement's template with its parameters. */
@@ -9,7 +9,7 @@ export interface CircuitEntry {
   readonly name: string;
   readonly statement: StatementName;
   readonly parameters: readonly number[];
-  /** The compiler's optimization level. The default is O2. Tests that need every signal use O0. */
+  /** The compiler's optimization level. The default is O2. O2 removes some signals, so tests that inspect all signals use O0. */
   readonly optimization?: 'O0' | 'O2';
 }
 

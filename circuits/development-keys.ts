@@ -1,7 +1,7 @@
 /**
  * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY, and caches them per user by circuit hash. `--circuit NAME` selects circuits.
- * build/keys/<circuit>.json gets the proving key's hash and the verifying key.
- * Invariant: a cached key file is complete, and its record holds its SHA-256.
+ * Also writes the proving key's hash and the verifying key to build/keys/<circuit>.json.
+ * Invariant: a cached key file is complete, and the JSON record beside it holds the key's SHA-256.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -68,7 +68,7 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
       const thread = new Worker(new URL('./proving-key-thread.ts', import.meta.url), { workerData: job });
       const [verifyingKey] = await once(thread, 'message');
       const record: KeyRecord = { kind: 'DEVELOPMENT', sha256: await fileHash(partial), verifyingKey };
-      // The record is written last, so an interrupted run generates the key again.
+      // The record, written last, marks the key as complete. If this run is interrupted before that, the next run generates a new key.
       rmSync(recordPath, { force: true });
       renameSync(partial, provingKeyPath);
       writeAtomically(recordPath, record);

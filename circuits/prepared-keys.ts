@@ -15,7 +15,7 @@ const retryMs = 200;
 
 /** Returns a circuit's keys once this or another process has generated them. */
 export async function preparedKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
-  // Skip the lock if possible. Another checkout may hold it for its own circuits.
+  // Existing keys need no lock. Taking it could mean waiting for another checkout that is building its own version of the circuit.
   if (areKeysMade(circuit)) return developmentKeys(circuit);
   // The lock is in the user's cache, because the checkout may be read-only.
   const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'vouchsafe');

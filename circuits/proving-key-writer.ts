@@ -1,14 +1,14 @@
 /**
  * Runs a single-party Groth16 setup and writes the keys in the "zkey" format of snarkjs. Anyone who knows the setup's secrets can forge
- * proofs, so these keys are for development networks only. Other networks need a ceremony.
+ * proofs, so these keys are for development networks only. Other networks need a multi-party setup ceremony.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { invert } from '@noble/curves/abstract/modular.js';
 import type { VerifyingKey } from '../core/proofs/verifying-key.ts';
 
 /**
- * The secrets tau, alpha, beta and delta take 64 little-endian bytes each. Each is reduced modulo the field order, so random bytes give
- * uniform field elements.
+ * The secrets tau, alpha, beta and delta take 64 little-endian bytes each. That is twice the size of a field element, so reducing random
+ * bytes modulo the field order leaves no noticeable bias.
  */
 export const SECRET_BYTES = 4 * 64;
 

@@ -13,7 +13,7 @@ import {CodeData} from './libraries/CodeData.sol';
 contract Groth16Verifier is IGroth16Verifier {
   /// @notice The number of 32-byte words before `ic` in a stored key: 2 for alpha, and 4 each for beta, gamma and delta.
   uint256 private constant WORDS_BEFORE_IC = 14;
-  /// @notice Keeps a key far below the code size limit.
+  /// @notice Keys are stored as contract code, so this limit keeps them far below the EVM's maximum code size.
   uint256 private constant PUBLIC_SIGNALS_MAX = 256;
 
   /// @inheritdoc IGroth16Verifier
@@ -35,7 +35,8 @@ contract Groth16Verifier is IGroth16Verifier {
     if (key.ic.length < 2 || key.ic.length > PUBLIC_SIGNALS_MAX + 1) revert PublicSignalCountInvalid(key.ic.length);
     if (!Bn254.isPoint(key.alpha[0], key.alpha[1])) revert PointInvalid();
     if (!Bn254.isTwistPoint(key.beta) || !Bn254.isTwistPoint(key.gamma) || !Bn254.isTwistPoint(key.delta)) revert PointInvalid();
-    // If delta is gamma or its negative, C can cancel L and any statement verifies. Comparing x catches both cases.
+    // If delta is gamma or its negative, C can cancel L and any statement verifies. A point and its negative have the same x coordinate, so
+    // one comparison covers both cases.
     if (key.delta[0][0] == key.gamma[0][0] && key.delta[0][1] == key.gamma[0][1]) revert DeltaEqualsGamma();
 
     uint256[] memory words = new uint256[](WORDS_BEFORE_IC + 2 * key.ic.length);

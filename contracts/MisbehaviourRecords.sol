@@ -6,9 +6,10 @@ import {IMisbehaviourRecords} from './interfaces/IMisbehaviourRecords.sol';
 /// @title Proofs that validators broke the rules of the consensus
 /// @dev Deployed in the genesis state at a reserved address. The EVM cannot check Ed25519, so validators check every transaction to this
 /// address. They accept only a `record` call that matches a valid, new proof. Calls from contracts would bypass that check and are refused.
-/// An account with code cannot send transactions (EIP-3607).
+/// Comparing the caller with tx.origin detects such calls, because a contract cannot be the origin of a transaction (EIP-3607).
 contract MisbehaviourRecords is IMisbehaviourRecords {
-  /// @dev Must stay in the first storage slot, because validators read it directly. Numbers start at 1.
+  /// @dev Maps a record's id to its position in `_records`, counted from 1. Validators read this mapping directly, so it must stay in the
+  /// first storage slot.
   mapping(bytes32 id => uint256 number) private _numberOf;
   Misbehaviour[] private _records;
 

@@ -15,7 +15,7 @@ const stampFile = path.join(outputFolder, 'stamp.json');
 /** The contracts that are deployed, in the order of their deployment (docs/formats.md, "Contracts"). */
 export const deployedContracts = ['EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
 
-/** Contracts of version 1. Only their interfaces are needed. */
+/** Contracts of version 1. They are never deployed again, so only their interfaces are compiled. */
 const firstContracts = ['ISharingMarket'] as const;
 
 /** Contracts in the genesis state of a network's own chain. */

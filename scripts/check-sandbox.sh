@@ -1,5 +1,6 @@
 #!/bin/sh
-# Fails with advice where Chromium would abort for lack of a sandbox, as on Ubuntu 24.04. The argument is the folder of the program.
+# Checks that Chromium can start its sandbox, which Ubuntu 24.04, for example, prevents. If not, prints the fix and fails.
+# The argument is the folder that contains chrome-sandbox.
 helper="$(cd "$1" && pwd -P)/chrome-sandbox"
 if [ -u "$helper" ] || ! command -v unshare >/dev/null || unshare --user --map-root-user true 2>/dev/null; then exit 0; fi
 quoted="'$(printf %s "$helper" | sed "s/'/'\\\\''/g")'"

@@ -1,6 +1,6 @@
 /**
  * `npm run e2e` drives the app in a real window, on a virtual display with a real keyring. Chromium's sandbox does not work for root,
- * so root runs the tests as a test user. That user can write only to a temporary folder.
+ * so under root this script switches to a test user. That user can write only to a temporary folder.
  */
 import { cpSync, existsSync, linkSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -21,7 +21,7 @@ const sessionCommands = {
   'fc-match': ['fontconfig', 'fonts-dejavu-core'],
 };
 
-/** The size of the disk for the full-disk test. It just fits Chromium's files and one network with its keys. */
+/** The size of the disk for the full-disk test. It is just large enough for Chromium's files and one network with its keys. */
 const smallDiskMegabytes = 400;
 
 /** Runs the end-to-end tests, passing `args` to vitest. Resolves to the exit code. */
@@ -109,8 +109,8 @@ async function mountSmallDisk(place) {
 }
 
 /**
- * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code. Root first gives
- * the folders in `owned` to the test user, and runs the command as that user.
+ * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code. When run as root, it
+ * makes the test user the owner of the folders in `owned`, and runs the command as that user.
  */
 export async function runOnDesktop(args, { place, environment, owned }) {
   await ensureSession();

@@ -38,7 +38,9 @@ const program = (steps, file, ...fixed) => ({
   },
 });
 
-/** Defines a command that runs in the user's working folder, so relative paths work. npm itself changes to the project's folder. */
+/**
+ * Defines a command that runs in the user's working folder, so relative paths work. By default, npm would run it in the project's folder.
+ */
 const userProgram = (...words) => {
   const { steps, run } = program(...words);
   return { steps, ownsOutput: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
@@ -48,7 +50,7 @@ const commands = {
   // The app opens before the circuits are made (start.mjs).
   start: { steps: ['contracts', 'windows'], run: openApp },
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
-  // Creating a network builds any missing circuits.
+  // These two commands omit the `circuits` step, because they build missing circuits when they create a network.
   demo: userProgram(['contracts'], 'core/cli/main.ts', 'demo'),
   vouchsafe: userProgram(['contracts'], 'core/cli/main.ts'),
   crash: program(['contracts', 'circuits'], 'test/crash/main.ts'),

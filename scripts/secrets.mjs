@@ -1,6 +1,6 @@
 /**
  * `npm run check:secrets` searches files, traffic and memory for planted secrets. It checks the command line first, then the app on a
- * virtual desktop. A first argument of `headless` or `app` selects one part.
+ * virtual desktop. Pass `headless` to check only the command line, or `app` to check only the app.
  */
 import { inSession } from './e2e.mjs';
 import { runElectronNode } from './setup/processes.mjs';

@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
  * an empty run, and a non-zero exit code without a failed test.
  * @param {number} code the exit code of vitest
  * @param {string} file the report
- * @param {readonly string[]} args the user's arguments of vitest; tests that they leave out by name or line are not counted
+ * @param {readonly string[]} args the arguments passed to vitest. If they select tests by name or line, skipped tests are not failures.
  * @returns {Counts}
  */
 export function countReport(code, file, args) {

@@ -24,7 +24,7 @@ fi
 # Wine 8 also lacks TCP keep-alive.
 echo "require('node:net').Socket.prototype.setKeepAlive = function () { return this; };" >"$work/keep-alive.cjs"
 
-# Any command builds the contracts.
+# Run a trivial command, because its set-up builds the contracts.
 node scripts/run.mjs vouchsafe --version >/dev/null
 find "$work/project" -mindepth 1 -maxdepth 1 ! -name node_modules -exec rm -r {} +
 { git ls-files --cached --others --exclude-standard; echo build/contracts; } | tar -c --ignore-failed-read -T - | tar -x -C "$work/project"
@@ -35,9 +35,9 @@ if ! cmp -s package-lock.json node_modules/installed-lock.json; then
 fi
 
 [ $# -gt 0 ] || set -- test/unit/core test/unit/electron test/vectors
-# The package `electron` would download its program, which these tests do not run.
+# Stop the package `electron` from downloading its executable, which these tests do not run.
 export ELECTRON_OVERRIDE_DIST_PATH=unused
-# Node for Windows cannot write to a Linux pipe.
+# Node for Windows cannot write to a Linux pipe, so it writes to a file that `tail` prints.
 : >"$work/output"
 NODE_OPTIONS="--no-warnings --require \"Z:$work/keep-alive.cjs\"" wine "$node_exe" node_modules/vitest/vitest.mjs run --project light "$@" \
   >>"$work/output" 2>&1 </dev/null &

@@ -1,6 +1,6 @@
 /**
- * `npm test`: lint, types, every test on Electron's Node, and the newcomer's story in a real window. Lint and types count
- * as one test each. Arguments go to vitest, as in `npm test -- FILE -t NAME --watch`; then nothing else runs.
+ * `npm test`: lint, types, every test on Electron's Node, and a new user's first trade in a real window. Lint and types count
+ * as one test each. With arguments, as in `npm test -- FILE -t NAME --watch`, only vitest runs.
  * `npm run test:long` runs the tests in *.long.test.ts.
  */
 import { mkdirSync, rmSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Compiles each named NAME.cpp to NAME.wasm (default: all). The modules are committed, so users need no compiler.
+ * Compiles NAME.cpp to NAME.wasm for each argument NAME, or all .cpp files by default. The .wasm files are committed.
  * `--check` writes nothing, and fails if a committed module differs from the compiler's output.
  * Use clang 19, because other versions produce other bytes. docs/proving.md lists the packages and the command.
  */
@@ -16,7 +16,7 @@ const options = [
   ...['--target=wasm32', '-std=c++20', '-O2', '-nostdlib', '-ffreestanding', '-fno-exceptions', '-Wall', '-Werror'],
   ...['-msimd128', '-mrelaxed-simd', '-matomics', '-mbulk-memory'],
   '-Wl,--no-entry,--import-memory,--shared-memory,--max-memory=4294967296',
-  // Each thread sets the stack pointer to its own stack of this size.
+  // The stack pointer is exported so that each thread can point it at a separate stack of this size.
   '-Wl,--export=__stack_pointer,--export=__heap_base,-z,stack-size=262144',
 ];
 

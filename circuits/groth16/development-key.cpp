@@ -22,12 +22,13 @@ template <class T> static T read(const char *&at) {
   return value;
 }
 
-// Constraints a * b = c. A side is the number of its entries, then the entries: a wire and a plain coefficient.
+// The constraints a * b = c of an r1cs file. Each of the sides a, b and c is stored as a count, followed by that many
+// entries. An entry is a wire index and a coefficient, which is not in Montgomery form.
 struct System {
   const char *constraints = 0, *end;
   u32 wires, publics, count;
 
-  // Whether this is an r1cs file on BN254.
+  // Reads the file's header. Returns false unless the data is an r1cs file for BN254.
   bool open(const char *data, u32 size) {
     const char *header = 0, *last = data + size;
     if (size < 12 || __builtin_memcmp(data, "r1cs\1\0\0\0", 8)) return false;
@@ -50,7 +51,7 @@ struct System {
   }
 };
 
-// The sections of a key.
+// Writes the sections of a zkey file. end() fills in the length of the section that begin() started.
 struct Writer {
   char *at, *start;
 
@@ -65,7 +66,7 @@ struct Writer {
   }
 };
 
-// factor * x / (tau - x) for n values of x: first, first * step, ... All of them share one division.
+// Returns factor * x / (tau - x) for each x = first * step^i with i < n. Batch inversion needs only one division.
 static Fr *fractions(u32 n, const Fr &tau, const Fr &factor, Fr first, const Fr &step) {
   Fr *out = numbers(n), *x = numbers(n), product = Fr::one();
   for (u32 i = 0; i < n; i++) x[i] = first, out[i] = product, product = product * (tau - first), first = first * step;
@@ -74,14 +75,14 @@ static Fr *fractions(u32 n, const Fr &tau, const Fr &factor, Fr first, const Fr 
   return out;
 }
 
-// Writes the matrices A and B, and adds up the polynomials of each wire at tau: sums of A, B and C. False if the
-// constraints are damaged.
+// Writes the matrices A and B. Also evaluates each wire's polynomials A, B and C at tau, and stores the results in
+// `sums`. Returns false if the constraints are damaged.
 static bool writeMatrices(Writer &out, const System &system, const Fr *lagrange, Fr *const sums[3]) {
   typedef Lanes<PrimeR> R;
   const Fr big = Fr::entry();
   const char *in = system.constraints;
   out.begin(4);
-  out.put(0); // the number of entries, see below
+  out.put(0); // placeholder for the number of entries, which is filled in at the end
   for (u32 row = 0; row < system.count; row++) {
     // Each entry needs two products, one in each lane: coefficient * 2^512 for the key, and
     // coefficient * lagrange[row]. The factors are halved, because lanes use another Montgomery form.
@@ -100,7 +101,8 @@ static bool writeMatrices(Writer &out, const System &system, const Fr *lagrange,
       }
     }
   }
-  // One more row for each public signal and for the constant keeps their polynomials independent.
+  // Add one row for each public signal and for the constant 1. Groth16 needs their polynomials to be linearly
+  // independent.
   for (u32 wire = 0, row = system.count; wire <= system.publics; wire++, row++) {
     sums[0][wire] = sums[0][wire] + lagrange[row];
     out.put(0), out.put(row), out.put(wire), out.put(big);
@@ -174,7 +176,8 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   out.at = g1.write(out.at, &delta, 1);
   out.at = g2.write(out.at, &delta, 1);
   out.end();
-  // The points of the public signals precede the matrices in the file, but are computed from them.
+  // The points of the public signals precede the matrices in the file, but depend on the results of writeMatrices(). So
+  // reserve their space now and fill it later.
   out.begin(3);
   char *publicPoints = out.at;
   out.at += (publics + 1) * sizeof(Point<Fq>);
@@ -188,7 +191,7 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   out.begin(7), out.at = g2.write(out.at, b, wires), out.end();
   out.begin(8), out.at = g1.write(out.at, c + publics + 1, wires - publics - 1), out.end();
   out.begin(9), out.at = g1.write(out.at, quotient, domain), out.end();
-  // No contributions: an empty hash and their number, 0.
+  // Section 10 lists the contributions to a setup ceremony. There are none, so its hash and its count are zero.
   const char none[68] = {};
   out.begin(10), out.put(none), out.end();
   return out.at - key;

@@ -1,9 +1,9 @@
-// Many multiples of one point.
+// Fixed-base scalar multiplication: multiplies one point by many scalars, using a precomputed table.
 #pragma once
 #include "window-sum.h"
 
 // The table holds digit * 2^(bits * w) * point for each digit and each window w. A multiple is the sum of one entry per
-// window. Thousands of multiples are computed side by side, because their additions share the divisions.
+// window. Thousands of multiples are computed in one batch, so that their additions can share a division (see Adder).
 template <class G> class Multiples {
   typedef typename G::Number F;
   typedef typename G::Vector V;
@@ -31,7 +31,7 @@ public:
     }
   }
 
-  // Writes scalar[i] * point in the proving key's format, and returns the end.
+  // Writes scalar[i] * point in the proving key's format, and returns the address after the last point.
   char *write(char *out, const Fr *scalars, u32 n) {
     const Windows windows = Windows::of(bits);
     u64 bias[4];

@@ -29,8 +29,8 @@ EXPORT(cancel) void cancel(Prover *p) { p->cancel(); }
 EXPORT(failed) int failed(Prover *p) { return p->failed(); }
 EXPORT(proof) const Proof *proof(Prover *p) { return &p->proof; }
 
-// The sum of scalar[i] * point[i] as a proof computes it, for tests. Points as in a proving key; scalars are plain
-// numbers, and changed by the call. The result is affine, in plain numbers.
+// Lets tests call the prover's multi-scalar multiplication, the sum of scalar[i] * point[i]. The points have the format
+// of a proving key. The scalars and the affine result are not in Montgomery form. The call overwrites the scalars.
 template <class G> static void sumOf(const char *points, Fr *scalars, u32 n, int bits, void *memory, typename G::Number result[2]) {
   typedef Jacobian<typename G::Number> J;
   WindowSum<G> *window = (WindowSum<G> *)memory;

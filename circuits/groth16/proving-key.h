@@ -6,8 +6,8 @@ struct Coefficient {
   Fr plain, montgomery;
 };
 
-// An entry of the matrices A and B. These fill half of the file, but have few different coefficients. So a coefficient
-// is stored once, right after the first entry that uses it.
+// An entry of the matrices A and B. The entries take up half of the file, but use only a few distinct coefficients. So
+// a coefficient is stored once, right after the first entry that uses it.
 struct Entry {
   u32 column : 31, matrix : 1;
   const Coefficient *coefficient;
@@ -45,8 +45,8 @@ struct Key {
   // The most bytes that addEntries() writes.
   u32 entriesSize(u32 count) const { return (domain + 2) * sizeof(Entry *) + count * (sizeof(Entry) + sizeof(Coefficient)); }
 
-  // Packs the next entries of the matrices at `out`, which is the result of the previous call. Returns their end, or
-  // null if they are invalid.
+  // Appends `count` matrix entries at `out`, in packed form. Returns the address after them, which the next call must
+  // pass as `out`. Returns null if an entry is invalid.
   void *addEntries(const StoredEntry *in, u32 count, void *out) {
     if (!rowStart) rowStart = (const Entry **)out, end = (Entry *)(rowStart + domain + 2);
     else if (out != end) return nullptr;

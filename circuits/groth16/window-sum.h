@@ -52,7 +52,8 @@ template <class G> class WindowSum {
     u32 bucket, length;
   } group[pieceSize];
 
-  // Sums each group of neighbours and puts the sums into the buckets. Each round adds pairs and so halves all groups.
+  // A group is a run of consecutive points that belong to one bucket. Stores the sum of each group in its bucket. Each
+  // round adds pairs and so halves all groups.
   void sumGroups(int groups) {
     P *from = pieces[0], *to = pieces[1];
     for (bool more = true; more;) {
@@ -108,9 +109,10 @@ template <class G> class WindowSum {
     return p.isInfinity() ? Jacobian<F>::infinity() : Jacobian<F>{V::number(p.x), V::number(p.y), F::one()};
   }
 
-  // 1*b[0] + 2*b[1] + ... + n*b[n-1]. Cuts the list into stretches and sums them from their ends, side by side: `run`
-  // is the sum so far, `total` the sum of all `run`s. A recursive call, 16 times smaller, weights each stretch
-  // by its position.
+  // Returns 1*b[0] + 2*b[1] + ... + n*b[n-1], using running sums. Going backwards through b, `run` is the sum of the
+  // points so far, and `total` is the sum of all values of `run`.
+  // To batch the additions, b is split into stretches of 16 points that are processed together. A recursive call on the
+  // sums of the stretches then adds the weight that each stretch gets from its offset in b.
   Jacobian<F> weighted(const P *b, int n, P *space) {
     typedef Jacobian<F> J;
     if (n < 2 * stretch) {
@@ -138,11 +140,11 @@ template <class G> class WindowSum {
   }
 
 public:
-  // The sum of window w. `points` are as in the key; `order` has room for n numbers.
+  // Returns the sum of window w. `points` has the format of a proving key. `order` is scratch space for n indices.
   Jacobian<F> sum(const char *points, const Fr *scalars, u32 n, Windows windows, int w, u32 *order) {
     int buckets = 1 << (windows.bits - 1);
     adder.start();
-    // Sort the points by bucket: count, add up, place.
+    // Sort the points by bucket with a counting sort.
     __builtin_memset(start, 0, sizeof(u32) * (buckets + 2));
     for (u32 i = 0; i < n; i++) {
       int d = windows.digit(scalars[i].v, w);

@@ -3,8 +3,8 @@ pragma solidity 0.8.37;
 
 /// @title The data records (paper, section 6.5, figure 3)
 /// @notice Stores an owner's commitment to a dataset. The datasetId derives from the owner's address, so no other account can claim it.
-/// Invariant: each datasetId has one permanent record, and therefore one encryption header. Earlier buyers could decrypt a second header,
-/// because re-encryption keys do not depend on the header.
+/// Invariant: each datasetId has one permanent record, and therefore one encryption header. If a second header were allowed, earlier buyers
+/// could decrypt it too, because re-encryption keys do not depend on the header.
 interface IDataRecords {
   /// @notice All fields are zero if there is no record.
   struct DataRecord {
@@ -39,7 +39,7 @@ interface IDataRecords {
   /// @notice A hash is zero or the ciphertext is empty.
   error RecordInvalid();
 
-  /// @notice Records a dataset. `owner` must have signed the EIP-712 struct `DataRecord`. Anyone may submit it.
+  /// @notice Records a dataset. `owner` must have signed the EIP-712 struct `DataRecord`. Anyone may send the transaction.
   /// @param salt chosen by the owner. The datasetId is uint256(keccak256(abi.encode(owner, salt))) >> 8, so its first byte is zero.
   function record(
     bytes32 salt,

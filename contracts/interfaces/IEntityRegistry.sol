@@ -56,7 +56,7 @@ interface IEntityRegistry {
   /// @notice Revokes a pseudonym, even before it is enrolled. Only the enrolment account may call this.
   function revoke(address pseudonym) external;
 
-  /// @notice Revokes a pseudonym by the PKG's signature over `Revocation(address pseudonym)`. Anyone may submit it.
+  /// @notice Revokes a pseudonym if the PKG has signed `Revocation(address pseudonym)`. Anyone may send the transaction.
   function revoke(address pseudonym, bytes calldata signature) external;
 
   /// @notice Returns the PKG's chain address, fixed at deployment.
@@ -65,7 +65,7 @@ interface IEntityRegistry {
   /// @notice Returns the SHA-256 of the re-encryption scheme's encoded public parameters, fixed at deployment.
   function parametersHash() external view returns (bytes32);
 
-  /// @notice Returns whether the network runs on single-party development keys. Cannot change.
+  /// @notice Returns whether the network uses development proving keys, whose creator could forge proofs. This is set at deployment.
   function development() external view returns (bool);
 
   /// @notice Returns the stored state of a pseudonym.

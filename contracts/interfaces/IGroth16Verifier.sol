@@ -35,11 +35,13 @@ interface IGroth16Verifier is IProofVerifier {
   error PublicSignalCountInvalid(uint256 points);
   /// @notice A point is the point at infinity, not canonical, not on its curve or not in its subgroup.
   error PointInvalid();
-  /// @notice delta equals gamma or its negative, so anyone could forge proofs. A setup without contributions produces such a key.
+  /// @notice delta equals gamma or its negative, so anyone could forge proofs. A trusted setup ceremony that nobody contributed to produces
+  /// such a key.
   error DeltaEqualsGamma();
   /// @notice The circuit expects a different number of public signals.
   error PublicSignalsMismatch(uint256 given, uint256 expected);
-  /// @notice A public signal is not below the scalar field's order, so it would alias a smaller value.
+  /// @notice A public signal is not below the scalar field's order, so a proof for its remainder modulo that order would be accepted for it
+  /// too.
   error PublicSignalOutOfField(uint256 index);
 
   /// @notice Puts a verifying key on the list.

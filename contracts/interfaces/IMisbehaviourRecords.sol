@@ -11,8 +11,8 @@ interface IMisbehaviourRecords {
     Amnesia
   }
 
-  /// @notice One recorded offence. Amnesia means that a validator ignored its own earlier COMMIT. Height and view then refer to that
-  /// COMMIT.
+  /// @notice One recorded offence. Amnesia means that a validator signed a COMMIT, and then a VIEW-CHANGE that omits the committed block.
+  /// Height and view then refer to that COMMIT.
   struct Misbehaviour {
     bytes32 accused;
     Kind kind;
@@ -34,7 +34,7 @@ interface IMisbehaviourRecords {
     bytes proof
   );
 
-  /// @notice The caller is a contract. Only direct transactions may record, because validators check only those.
+  /// @notice The caller is a contract. Validators verify a proof only if a transaction calls {record} directly.
   error NotATransaction();
   /// @notice The same misbehaviour is recorded already.
   error AlreadyRecorded(bytes32 id);

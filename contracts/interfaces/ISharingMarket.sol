@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {Proof} from './IProofVerifier.sol';
 
 /// @title The market of version 1 (paper, sections 6.3 and 6.6 to 6.9)
-/// @notice An offer is one dataset offered once for one requirement.
+/// @notice A consumer (buyer) publishes a requirement, and owners make offers for it. Each offer is for one dataset.
 ///
 /// Invariants: the contract's balance is the sum of the requirements' escrow, the offers' prices and bonds, and the credits. Money
 /// leaves only by {withdraw}.
@@ -39,7 +39,8 @@ interface ISharingMarket {
     Revoked
   }
 
-  /// @notice The conditions on one column. Bounds are stored values (docs/version-1.md). All fields are zero if the slot is unused.
+  /// @notice The conditions on one column. Bounds are encoded like the column's cells (docs/version-1.md). All fields are zero if the slot
+  /// is unused.
   struct Slot {
     uint256 colHash;
     uint64 lo;
@@ -74,7 +75,7 @@ interface ISharingMarket {
     bytes32 arbitersHash; // reserved for identifying arbiters, or 0
   }
 
-  /// @notice The parts of a requirement that later steps check. Its fields are in the publication event.
+  /// @notice The parts of a requirement that later steps check. The conditions themselves are only in the event {RequirementPublished}.
   struct Requirement {
     RequirementState state;
     address publisher; // the consumer
@@ -194,7 +195,7 @@ interface ISharingMarket {
   );
   /// @notice The consumer confirmed; the owner was credited.
   event OfferConfirmed(uint256 indexed offerId, bytes32 indexed requestId, address indexed consumer, uint256 price);
-  /// @notice The consumer was silent after delivery; the owner was credited.
+  /// @notice The consumer did not confirm the delivery in time; the owner was credited.
   event OfferClaimed(uint256 indexed offerId, bytes32 indexed requestId, address indexed owner, uint256 price);
   event OfferRefunded(
     uint256 indexed offerId,
@@ -344,7 +345,8 @@ interface ISharingMarket {
   /// @notice The consumer acknowledges the delivery. This starts confirmWindow.
   function acknowledge(uint256 offerId) external;
 
-  /// @notice The consumer reports no delivery and pays the bond. This works once, and gives the owner a full deliverWindow to post.
+  /// @notice The consumer reports that nothing was delivered, and pays the bond. This is allowed once per offer. It restarts deliverWindow,
+  /// so the owner has time to call {post}.
   function notDelivered(uint256 offerId) external payable;
 
   /// @notice The owner or a live proxy posts the delivery on the chain. This starts confirmWindow. Posting again, for example to correct a
@@ -364,8 +366,8 @@ interface ISharingMarket {
   /// @notice Credits the bond to the owner of an offer that was not accepted. Anyone may call this after the offer's deadline.
   function expire(uint256 offerId) external;
 
-  /// @notice The owner revokes the offer. Before acceptance, its bond is returned. Before delivery, the consumer gets the price and both
-  /// bonds. After delivery, re-encryption stops and no money moves.
+  /// @notice The owner revokes the offer. Before acceptance, the owner gets the bond back. Between acceptance and delivery, the consumer
+  /// gets the price and both bonds. After delivery, re-encryption stops and no money moves.
   function revoke(uint256 offerId) external;
 
   /// @notice Pays out everything credited to the caller, to any address.

@@ -10,7 +10,8 @@ library Bn254 {
   /// @notice The order of the base field, which holds the coordinates.
   uint256 internal constant BASE_FIELD = 21888242871839275222246405745257275088696311157297823662689037894645226208583;
 
-  /// @notice Returns whether (x, y) is a canonical point of G1 other than infinity. The curve has cofactor 1.
+  /// @notice Returns whether (x, y) is a canonical point of G1 other than infinity. No subgroup check is needed, because the curve has
+  /// cofactor 1.
   function isPoint(uint256 x, uint256 y) internal pure returns (bool) {
     if (x >= BASE_FIELD || y >= BASE_FIELD) return false;
     // Infinity is (0, 0), which does not satisfy y^2 = x^3 + 3.

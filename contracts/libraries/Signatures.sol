@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {ECDSA} from '@openzeppelin/contracts/utils/cryptography/ECDSA.sol';
 
 /// @title Signatures by pseudonyms
-/// @notice Only ECDSA is accepted, because every pseudonym has a key. Contract signatures (EIP-1271) are not.
+/// @notice Accepts only ECDSA signatures. A pseudonym is never a contract, so contract signatures (EIP-1271) are not needed.
 library Signatures {
   /// @notice Returns whether `account` signed the EIP-712 digest.
   function isBy(address account, bytes32 digest, bytes calldata signature) internal pure returns (bool) {

@@ -31,7 +31,7 @@ contract DataRecordsTest is Scene {
     records.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, again);
   }
 
-  /// @dev A dataset's id is visible before it is recorded, in the header at the proxies and in the pending transaction.
+  /// @dev An attacker can learn a dataset's id from a proxy or from the pending transaction, and try to record that id first.
   function testPreventsFrontRunningOfADatasetId() public {
     enrol(stranger, 1);
     bytes memory byAnother = signFor(address(records), STRANGER_KEY, recordStructHash(dataset, stranger, ROOT));

@@ -41,7 +41,7 @@ contract Groth16VerifierTest {
     Proof memory proof = Trapdoor.prove(signals, a);
     change = 1 + (change % type(uint128).max);
     word = word % 8;
-    // Any change gives a different point or an invalid one.
+    // Changing any coordinate gives a different or invalid point, so the proof must fail.
     if (word < 2) proof.a[word] ^= change;
     else if (word < 6) proof.b[(word - 2) / 2][word % 2] ^= change;
     else proof.c[word - 6] ^= change;

@@ -8,7 +8,8 @@ import {IEntityRegistry} from '../interfaces/IEntityRegistry.sol';
 import {vm} from './Cheatcodes.sol';
 import {IdealVerifier} from './IdealVerifier.sol';
 
-/// @notice One network with one owner, one consumer and one proxy. Digests are computed here from docs/formats.md, not with the contracts' libraries.
+/// @notice One network with one owner, one consumer and one proxy. The helpers compute digests as docs/formats.md specifies, without the
+/// contracts' libraries, so the tests can detect mistakes in those libraries.
 abstract contract Scene {
   uint256 internal constant FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
   uint256 internal constant PKG_KEY = 0xa1;

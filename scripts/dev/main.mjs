@@ -1,6 +1,6 @@
 /**
  * `npm run dev` runs the app from source, with its data in build/dev-profile. After an edit it reloads the pages, restarts the affected
- * services, or restarts the app. It sends these orders to in-app.mjs.
+ * services, or restarts the app. It does so through in-app.mjs, which runs inside the app.
  * There is no development server: pages load over app:// under the same security policy as in a release.
  */
 import { readdirSync, watch } from 'node:fs';
@@ -83,7 +83,10 @@ async function follow() {
   console.log(`dev: ${files.join(', ')} changed: ${what} (${Math.round(performance.now() - begun)} ms)`);
 }
 
-/** Builds under the set-up lock, because other npm commands write to the same folders. Those commands will rebuild the windows. */
+/**
+ * Builds under the set-up lock, because other npm commands write to the same folders. Marks the `windows` step as outdated, so those
+ * commands do not reuse this development build.
+ */
 function buildParts({ main, pages }) {
   return whileAlone(async () => {
     forgetBuild('windows');

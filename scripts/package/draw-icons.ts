@@ -1,6 +1,6 @@
 /**
  * Renders resources/icons/vouchsafe.svg as PNG files for Linux, an .ico for Windows and an .icns for macOS.
- * Run it on a display after changing the SVG: `node_modules/electron/dist/electron scripts/package/draw-icons.ts`.
+ * Run it after you change the SVG. It needs a display: `node_modules/electron/dist/electron scripts/package/draw-icons.ts`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -43,7 +43,7 @@ function icoOf(images: ReadonlyMap<number, Buffer>): Buffer {
   let entry = 6;
   let offset = header.length;
   for (const [size, png] of images) {
-    // 256 is written as 0.
+    // Width and height have one byte each, so the format stores 256 as 0.
     header.writeUInt8(size % 256, entry);
     header.writeUInt8(size % 256, entry + 1);
     header.writeUInt16LE(1, entry + 4);

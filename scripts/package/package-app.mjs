@@ -1,6 +1,6 @@
 /**
- * `npm run package` runs electron-builder, verifies the fuses and the archive, and prints sizes and hashes (docs/packaging.md). If this
- * Electron is not allowed in a release, only `--check` builds a package, and its version ends in `-trial`.
+ * `npm run package` runs electron-builder, verifies the fuses and the archive, and prints sizes and hashes (docs/packaging.md). It stops if
+ * the installed Electron is unofficial or out of support. With `--check` it continues, and adds `-trial` to the version.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -92,7 +92,10 @@ function builderWords(targets, version) {
   ];
 }
 
-/** Returns the arguments for signing through Azure, if the environment configures it. Windows signing keys cannot be exported as files. */
+/**
+ * Returns the arguments for signing through Azure, if the environment configures it. A cloud service is needed because Windows signing keys
+ * cannot be exported as files.
+ */
 export function cloudSigningWords(environment) {
   const settings = Object.entries({
     endpoint: 'AZURE_SIGNING_ENDPOINT',

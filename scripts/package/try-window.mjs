@@ -45,7 +45,7 @@ function processesOf(userData) {
     });
 }
 
-/** Waits until the window has loaded its page. An earlier connection may miss the page. */
+/** Waits until the window has loaded its page. If Playwright connects earlier, it may never see the page. */
 async function pageIsThere(port) {
   for (let tries = 0; tries < startSecondsMax * 10; tries++) {
     const targets = await (await fetch(`http://127.0.0.1:${port}/json/list`)).json();

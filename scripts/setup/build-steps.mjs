@@ -31,7 +31,8 @@ const buildSteps = {
     text: 'building the windows',
     program: 'electron/build.ts',
     reads: ['electron/main/main.ts', 'electron/preload', 'renderer', 'resources/icons', 'tsconfig.json'],
-    // The bundle of main loads these from their source (`runFromSource` in electron/build.ts).
+    // These files are not inputs, because the main process loads them from source instead of bundling them (`runFromSource` in
+    // electron/build.ts).
     leavesOut: ['command-line.ts', 'prover-process.ts'],
     writes: ['build/app', 'build/main', 'build/window-modules.json'],
   },

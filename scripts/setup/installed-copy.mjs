@@ -1,7 +1,7 @@
 /**
- * Copies a globally installed package to the user's cache, where it sets itself up like a checkout (docs/installing.md). Node runs no
- * TypeScript below node_modules, and npm's folder may be read-only.
- * The copy is named by the hash of its content, and gets that name only when it is complete.
+ * Copies a globally installed package to the user's cache, where it sets itself up like a checkout (docs/installing.md). The copy is needed
+ * because Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
+ * The copy's folder name includes a hash of its content. The folder has a temporary name until it is complete.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

@@ -23,7 +23,7 @@ export function arePackagesReady() {
   return existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp();
 }
 
-/** Includes development packages, regardless of NODE_ENV. */
+/** Installs the packages of the lock file, including development packages regardless of NODE_ENV. */
 export async function installPackages(lend) {
   const expected = stamp();
   await step('installing the packages of the lock file', async () => {

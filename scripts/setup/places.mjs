@@ -9,7 +9,7 @@ export const projectRoot = path.resolve(path.dirname(fileURLToPath(import.meta.u
 /** Build output and the set-up's own records; never committed. */
 export const buildFolder = path.join(projectRoot, 'build');
 
-/** The set-up's records: its stamps and the lock of a running set-up. */
+/** Holds the files that mark set-up steps as done, and the lock of a running set-up. */
 export const setUpFolder = path.join(buildFolder, 'setup');
 
 /** The installed package `electron`; its `dist` is the runtime. */

@@ -10,7 +10,7 @@ import { whileAlone } from './set-up-lock.mjs';
 import { installLibraries, missingLibraries } from './system-libraries.mjs';
 
 /**
- * Runs the set-up for a command, which may call this again with further steps.
+ * Runs the set-up, including the given build steps. A command can call this again if it needs more steps later.
  * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
  */
 export async function prepare({ steps }) {
@@ -25,8 +25,8 @@ export async function prepare({ steps }) {
 }
 
 /**
- * Prepares in a child process that prints only to standard error, leaving standard input and output to the command. Resolves to its
- * exit code.
+ * Runs the set-up in a child process that prints only to standard error. This keeps progress messages out of the output of the user's
+ * command. Resolves to the child's exit code.
  */
 export async function prepareAside({ steps }) {
   if (await isPrepared(steps)) return 0;

@@ -6,7 +6,10 @@ import { buildFolder, electronExecutable, projectRoot } from './places.mjs';
 
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** Under npm the parent is a shell, which exits on a signal without forwarding it. So its exit counts as SIGTERM. */
+/**
+ * Under npm the parent is a shell, which exits on a signal without forwarding it. So `run` watches the parent, and sends SIGTERM to the
+ * child when the parent exits.
+ */
 const parent = process.ppid;
 const parentCheckMs = 300;
 
@@ -59,8 +62,8 @@ export function electronNodeEnvironment(env = process.env) {
 }
 
 /**
- * Returns a `stdio` that passes on the descriptors named in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`. Node closes them
- * by default.
+ * Returns a `stdio` that passes on the descriptors named in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`. By default, a child
+ * process does not inherit them.
  */
 export function descriptorsFor(words) {
   const named = [...words.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));

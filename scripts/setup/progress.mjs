@@ -2,7 +2,10 @@
 
 const heartbeatMs = 15_000;
 
-/** Prints `text`, runs `work` and prints the duration. A result of false means failure. If the work prints nothing (`silent`), prints the elapsed time regularly. */
+/**
+ * Prints `text`, runs `work` and prints the duration. If `work` returns false, the step is reported as failed. `silent` means that `work`
+ * prints nothing itself, so the elapsed time is printed regularly to show progress.
+ */
 export async function step(text, work, { silent = true } = {}) {
   const started = performance.now();
   const seconds = () => `${((performance.now() - started) / 1000).toFixed(1)} s`;

@@ -1,6 +1,6 @@
 /**
  * Allows one set-up at a time in a checkout. A killed process leaves no stale lock.
- * Each process first creates a file named after its id and start time, then looks for other files. So two processes never both proceed.
+ * Each process first creates a file named after its id and start time, and proceeds only if no other running process has such a file.
  * Names are never reused, so any process may remove the file of a dead one.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,10 @@ import { setUpFolder } from './places.mjs';
 const ownersFolder = path.join(setUpFolder, 'owners');
 const retryMs = 150;
 
-/** Runs `work` under the lock. `work` gets a function that shares the lock with a child, which keeps it even if this process is killed. */
+/**
+ * Runs `work` under the lock. `work` gets a function that shares the lock with a child process. The lock then stays held while that child
+ * runs, even if this process is killed.
+ */
 export async function whileAlone(work) {
   const own = processName(process.pid);
   const lent = [];
@@ -67,8 +70,8 @@ function processId(name) {
 }
 
 /**
- * Returns a process's start time in clock ticks since boot. It is empty outside Linux and for dead processes. That includes zombies,
- * which a container may never reap.
+ * Returns a process's start time in clock ticks since boot. It is empty outside Linux and for dead processes. A zombie counts as dead,
+ * because a container may never reap it.
  */
 function startTime(id) {
   if (process.platform !== 'linux') return '';

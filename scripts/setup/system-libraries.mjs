@@ -1,4 +1,7 @@
-/** Checks the shared libraries that Electron needs on Linux. For root on Debian it installs them. Other users get the install command. */
+/**
+ * Checks the shared libraries that Electron needs on Linux. When run as root on Debian, it installs missing libraries. Otherwise it tells
+ * the user what to install.
+ */
 import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -11,7 +14,7 @@ import { step } from './progress.mjs';
 const lockRetryMs = 2000;
 const lockTries = 450;
 
-/** The packages that a minimal Debian 12 lacks. Newer releases call some of them NAMEt64. */
+/** The packages that a minimal Debian 12 lacks. Newer releases add the suffix `t64` to some of these names. */
 const debianPackages = [
   'libgtk-3-0',
   'libnss3',

@@ -1,7 +1,8 @@
-# This follows electron-builder's own script, which links the command to the app itself.
+# This is appended to electron-builder's install script, which links /usr/bin/vouchsafe to the app's executable.
+# Point that link at our wrapper script instead.
 update-alternatives --install /usr/bin/vouchsafe vouchsafe /opt/Vouchsafe/bin/vouchsafe 200 ||
   ln -sf /opt/Vouchsafe/bin/vouchsafe /usr/bin/vouchsafe
 
 if hash systemd-sysusers 2>/dev/null; then systemd-sysusers vouchsafe.conf; fi
-# Services are not restarted: their operator knows how many validators may be missing at a time.
+# Leave restarts to the operator, because restarting too many validators at once would stop the chain.
 if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi

@@ -1,5 +1,6 @@
-# This follows electron-builder's own script. It also runs during an upgrade, when the command is still there.
-# The user vouchsafe and the homes in /var/lib/vouchsafe stay.
+# This is appended to electron-builder's removal script, which also runs during an upgrade.
+# After an upgrade bin/vouchsafe still exists, so the clean-up below is skipped.
+# The user vouchsafe and the homes in /var/lib/vouchsafe are never removed.
 if [ ! -e /opt/Vouchsafe/bin/vouchsafe ]; then
   if hash update-alternatives 2>/dev/null; then update-alternatives --remove vouchsafe /opt/Vouchsafe/bin/vouchsafe; fi
   if [ -d /run/systemd/system ]; then
