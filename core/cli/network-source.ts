@@ -10,7 +10,7 @@ import { argumentInvalid } from './arguments.ts';
 
 /** Reads the network file in `home`. @throws AppError `FILE_NOT_READABLE` */
 export async function networkOf(home: string): Promise<SignedNetwork> {
-  return readNetworkFile(await textFile(join(home, 'network.json'), say`the file of the network in this home`));
+  return readNetworkFile(await textFile(join(home, 'network.json'), say`the network file in this home`));
 }
 
 /** A dummy chain id. The provider requires an id even for the request that fetches the real id. */

@@ -45,7 +45,7 @@ export interface HeldNetwork extends SignedNetwork {
 }
 
 export async function networkIn(home: string): Promise<HeldNetwork> {
-  const text = await textFile(join(home, networkFileName), say`the file of the network in this home`);
+  const text = await textFile(join(home, networkFileName), say`the network file in this home`);
   return { ...readNetworkFile(text), text };
 }
 

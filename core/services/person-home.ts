@@ -42,9 +42,7 @@ export async function readHome(
       consequence: 'Nothing was changed.',
       remedy: 'Name the home of a person, or join again in an empty folder.',
     });
-  const { network, signer } = readNetworkFile(
-    await textFile(join(store.folder, networkFileName), say`the file of the network in this home`),
-  );
+  const { network, signer } = readNetworkFile(await textFile(join(store.folder, networkFileName), say`the network file in this home`));
   if (signer !== identity.networkSigner)
     throw new AppError('NETWORK_FILE_OTHER_SIGNER', {
       what: "The home's network file is not signed by the operator of the network that you joined.",

@@ -118,7 +118,7 @@ export function decoded<Value>(name: Sentence, decode: () => Value): Value {
 
 export function headerNotRecorded(): AppError {
   return new AppError('PROXY_HEADER_NOT_RECORDED', {
-    what: 'The header is not the one that the final chain records for the dataset.',
+    what: 'The header does not match the hash that is recorded for the dataset.',
     consequence: 'The storage node does not re-encrypt it.',
     remedy: 'Send the header whose hash is in the data record; a dataset has exactly one.',
   });

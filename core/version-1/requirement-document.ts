@@ -84,7 +84,7 @@ function columnBounds(
   width: RequirementDocument['width'],
 ): { lo: bigint; hi: bigint; meanLow: bigint; meanHigh: bigint } {
   if (column.type === 'category') {
-    if (width !== 64) throw invalidRequirement(say`"${column.name}" is a category, whose width is 64 bits`);
+    if (width !== 64) throw invalidRequirement(say`"${column.name}" is a category, so the width must be 64 bits`);
     const stored = categoryStored(column.equals);
     return { lo: stored, hi: stored, meanLow: stored, meanHigh: stored };
   }
@@ -97,7 +97,7 @@ function columnBounds(
   // A mean can have more decimals than the cells, so rounding would change the condition.
   const finer = column.mean.find((text) => decimalPlaces(parseDecimal(text, '.') ?? DECIMAL_ZERO) > column.scale);
   if (finer !== undefined)
-    throw invalidRequirement(say`the mean's bound ${finer} has more than the ${column.scale} decimals of "${column.name}"`);
+    throw invalidRequirement(say`the bound ${finer} for the mean has too many decimals (at most ${column.scale} for "${column.name}")`);
   let meanLow = stored(column.mean[0], 'low');
   let meanHigh = stored(column.mean[1], 'high');
   // Clamp the mean's bounds to [lo, hi]. This does not change the condition, because the mean always lies in that range.

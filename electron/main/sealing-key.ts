@@ -100,7 +100,7 @@ function keychainReset(cause?: unknown): AppError {
   return new AppError(
     'KEYCHAIN_RESET',
     {
-      what: "The system's keychain was reset: it no longer opens the key that it kept for Vouchsafe.",
+      what: "The system's keychain was reset and cannot unlock the key to your data.",
       consequence: 'The data on this machine is intact, but nothing can open it without that key. Nothing was changed.',
       remedy: "Bring the system's old keychain back, or restore from your 24 words or from a backup.",
     },

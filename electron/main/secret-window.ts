@@ -93,7 +93,7 @@ export class SecretWindow {
     });
   }
 
-  /** Closes an open question unanswered. */
+  /** Cancels the current prompt, if there is one. */
   dismiss(): void {
     this.#question?.settle(false);
   }

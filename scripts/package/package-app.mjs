@@ -192,7 +192,7 @@ function noRelease(objection) {
   return new SetUpError(
     objection,
     'Nothing was packaged.',
-    'Package where github.com can be reached, with a supported Electron in package.json (docs/packaging.md).\n' +
+    'Use a machine that can reach github.com, and set a supported Electron version in package.json (docs/packaging.md).\n' +
       'To try a package here, marked as a trial: npm run package -- --check',
   );
 }

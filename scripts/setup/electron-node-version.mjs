@@ -1,9 +1,9 @@
 /**
- * Preloaded into npm so that npm sees the version of Electron's Node, which runs our packages. Otherwise npm skips optional native packages
- * that do not support the system's Node.
+ * Makes npm see the version of Electron's Node, because our packages run on that Node. Node loads this file before npm starts.
+ * Without it, npm skips optional native packages that do not support the system's Node.
  */
 
-/** The Node version of the oldest Electron in use, the fallback in electron-runtime.mjs. A test checks this value. */
+/** The Node version of the fallback Electron (electron-runtime.mjs), which is the oldest Electron in use. A test checks this value. */
 const electronNodeVersion = 'v24.15.0';
 
 Object.defineProperty(process, 'version', { value: electronNodeVersion, enumerable: true });

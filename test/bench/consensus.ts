@@ -185,11 +185,11 @@ async function transfers(): Promise<void> {
       await network.stop();
     }
     print(
-      `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second final after ` +
+      `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second, time to finality is ` +
         `${(half.p50 / 1_000).toFixed(2)} s (median), ${(half.p99 / 1_000).toFixed(2)} s (p99; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (max)`,
     );
   }
-  const silent = silentRounds === 0 ? '' : `; in ${silentRounds} more rounds it stopped answering`;
+  const silent = silentRounds === 0 ? '' : `; rounds excluded because anvil stopped answering: ${silentRounds}`;
   print(`anvil, between the rounds      ${spread(anvil)} transfers per second${silent}`);
 }
 
@@ -203,7 +203,7 @@ async function recovery(): Promise<void> {
     ] as const) {
       const { p50, p99, max, count } = await network.recovery(who, times);
       print(
-        `the ${who === 'leader' ? 'leader that proposes' : 'group that proposes'} killed ${count} times: next final block after ` +
+        `the proposing ${who} was killed ${count} times: next final block after ` +
           `${(p50 / 1_000).toFixed(2)} s (median), ${(p99 / 1_000).toFixed(2)} s (p99; goal ${goal}), ${(max / 1_000).toFixed(2)} s (max)`,
       );
     }

@@ -18,16 +18,16 @@ interface Bench {
 const benches: Readonly<Record<string, Bench>> = {
   proof: { title: 'Proving, beside snarkjs and rapidsnark', arguments: [] },
   're-encryption': { title: 'Re-encryption: noble, mcl, Umbral', arguments: [] },
-  'file-encryption': { title: 'A file of 1 GB encrypted, beside age', arguments: [] },
+  'file-encryption': { title: 'Encrypting a 1 GB file, compared with the tool age', arguments: [] },
   import: { title: 'A CSV file inspected and imported, beside DuckDB', arguments: [] },
   ledger: { title: 'The ledger without its consensus, beside anvil', arguments: [] },
   'consensus-protocols': { title: 'RBFT beside flat PBFT and flat Raft', arguments: ['protocols'], file: 'consensus' },
   'consensus-transfers': { title: 'Twelve validators with real transfers, beside anvil', arguments: ['transfers'], file: 'consensus' },
   'consensus-recovery': { title: 'The next final block after a leader or a group is gone', arguments: ['recovery'], file: 'consensus' },
   demo: { title: 'The demo on twelve validators, beside a chain of one', arguments: [] },
-  trade: { title: 'A trade from file to paid, a second buyer, and a large file', arguments: [] },
+  trade: { title: 'Trades: first sale, second sale, and a large file', arguments: [] },
   app: { title: 'The app beside an empty Electron app', arguments: [], window: true },
-  'app-data': { title: 'The window while a gigabyte is imported, and over a million rows', arguments: [], window: true },
+  'app-data': { title: 'Window responsiveness: importing 1 GB and scrolling a million rows', arguments: [], window: true },
 };
 
 const documentPath = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));

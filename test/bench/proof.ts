@@ -71,7 +71,7 @@ try {
   }
   const medians = results.map(({ name, figures }) => ({ name, wall: median(figures, 'wall'), processor: median(figures, 'processor') }));
   const [ours] = medians;
-  row(`${CIRCUIT}, medians of ${proofs}`, 'wall time', 'ours takes', 'processor time', 'ours takes');
+  row(`${CIRCUIT}, medians of ${proofs}`, 'wall time', 'ours/this', 'processor time', 'ours/this');
   for (const { name, wall, processor } of medians)
     row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
   const [peak, shared] = [megabytes('VmHWM'), megabytes('RssFile')];

@@ -54,7 +54,7 @@ export class AtomicFile {
 
   /** Makes the file appear under its name, durably. */
   async commit(): Promise<void> {
-    assert(!this.#ended, 'the file must not be committed or discarded already');
+    assert(!this.#ended, 'the file must still be open');
     await writing(this.path, async () => {
       await this.#handle.sync();
       await this.#handle.close();

@@ -53,7 +53,7 @@ export function sentinelQuestion(value: number): Question {
 
 export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipped, dataLine }: Layout): Sentence[] {
   if (hasNames && headerLine === null) return [];
-  const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Other rows above it are left out: ${skipped}.`];
+  const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Number of rows skipped before that line: ${skipped}.`];
   if (headerLine === null) return [say`The file has no header, so the columns are numbered.`, ...others];
   const header =
     unitsLine === null
@@ -71,10 +71,11 @@ export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout):
 
 export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated }: RowNotes): Sentence[] {
   const decisions: Sentence[] = [];
-  if (footers[0] !== undefined) decisions.push(say`Rows below the table are left out: ${footers.length}, from line ${footers[0].line}.`);
+  if (footers[0] !== undefined)
+    decisions.push(say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`);
   if (between > 0) decisions.push(say`Headers, subtotals and remarks between the rows are left out: ${between}.`);
-  if (undated > 0) decisions.push(say`Rows without a date use the date of the row above: ${undated}.`);
-  if (shortRows > 0) decisions.push(say`Rows with fewer cells than the table has columns: ${shortRows}. The other cells count as missing.`);
+  if (undated > 0) decisions.push(say`Number of rows without a date: ${undated}. Each uses the date of the row above.`);
+  if (shortRows > 0) decisions.push(say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`);
   if (firstMisdated !== null)
     decisions.push(say`Rows without a time: ${misdated}. The first is in line ${firstMisdated.line}: "${firstMisdated.text}".`);
   return decisions;
@@ -110,19 +111,20 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
 }
 
 /**
- * Reports the time zone. One hour repeats when summer time ends. If the row order does not show which of the two is meant, asks the user.
+ * Reports the time zone. One hour repeats when summer time ends. If the file has that hour only once, asks the user whether it is in
+ * summer time or standard time.
  */
 export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: Said[], questions: Question[]): void {
   const { single, skipped, isDescending } = clock;
   decisions.push(say`Times without a zone are read as ${zone.name}.`);
   if (skipped > 0)
     decisions.push(
-      say`Times in the hour that is skipped when summer time begins: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
+      say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
     );
   if (single.size === 0 || plan.singleHours.size > 0) return;
   const choices = [say`summer time`, say`standard time`];
   questions.push({
-    about: say`One hour repeats when summer time ends, but the file has it only once (cases: ${single.size}). Which one is it?`,
+    about: say`One hour repeats when summer time ends, but the file has it only once (cases: ${single.size}). Is that hour in summer time or standard time?`,
     choices,
     suggested: choices[isDescending ? 1 : 0] as Sentence,
     answers: [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }],

@@ -25,7 +25,7 @@ describe('files with the same columns', () => {
     });
   });
 
-  test('share one order of day and month', async () => {
+  test('are all read with the same date format', async () => {
     const { questions } = await joined('date,x\n01/02/2024,1\n03/02/2024,2\n', 'date,x\n28/02/2024,1\n29/02/2024,2\n');
     expect(questions.map(({ about }) => english(about))).toEqual(['In which time zone are the times?']);
   });

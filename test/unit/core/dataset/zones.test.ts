@@ -45,7 +45,10 @@ describe('when summer time ends', () => {
     const open = await read(times);
     expect(open.hours).toBe('23:00 00:00 02:00 00:00 01:00 02:00');
     expect(open.questions.map(({ about, suggested }) => [english(about), english(suggested)])).toEqual([
-      ['One hour repeats when summer time ends, but the file has it only once (cases: 1). Which one is it?', 'summer time'],
+      [
+        'One hour repeats when summer time ends, but the file has it only once (cases: 1). Is that hour in summer time or standard time?',
+        'summer time',
+      ],
     ]);
     expect(await read(times, { ...berlin, repeatedHour: 'standard' })).toMatchObject({
       hours: '23:00 01:00 02:00 00:00 01:00 02:00',
@@ -66,7 +69,7 @@ describe('when summer time ends', () => {
 test('reports times in the hour that is skipped when summer time begins', async () => {
   const { hours, decisions } = await read(day('2024-03-31', '01:00', '02:00', '04:00'));
   expect(hours).toBe('00:00 01:00 02:00');
-  expect(decisions.join()).toContain('Times in the hour that is skipped when summer time begins: 1.');
+  expect(decisions.join()).toContain('Clocks skip an hour when summer time begins. Number of rows in that hour: 1.');
 });
 
 test('a zone is a name or an offset', () => {

@@ -19,7 +19,7 @@ describe('a link', () => {
     expect(readLink(`vouchsafe://network?signer=${id}`, [])).toEqual({ invitation: { signer: id, name: null } });
   });
 
-  test('has hidden characters in the network name made visible', () => {
+  test('shows a placeholder for each invisible character in the network name', () => {
     expect(readLink(`vouchsafe://network?signer=${id}&name=${encodeURIComponent('Harbour\u202e')}`, [])).toEqual({
       invitation: { signer: id, name: 'Harbour\ufffd' },
     });

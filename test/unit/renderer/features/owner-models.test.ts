@@ -27,7 +27,7 @@ const address = (digit: string) => `0x${digit.repeat(40)}`;
 describe('the steps of a dataset', () => {
   const states = (...dataset: Parameters<typeof datasetSteps>) => datasetSteps(...dataset).map(({ state }) => state);
 
-  test("are done up to the dataset's state, and the next step runs only during publishing", () => {
+  test('are shown as done once completed, and as running only during publishing', () => {
     expect(states({ state: 'encrypted', publishing: true, obstacle: null })).toEqual([
       'done',
       'done',
