@@ -517,7 +517,7 @@ export const secretPurpose = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('show-phrase'), phrase: words }),
   z.strictObject({ kind: z.literal('enter-phrase') }),
   z.strictObject({ kind: z.literal('rehearse-phrase') }),
-  z.strictObject({ kind: z.literal('unlock'), wrong: z.boolean() }),
+  z.strictObject({ kind: z.literal('unlock') }),
   z.strictObject({ kind: z.literal('new-passphrase'), reason: z.enum(['no-keychain', 'wanted']) }),
   z.strictObject({ kind: z.literal('backup-passphrase'), fresh: z.boolean() }),
 ]);

@@ -3,6 +3,7 @@
  * the services that it starts.
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
+import { say } from '../../core/base/sentence.ts';
 import type { SecretPurpose } from '../ipc-contract.ts';
 import type { Installation } from './installation.ts';
 import { passphraseProblem } from './phrase-checks.ts';
@@ -155,7 +156,7 @@ export class Lock {
     requireSystemOpens(system, record);
     let key: Uint8Array | undefined;
     let failure: unknown;
-    const given = await this.#ports.ask({ kind: 'unlock', wrong: false }, async (text) => {
+    const given = await this.#ports.ask({ kind: 'unlock' }, async (text) => {
       try {
         await this.#ports.wait(tryDelayMs(this.#wrong));
         key = await openKey(system, this.#ports.sealing, record, text);
@@ -163,8 +164,8 @@ export class Lock {
       } catch (error) {
         if (isAppError(error, 'SEALED_WRONG_PASSPHRASE')) {
           this.#wrong++;
-          const slower = this.#wrong > quickTries ? ' Each further wrong one makes the next take longer.' : '';
-          return `This is not the passphrase. Mind capital letters and the keyboard layout, and try again.${slower}`;
+          const problem = say`This is not the passphrase. Mind capital letters and the keyboard layout, and try again.`;
+          return this.#wrong > quickTries ? say`${problem} Each further wrong one makes the next take longer.` : problem;
         }
         failure = error;
       }

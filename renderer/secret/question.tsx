@@ -16,10 +16,10 @@ export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
     case 'rehearse-phrase':
       return <EnterPhrase area="rehearse" />;
     case 'unlock':
-      return <Unlock area="unlock" wrong={purpose.wrong} />;
+      return <Unlock area="unlock" />;
     case 'new-passphrase':
       return <NewPassphrase area={purpose.reason === 'no-keychain' ? 'passphrase.needed' : 'passphrase.wanted'} />;
     case 'backup-passphrase':
-      return purpose.fresh ? <NewPassphrase area="backup.new" /> : <Unlock area="backup.open" wrong={false} />;
+      return purpose.fresh ? <NewPassphrase area="backup.new" /> : <Unlock area="backup.open" />;
   }
 }

@@ -4,10 +4,9 @@ import { useTexts } from '../app/texts.ts';
 import { TextField } from '../ui/fields.tsx';
 import { Frame, useGiving } from './frame.tsx';
 
-export function Unlock({ area, wrong }: { readonly area: 'unlock' | 'backup.open'; readonly wrong: boolean }) {
+export function Unlock({ area }: { readonly area: 'unlock' | 'backup.open' }) {
   const t = useTexts('secret');
   const [text, setText] = useState('');
-  const [changed, setChanged] = useState(false);
   const giving = useGiving();
   return (
     <Frame
@@ -15,7 +14,7 @@ export function Unlock({ area, wrong }: { readonly area: 'unlock' | 'backup.open
       lead={t(`${area}.lead`)}
       done={t(`${area}.done`)}
       busy={giving.busy}
-      problem={giving.problem ?? (wrong && !changed ? t('unlock.wrong') : null)}
+      problem={giving.problem}
       isDisabled={text === ''}
       onDone={() => giving.give(text)}
     >
@@ -26,7 +25,6 @@ export function Unlock({ area, wrong }: { readonly area: 'unlock' | 'backup.open
         autoFocus
         onChange={(next) => {
           setText(next);
-          setChanged(true);
           giving.clear();
         }}
       />
