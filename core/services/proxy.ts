@@ -138,6 +138,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
     database.exec('PRAGMA secure_delete = ON');
     const options = {
       name: say`storage node`,
+      logName: 'proxy',
       listen: config.listen,
       limits: { ...defaultHttpLimits, ...config.httpLimits },
       clock: config.clock,

@@ -81,6 +81,8 @@ export type ServiceLog = (event: ServiceEvent) => void;
 interface HttpServiceOptions {
   /** The name in messages, such as "PKG" or "storage node". */
   readonly name: Sentence;
+  /** The value of `service` in log events, if it differs from `name`. */
+  readonly logName?: string;
   readonly listen: ListenAddress;
   readonly limits: HttpLimits;
   readonly clock: Clock;
@@ -335,7 +337,10 @@ function errorAnswer(error: unknown, options: HttpServiceOptions): { status: num
   }
   options.log({
     event: 'request-failed',
-    data: { service: english(options.name), reason: error instanceof Error ? `${error.name}: ${error.message}` : String(error) },
+    data: {
+      service: options.logName ?? english(options.name),
+      reason: error instanceof Error ? `${error.name}: ${error.message}` : String(error),
+    },
   });
   return {
     status: 500,
