@@ -355,7 +355,7 @@ describe('5. grants from u to d and from d to e combine into a grant from u to e
   test('fails against our scheme: a receiver cannot pass on a grant, and the keys do not compose', () => {
     const received = contextOf(target, 1n);
     expect(() => encodeGrantContext({ ...contextOf(target, 2n), ownerIdentity: received.receiverIdentity })).toThrow(
-      'must match its dataset and its offer',
+      'must match its dataset and offer',
     );
     const first = reKey(target, net.keyOf(target.sourceContext.ownerIdentity), 1n);
     const second = reKey(other, net.keyOf(other.sourceContext.ownerIdentity), 2n);

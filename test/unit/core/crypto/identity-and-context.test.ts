@@ -87,7 +87,7 @@ describe('contexts', () => {
     ['source', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
   test.each(otherGrants)('a grant context whose %s differs from its identities cannot be encoded', (_, change) => {
-    expect(() => encodeGrantContext({ ...grant, ...change })).toThrow('must match its dataset and its offer');
+    expect(() => encodeGrantContext({ ...grant, ...change })).toThrow('must match its dataset and offer');
   });
 
   test.each([

@@ -47,7 +47,7 @@ describe('schema', () => {
     [
       'a schema with 17 committed columns',
       Array.from({ length: 17 }, (_, source) => ({ ...value, name: `c${source}`, source })),
-      /17 columns/,
+      /there are 17 /,
     ],
   ];
   test.each(refused)('%s is refused', (_, columns, message) => {
