@@ -44,6 +44,7 @@ export function Blocks({ networkId }: { readonly networkId: string }) {
                     id: 'transactions',
                     header: t('transactions'),
                     width: '7rem',
+                    secondary: true,
                     align: 'end',
                     cell: ({ transactions }: BlockView) => <Count value={transactions} />,
                   },
