@@ -65,7 +65,7 @@ test('an example file fills the form, and the form says whether it would pass', 
   await hands.press('New request');
   await willChoose(running.app, example);
   await hands.press('Example file');
-  await sees('Would pass');
+  await sees(/Would pass/);
   expect(await Promise.all(['Title', 'At least', 'At most', 'Unit'].map(field))).toEqual(['Our press', '61', '89', '°C']);
   await hands.type({ 'At most': '80' });
   await sees('Found: 88.25 °C');
