@@ -2,6 +2,7 @@
  * Implements an owner's actions in a version 2 network: import a table, record it, prove its readings and offer it. Every action is
  * safe to repeat.
  */
+
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { proveSegments } from '../adapters/datasets/readings-ahead.ts';
@@ -32,6 +33,7 @@ import {
 } from '../sharing/dataset-record.ts';
 import { datasetMachine } from '../sharing/dataset-workflow.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
+import { exclusiveConflict } from '../sharing/trade/exclusivity.ts';
 import type { TradeRequest } from '../sharing/trade/market.ts';
 import { jointUse } from '../sharing/trade/markets.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../sharing/trade/offer-workflow.ts';
@@ -373,15 +375,15 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
     throw new AppError('OFFER_EXCLUSIVE', { what, consequence: 'Nothing was proved, offered or sent.', remedy }, { data: { datasetId } });
   };
   const offerOther = say`Offer another dataset, or answer another request.`;
-  if (now <= use.exclusiveUntil) {
+  const conflict = exclusiveConflict(use, request ?? { exclusiveUntil: 0n }, now);
+  if (conflict === 'reserved') {
     const until = use.exclusiveUntil < BigInt(Number.MAX_SAFE_INTEGER) ? new Date(Number(use.exclusiveUntil) * 1000) : null;
     if (until === null)
       refuse(say`You have offered this dataset to one buyer alone.`, say`Take that offer back, or wait until it has ended.`);
     else refuse(say`You have sold this dataset to one buyer alone, until ${until}.`, offerOther);
   }
-  if (request === null || request.exclusiveUntil === 0n) return;
-  if (use.sold) refuse(say`This buyer wants to be the only one, and somebody has bought this dataset before.`, offerOther);
-  if (use.running > 0)
+  if (conflict === 'sold') refuse(say`This buyer wants to be the only one, and somebody has bought this dataset before.`, offerOther);
+  if (conflict === 'offered')
     refuse(
       say`This buyer wants to be the only one, and this dataset has other offers that have not ended.`,
       say`Take them back first, or offer another dataset.`,

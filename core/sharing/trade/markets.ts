@@ -3,10 +3,12 @@
  * existing request stays on its original market.
  * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */
+
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { noContract } from '../chain.ts';
 import type { TradeMarket } from '../network-file.ts';
+import { exclusiveConflict } from './exclusivity.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 
 /** A reader of all markets. Lists, balances and dataset usage are combined, but `isProved` and `readingsOf` read only the newest market. */
@@ -70,8 +72,7 @@ export async function requireFreeElsewhere(trade: Markets, request: TradeRequest
   const others = trade.markets().filter(({ address }) => address !== request.market);
   if (others.length === 0) return;
   const use = jointUse(await Promise.all(others.map(({ address }) => trade.at(address).usageOf(datasetId))));
-  const isTaken = (await trade.timeSeconds()) <= use.exclusiveUntil;
-  if (!isTaken && (request.exclusiveUntil === 0n || (!use.sold && use.running === 0))) return;
+  if (exclusiveConflict(use, request, await trade.timeSeconds()) === null) return;
   throw new AppError(
     'OFFER_EXCLUSIVE',
     {
