@@ -1,8 +1,10 @@
 /** Finds and kills the app's processes. */
+
 import type { ElectronApplication } from '@playwright/test';
 import type { ServiceKind, ServiceView } from '../../electron/views.ts';
 import type { RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
+import { inMain } from './in-main.ts';
 
 /** Returns the process ids for a service kind or a service id. */
 export async function pidsOf(app: ElectronApplication, service: ServiceKind | string): Promise<number[]> {
@@ -12,14 +14,7 @@ export async function pidsOf(app: ElectronApplication, service: ServiceKind | st
 
 /** Lists the app's processes. */
 async function processes(app: ElectronApplication): Promise<{ readonly pid: number; readonly name: string }[]> {
-  for (;;) {
-    try {
-      return await app.evaluate(({ app: electronApp }) => electronApp.getAppMetrics().map(({ pid, name = '' }) => ({ pid, name })));
-    } catch (error) {
-      // Playwright can lose a result to garbage collection in main. The call has no side effects, so retry it.
-      if (!(error instanceof Error && error.message.includes('garbage collected'))) throw error;
-    }
-  }
+  return inMain(() => app.evaluate(({ app: electronApp }) => electronApp.getAppMetrics().map(({ pid, name = '' }) => ({ pid, name }))));
 }
 
 /** Kills every process of a service, as the system does when memory runs out. */

@@ -1,4 +1,5 @@
 /** Starts the real app for a test, with its own data folder. */
+
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from '@playwright/test';
 import { ask } from './bridge.ts';
+import { inMain } from './in-main.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
 /** The temporary folder of this run. scripts/e2e.mjs provides a folder that the test user owns. */
@@ -102,13 +104,17 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
 /** Saves a screenshot of `page` or the main window, at its current zoom, for manual review. */
 export async function picture(app: ElectronApplication, name: string, page?: Page): Promise<void> {
   mkdirSync(screenshots, { recursive: true });
-  const window =
-    page === undefined ? await app.evaluateHandle(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]) : await app.browserWindow(page);
-  const png = await window.evaluate(async (shown) => {
-    // Force a repaint, because the window may still show an old frame.
-    shown?.webContents.invalidate();
-    await new Promise((resolve) => setTimeout(resolve, 150));
-    return (await shown?.webContents.capturePage())?.toPNG().toString('base64') ?? '';
+  const png = await inMain(async () => {
+    const window =
+      page === undefined
+        ? await app.evaluateHandle(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0])
+        : await app.browserWindow(page);
+    return window.evaluate(async (shown) => {
+      // Force a repaint, because the window may still show an old frame.
+      shown?.webContents.invalidate();
+      await new Promise((resolve) => setTimeout(resolve, 150));
+      return (await shown?.webContents.capturePage())?.toPNG().toString('base64') ?? '';
+    });
   });
   writeFileSync(join(screenshots, `${name}.png`), Buffer.from(png, 'base64'));
 }

@@ -2,11 +2,13 @@
  * Checks a window in both themes, at its smallest size, at 200 % zoom, and in German, whose texts are longer. Each variant must pass
  * the axe accessibility check and must not overflow. A screenshot of each is saved.
  */
+
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { ElectronApplication, Page } from '@playwright/test';
 import { picture, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
+import { inMain } from './in-main.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 type Seen = Pick<RunningApp, 'app' | 'window'>;
@@ -14,8 +16,8 @@ const smallest = { width: 1024, height: 700 };
 
 /** Checks the main window's current content. Returns the problems, each labelled with `name`. */
 export async function lookAt({ app, window }: Seen, name: string): Promise<string[]> {
-  const frame = await app.browserWindow(window);
-  await frame.evaluate((main, { width, height }) => main.setContentSize(width, height), smallest);
+  const frame = await inMain(() => app.browserWindow(window));
+  await inMain(() => frame.evaluate((main, { width, height }) => main.setContentSize(width, height), smallest));
   return look({ app, window }, name, window);
 }
 
@@ -56,7 +58,7 @@ async function look({ app, window }: Seen, name: string, page: Page): Promise<st
 }
 
 async function zoom(app: ElectronApplication, page: Page, factor: number): Promise<void> {
-  await (await app.browserWindow(page)).evaluate(({ webContents }, value) => webContents.setZoomFactor(value), factor);
+  await inMain(async () => (await app.browserWindow(page)).evaluate(({ webContents }, value) => webContents.setZoomFactor(value), factor));
 }
 
 /** Waits until loading and drawing have finished. */
