@@ -27,6 +27,7 @@ import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
+import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile } from './copy-to-new-file.ts';
 import { datasetPaths, finishImport, removeDatasetFiles } from './home-folders.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
@@ -48,6 +49,7 @@ export interface TableFacts {
 }
 
 const commitmentName = 'commitment.json';
+const LARGE_PAYLOAD_BYTES = 10_000_000;
 const proofsFolder = 'readings';
 /** JSON stores a bigint as digits followed by `n`. */
 const integerText = /^-?\d+n$/;
@@ -247,6 +249,8 @@ export class TableDatasets {
     const folder = `${this.ownFolder(facts.datasetId)}.check`;
     const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
     await rm(folder, { recursive: true, force: true });
+    // Proving comes next. It takes long and allocates little here, so V8 would keep the garbage of a large file meanwhile.
+    if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
     if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     throw new AppError('DATASET_NOT_SOUND', {
       what: say`The encrypted file does not match the dataset: ${verbatim(verdict.reason)}.`,
