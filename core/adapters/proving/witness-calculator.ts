@@ -11,6 +11,8 @@ import { freeAtOnce, readArtifact } from './proof-engine.ts';
 
 /** The program's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
+/** V8 optimises the program after about 50 witnesses in spite of {@link compileOnce}. Loading it again earlier avoids that. */
+const WITNESSES_PER_LOAD = 32;
 
 /** The statement is false: a constraint of the circuit fails. */
 export class StatementFalseError extends Error {}
@@ -25,10 +27,11 @@ interface LoadedProgram {
 
 export class WitnessCalculator {
   #loaded: LoadedProgram | undefined;
+  #witnesses = 0;
 
   /** Returns the witness in snarkjs' format "wtns". @throws StatementFalseError, DamagedFileError */
   async calculate(inputs: unknown, program: ArtifactFile): Promise<Uint8Array> {
-    if (this.#loaded?.sha256 !== program.sha256) {
+    if (++this.#witnesses % WITNESSES_PER_LOAD === 0 || this.#loaded?.sha256 !== program.sha256) {
       this.#loaded = undefined;
       releaseGarbage();
       this.#loaded = await load(program);
