@@ -33,6 +33,8 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
 export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';
+    let readyLines = 0;
+    const count = (output: string) => output.match(/^ready: /gm)?.length ?? 0;
     const failed = () =>
       reject(
         new AppError('SERVICE_NOT_STARTED', {
@@ -42,8 +44,10 @@ export function ready(child: ChildProcess, kind: string, times = 1): Promise<voi
         }),
       );
     const hear = (chunk: Buffer) => {
+      // Count before cutting the text, because log lines can push earlier ready lines out of it.
+      readyLines += count(text + chunk.toString()) - count(text);
       text = (text + chunk.toString()).slice(-4096);
-      if ((text.match(/^ready: /gm)?.length ?? 0) < times) return;
+      if (readyLines < times) return;
       child.off('exit', failed);
       child.stdout?.off('data', hear).resume();
       child.stderr?.off('data', hear).resume();
