@@ -6,3 +6,6 @@ export const proxiesMax = 32;
 export const networkNameMax = 80;
 /** Number of words in a recovery phrase. */
 export const phraseWordCount = 24;
+
+/** The maximum number of authorities in a network. */
+export const authoritiesMax = 15;

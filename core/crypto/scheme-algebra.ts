@@ -13,7 +13,7 @@ export interface MasterSecret {
   readonly c: Scalar;
 }
 
-/** The public key PK. The values h^a, h^b, h^c and g^c must never be published, because they can be used to decrypt headers. */
+/** The public key PK. The value h^c must never be published, because it decrypts every header. */
 export interface PublicParameters {
   readonly pa: G1Element;
   readonly pb: G1Element;

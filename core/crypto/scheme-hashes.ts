@@ -33,7 +33,7 @@ const contextBytesMax = 2048;
 const grantBytesMax = 32 * 1024;
 
 /** Hashes a message to one BLS12-381 scalar. Uses hash_to_field of RFC 9380, with expand_message_xmd and SHA-256. */
-function hashToScalar(message: Uint8Array, tag: string): Scalar {
+export function hashToScalar(message: Uint8Array, tag: string): Scalar {
   const [[scalar] = []] = hash_to_field(message, 1, { DST: tag, expand: 'xmd', hash: sha256, p: groupOrder, m: 1, k: 128 });
   assert(scalar !== undefined && scalar !== 0n, 'a hash to a scalar must not be zero');
   return scalar as Scalar;

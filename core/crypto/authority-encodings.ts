@@ -1,0 +1,91 @@
+/**
+ * Binary encodings of sealing keys, deals and founders' contributions (docs/formats.md, "Version 3").
+ * Invariant: decoders throw DecodeError for a wrong length, the identity element, or an element outside the group of order p.
+ */
+import { concatBytes } from '../base/bytes.ts';
+import { DecodeError, Decoder } from '../base/codec.ts';
+import { authoritiesMax } from '../base/limits.ts';
+import type { Contribution } from './founding.ts';
+import type { Twins } from './key-parts.ts';
+import { type G1Element, g1Bytes, g2Bytes, gtBytes, type PairingEngine } from './pairing-engine.ts';
+import { decodeScalar, encodeScalar, scalarBytes } from './scalar.ts';
+import { decodePublicParameters, encodePublicParameters } from './scheme-encodings.ts';
+import { type Deal, isTwin, type PublishedShares, type SealedShare, type SealingKey } from './sealed-shares.ts';
+
+const parametersBytes = 1 + 2 * g1Bytes + gtBytes;
+
+function decodeAll<Value>(bytes: Uint8Array, take: (decoder: Decoder) => Value): Value {
+  const decoder = new Decoder(bytes);
+  const value = take(decoder);
+  decoder.finish();
+  return value;
+}
+
+/** Returns 192 bytes. */
+export function encodeTwins(engine: PairingEngine, { ha, hb }: Twins): Uint8Array {
+  return concatBytes(engine.encodeG2(ha), engine.encodeG2(hb));
+}
+
+export function decodeTwins(engine: PairingEngine, bytes: Uint8Array): Twins {
+  return { ha: engine.decodeG2(bytes.subarray(0, g2Bytes)), hb: engine.decodeG2(bytes.subarray(g2Bytes)) };
+}
+
+/** Returns 144 bytes. */
+export function encodeSealingKey(engine: PairingEngine, { point, twin }: SealingKey): Uint8Array {
+  return concatBytes(engine.encodeG1(point), engine.encodeG2(twin));
+}
+
+/** Decodes a sealing key, and checks that both points belong to the same secret. */
+export function decodeSealingKey(engine: PairingEngine, bytes: Uint8Array): SealingKey {
+  const [point, twin] = [engine.decodeG1(bytes.subarray(0, g1Bytes)), engine.decodeG2(bytes.subarray(g1Bytes))];
+  if (!isTwin(engine, point, twin)) throw new DecodeError('the points of a sealing key must belong to the same secret');
+  return { point, twin };
+}
+
+/** Returns 192 bytes per authority. The sealing keys are left out, so a dealer cannot replace them. */
+export function encodeDeal(engine: PairingEngine, deal: Deal): Uint8Array {
+  return concatBytes(...deal.flatMap(({ hint, body }) => [engine.encodeG2(hint), engine.encodeG2(body)]));
+}
+
+export function decodeDeal(engine: PairingEngine, bytes: Uint8Array, keys: readonly SealingKey[]): Deal {
+  return decodeAll(bytes, (decoder) => keys.map(({ point }) => takeShare(decoder, engine, point)));
+}
+
+function takeShare(decoder: Decoder, engine: PairingEngine, recipient: G1Element): SealedShare {
+  return { recipient, hint: engine.decodeG2(decoder.fixed(g2Bytes)), body: engine.decodeG2(decoder.fixed(g2Bytes)) };
+}
+
+/** Returns 192 + 240 * n bytes for n authorities. */
+export function encodePublishedShares(engine: PairingEngine, { twins, deal }: PublishedShares): Uint8Array {
+  return concatBytes(
+    encodeTwins(engine, twins),
+    ...deal.flatMap((sealed) => [engine.encodeG1(sealed.recipient), encodeDeal(engine, [sealed])]),
+  );
+}
+
+/** Decodes the shares of exactly `count` authorities. */
+export function decodePublishedShares(engine: PairingEngine, bytes: Uint8Array, count: number): PublishedShares {
+  if (count < 1 || count > authoritiesMax) throw new DecodeError(`a network must have 1 to ${authoritiesMax} authorities`);
+  return decodeAll(bytes, (decoder) => ({
+    twins: decodeTwins(engine, decoder.fixed(2 * g2Bytes)),
+    deal: Array.from({ length: count }, () => takeShare(decoder, engine, engine.decodeG1(decoder.fixed(g1Bytes)))),
+  }));
+}
+
+/** Returns 993 bytes. */
+export function encodeContribution(engine: PairingEngine, { parameters, twins, challenge, responses }: Contribution): Uint8Array {
+  const scalars = [challenge, responses.a, responses.b, responses.c].map(encodeScalar);
+  return concatBytes(encodePublicParameters(engine, parameters), encodeTwins(engine, twins), ...scalars);
+}
+
+export function decodeContribution(engine: PairingEngine, bytes: Uint8Array): Contribution {
+  return decodeAll(bytes, (decoder) => {
+    const scalar = () => decodeScalar(decoder.fixed(scalarBytes));
+    return {
+      parameters: decodePublicParameters(engine, decoder.fixed(parametersBytes)),
+      twins: decodeTwins(engine, decoder.fixed(2 * g2Bytes)),
+      challenge: scalar(),
+      responses: { a: scalar(), b: scalar(), c: scalar() },
+    };
+  });
+}

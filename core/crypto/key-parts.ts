@@ -1,0 +1,66 @@
+/**
+ * Makes identity keys from the parts of t of n authorities (docs/authorities.md). Comments write all groups multiplicatively.
+ * The network's secret is H = h^c. Authority i holds the share H_i, and its commitment Z_i = e(g, H_i) is public.
+ * Invariant: each part uses fresh randomness. Two parts with the same randomness would reveal the parts of all identities.
+ */
+import type { Random } from '../base/ports.ts';
+import { checkIdentityKey } from './identity-encryption.ts';
+import type { G2Element, GtElement, PairingEngine } from './pairing-engine.ts';
+import { lagrangeCoefficient, randomScalar } from './scalar.ts';
+import type { IdentityKey, MasterSecret, PublicParameters } from './scheme-algebra.ts';
+import { identityScalar } from './scheme-hashes.ts';
+
+/** Ha = h^a and Hb = h^b, the public counterparts of Pa and Pb in G2. */
+export interface Twins {
+  readonly ha: G2Element;
+  readonly hb: G2Element;
+}
+
+/** The values that one authority needs to make key parts. */
+export interface KeyShare {
+  readonly twins: Twins;
+  /** The secret share H_i. */
+  readonly share: G2Element;
+}
+
+/** Returns t, the majority of `count` authorities. */
+export function majorityOf(count: number): number {
+  return Math.floor(count / 2) + 1;
+}
+
+/** Converts a master secret to the share of a single authority. Each part made from this share is a complete key. */
+export function wholeShareOf(engine: PairingEngine, { a, b, c }: MasterSecret): KeyShare {
+  const { g2 } = engine;
+  return { twins: { ha: engine.multiplyG2(g2, a), hb: engine.multiplyG2(g2, b) }, share: engine.multiplyG2(g2, c) };
+}
+
+/** Computes A1 = h^s and A2 = (Ha * Hb^I)^s / H_i for a random s. A part has the same encoding as an identity key. */
+export function makeKeyPart(engine: PairingEngine, { twins, share }: KeyShare, identity: string, random: Random): IdentityKey {
+  const s = randomScalar(random);
+  const point = engine.addG2(twins.ha, engine.multiplyG2(twins.hb, identityScalar(identity)));
+  return { a1: engine.multiplyG2(engine.g2, s), a2: engine.subtractG2(engine.multiplyG2(point, s), share) };
+}
+
+/** Checks a part against its authority's commitment Z_i. */
+export function checkKeyPart(
+  engine: PairingEngine,
+  parameters: PublicParameters,
+  commitment: GtElement,
+  identity: string,
+  part: IdentityKey,
+): boolean {
+  return checkIdentityKey(engine, { ...parameters, zc: commitment }, identity, part);
+}
+
+/** Combines t checked parts into the identity key. `index` is the authority's number in the list, starting at 1. */
+export function combineKeyParts(
+  engine: PairingEngine,
+  parts: readonly { readonly index: number; readonly part: IdentityKey }[],
+): IdentityKey {
+  const indices = parts.map(({ index }) => index);
+  const interpolated = (name: keyof IdentityKey) =>
+    parts
+      .map(({ index, part }) => engine.multiplyG2(part[name], lagrangeCoefficient(index, indices, 0)))
+      .reduce((sum, point) => engine.addG2(sum, point));
+  return { a1: interpolated('a1'), a2: interpolated('a2') };
+}
