@@ -44,11 +44,11 @@ export type Enrolment = z.infer<typeof enrolmentSchema>;
 export const signedEnrolmentSchema = z.strictObject({ enrolment: enrolmentSchema, signature: hexOfLength(65) });
 export type SignedEnrolment = z.infer<typeof signedEnrolmentSchema>;
 
-/** Returns the EIP-712 domain of a contract. `TradeMarket` and catalogue entries use domain version 2. */
+/** Returns the EIP-712 domain of a contract. `TradeMarket` and catalogue entries use domain version 2, and `Authorities` uses 3. */
 export function contractDomain(
   chainId: bigint,
   contract: Hex,
-  version: '1' | '2' = '1',
+  version: '1' | '2' | '3' = '1',
 ): { name: string; version: string; chainId: bigint; verifyingContract: Hex } {
   return { name: 'Vouchsafe', version, chainId, verifyingContract: contract };
 }

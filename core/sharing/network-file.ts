@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../base/bytes.ts';
-import { networkNameMax, proxiesMax } from '../base/limits.ts';
+import { authoritiesMax, networkNameMax, proxiesMax } from '../base/limits.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { type ContractAddresses, noContract } from './chain.ts';
 
@@ -116,6 +116,35 @@ export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: a
 /** A proxy in a network file of version 1 or 2. */
 export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
 
+export const authorityCard = z.object({
+  /** The name of the company that runs the authority. */
+  name: z
+    .string()
+    .min(1)
+    .max(networkNameMax)
+    .regex(/^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u, 'must be one line of visible characters'),
+  url: serviceUrl,
+  /** The account that signs calls of the contract `Authorities`. */
+  account: hexOf(20),
+  requestKey: hexOf(32),
+  messageKey: hexOf(32),
+  /** Replaces the network's certificate authority for this service. */
+  authority: authority.optional(),
+});
+/** The name, address and public keys of one authority. */
+export type AuthorityCard = z.infer<typeof authorityCard>;
+
+const authorities = z.object({ contract: hexOf(20), members: z.array(authorityCard).min(1).max(authoritiesMax) });
+
+/** The contracts that a network used before its PKG was split. */
+const earlier = z.object({
+  entityRegistry: hexOf(20),
+  dataRecords: hexOf(20),
+  enrolmentAddress: hexOf(20),
+  /** The number of markets that use these contracts, counted from the oldest market. */
+  markets: z.int().min(0).max(MARKETS_MAX),
+});
+
 /** A market of version 2, with the circuits and proxies that belong to it. */
 const market = z.object({
   version: z.literal(2),
@@ -135,6 +164,8 @@ const secondVersion = z.object({
   /** The height of the chain before the first contract was deployed. */
   firstBlock: z.int().min(0).optional(),
   authority: authority.optional(),
+  authorities: authorities.optional(),
+  earlier: earlier.optional(),
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
@@ -159,6 +190,9 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly serial: number;
   readonly firstBlock: number;
   readonly authority?: NetworkAuthority | undefined;
+  /** Absent in a network that began with version 1, until its PKG is split. */
+  readonly authorities?: z.infer<typeof authorities> | undefined;
+  readonly earlier?: z.infer<typeof earlier> | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
 }

@@ -1,0 +1,43 @@
+/** The dependencies that the modules of an authority's service share. */
+import type { FastifyRequest } from 'fastify';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import type { Clock, Random } from '../../base/ports.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
+import type { ChainReader } from '../../sharing/chain-reader.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import type { Outbox } from '../../sharing/outbox.ts';
+import type { FollowedNetwork } from '../network-following.ts';
+import type { RequestAuthentication } from '../request-authentication.ts';
+import type { AuthorityKeys } from './keys.ts';
+import type { Shares } from './shares.ts';
+
+/** The dependencies that are available before the authority joins a network. */
+export interface AuthorityBase {
+  readonly home: string;
+  readonly documents: Documents;
+  readonly engine: PairingEngine;
+  readonly keys: AuthorityKeys;
+  readonly shares: Shares;
+  readonly authentication: RequestAuthentication;
+  /** Throws unless this authority's operator signed the request. */
+  readonly requireOperator: (request: FastifyRequest) => Promise<void>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: ServiceLog;
+  /** Aborts when the service stops. */
+  readonly stopped: AbortSignal;
+}
+
+/** The dependencies of an authority in a network. */
+export interface AuthorityContext extends AuthorityBase {
+  /** Holds the network file, which can change while the service runs. */
+  readonly followed: FollowedNetwork;
+  readonly provider: ChainProvider;
+  readonly chain: ChainReader;
+  /** Null if the network has no contract `Authorities`. */
+  readonly authorities: AuthoritiesReader | null;
+  /** Sends all transactions of the authority's account, so that their nonces cannot collide. */
+  readonly outbox: Outbox;
+}

@@ -1,0 +1,61 @@
+/** Signs the calls that the contract `Authorities` makes for a majority, and checks those signatures. */
+import { SigningKey } from 'ethers/crypto';
+import { TypedDataEncoder } from 'ethers/hash';
+import { recoverAddress } from 'ethers/transaction';
+import { z } from 'zod';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
+
+export const callSchema = z.strictObject({
+  target: hexOfLength(20),
+  /** The amount in wei, as a decimal. */
+  value: z.string().regex(/^(0|[1-9][0-9]{0,75})$/),
+  data: hexUpTo(128 * 1024),
+  /** The last second in which the call is valid, in Unix time. */
+  until: z.int().positive(),
+});
+export type AuthoritiesCall = z.infer<typeof callSchema>;
+
+/** Identifies one deployed `Authorities` contract. */
+export interface CallDomain {
+  readonly chainId: bigint;
+  readonly contract: Hex;
+}
+
+const callTypes = {
+  Call: [
+    { name: 'target', type: 'address' },
+    { name: 'value', type: 'uint256' },
+    { name: 'data', type: 'bytes' },
+    { name: 'until', type: 'uint64' },
+  ],
+};
+
+/** Half the order of secp256k1. The contracts refuse signatures with a larger s. */
+const S_MAX = 0x7fffffffffffffffffffffffffffffff5d576e7357a4501ddfe92f46681b20a0n;
+
+/** Returns the EIP-712 hash of a call. */
+export function callDigest({ chainId, contract }: CallDomain, call: AuthoritiesCall): Hex {
+  return TypedDataEncoder.hash(contractDomain(chainId, contract, '3'), callTypes, call) as Hex;
+}
+
+export function signCall(account: ChainAccount, domain: CallDomain, call: AuthoritiesCall): Hex {
+  return new SigningKey(toHex(account.privateKey)).sign(callDigest(domain, call)).serialized as Hex;
+}
+
+/** Returns the signing account, or null if the contracts would refuse the signature. They accept fewer encodings than ethers does. */
+export function signerOf(digest: Hex, signature: Hex): Hex | null {
+  if (!/^0x[0-9a-f]{128}1[bc]$/.test(signature) || BigInt(`0x${signature.slice(66, 130)}`) > S_MAX) return null;
+  try {
+    return recoverAddress(digest, signature).toLowerCase() as Hex;
+  } catch {
+    return null; // ethers throws if r or s is invalid
+  }
+}
+
+/** Returns one valid signature per signer in `accounts`, sorted by account as the contract requires. Drops all other signatures. */
+export function orderedSignatures(digest: Hex, signatures: readonly Hex[], accounts: readonly Hex[]): Hex[] {
+  const bySigner = new Map(signatures.map((signature) => [signerOf(digest, signature), signature]));
+  return accounts.toSorted().flatMap((account) => bySigner.get(account) ?? []);
+}
