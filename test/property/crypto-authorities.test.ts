@@ -1,0 +1,135 @@
+/** Any majority of authorities can make a key, also after the list changes. The checks refuse every modified value. */
+import { describe, expect, test } from 'vitest';
+import { concatBytes, utf8 } from '../../core/base/bytes.ts';
+import { DecodeError } from '../../core/base/codec.ts';
+import {
+  decodeContribution,
+  decodePublishedShares,
+  decodeSealingKey,
+  encodeContribution,
+  encodePublishedShares,
+  encodeSealingKey,
+} from '../../core/crypto/authority-encodings.ts';
+import { addContributions, checkContribution, contribute } from '../../core/crypto/founding.ts';
+import { checkIdentityKey, decapsulateElement, encapsulateElement, randomElement, setUp } from '../../core/crypto/identity-encryption.ts';
+import { checkKeyPart, combineKeyParts, majorityOf, makeKeyPart, type Twins, wholeShareOf } from '../../core/crypto/key-parts.ts';
+import type { G2Element } from '../../core/crypto/pairing-engine.ts';
+import { randomScalar, type Scalar } from '../../core/crypto/scalar.ts';
+import {
+  addDeals,
+  checkDeal,
+  checkPublishedShares,
+  combineDeals,
+  type Deal,
+  makeDeal,
+  openShare,
+  sealingKeyOf,
+} from '../../core/crypto/sealed-shares.ts';
+import { mcl as engine } from '../kit/pairing-engines.ts';
+import { seededRandom } from '../kit/seeded-random.ts';
+
+const random = seededRandom('authorities');
+const identity = 'a dataset';
+const context = utf8('a network');
+
+function recipients(count: number) {
+  const secrets = Array.from({ length: count }, () => randomScalar(random));
+  return {
+    keys: secrets.map((secret) => sealingKeyOf(engine, secret)),
+    open: (deal: Deal) =>
+      deal.map((sealed, position) => ({ index: position + 1, share: openShare(engine, sealed, secrets[position] as Scalar) })),
+  };
+}
+
+function keyFrom(twins: Twins, shares: readonly { index: number; share: G2Element }[]) {
+  return combineKeyParts(
+    engine,
+    shares.map(({ index, share }) => ({ index, part: makeKeyPart(engine, { twins, share }, identity, random) })),
+  );
+}
+
+test('data encrypted before a split opens after each change of the list', () => {
+  const { masterSecret, publicParameters: parameters } = setUp(engine, random);
+  const message = randomElement(engine, random);
+  const header = encapsulateElement(engine, parameters, identity, message, context);
+  const { twins, share: whole } = wholeShareOf(engine, masterSecret);
+  let majority = [{ index: 1, share: whole }];
+  for (const count of [3, 2, 15, 4, 1]) {
+    const { keys, open } = recipients(count);
+    const deal = combineDeals(
+      engine,
+      majority.map(({ index, share }) => ({ index, deal: makeDeal(engine, share, keys, random) })),
+    );
+    const bytes = encodePublishedShares(engine, { twins, deal });
+    expect(bytes).toHaveLength(192 + 240 * count);
+    expect(checkPublishedShares(engine, parameters, decodePublishedShares(engine, bytes, count))).toHaveLength(count);
+    majority = open(deal).slice(-majorityOf(count));
+    const opened = decapsulateElement(engine, parameters, identity, keyFrom(twins, majority), header, context);
+    expect(opened && engine.equalGt(opened, message)).toBe(true);
+  }
+});
+
+describe('five founders', () => {
+  const { keys, open } = recipients(5);
+  const pieces = keys.map(() => contribute(engine, keys, context, random));
+  const { parameters, twins } = addContributions(
+    engine,
+    pieces.map(({ contribution }) => contribution),
+  );
+  const deal = addDeals(
+    engine,
+    pieces.map((piece) => piece.deal),
+  );
+  const shares = open(deal);
+
+  test('a group can make a key only if it has at least three members', () => {
+    for (let mask = 1; mask < 32; mask++) {
+      const group = shares.filter((_, position) => mask & (1 << position));
+      expect(checkIdentityKey(engine, parameters, identity, keyFrom(twins, group))).toBe(group.length >= 3);
+    }
+  });
+
+  test('a part matches only its own authority and identity', () => {
+    const part = keyFrom(twins, shares.slice(1, 2));
+    const matches = (name: string) =>
+      checkDeal(engine, deal, parameters.zc)?.map((commitment) => checkKeyPart(engine, parameters, commitment, name, part));
+    expect(matches(identity)).toEqual([false, true, false, false, false]);
+    expect(matches('another dataset')).toEqual([false, false, false, false, false]);
+  });
+
+  test('two parts for the same identity differ', () => {
+    const part = () => engine.encodeG2(keyFrom(twins, shares.slice(0, 1)).a1);
+    expect(part()).not.toEqual(part());
+  });
+
+  test('published shares are refused if any point is replaced', () => {
+    for (const [position, sealed] of deal.entries())
+      for (const change of [{ hint: engine.g2 }, { body: engine.g2 }, { recipient: engine.g1 }])
+        expect(checkDeal(engine, deal.with(position, { ...sealed, ...change }), parameters.zc)).toBeNull();
+    for (const name of ['ha', 'hb'])
+      expect(checkPublishedShares(engine, parameters, { twins: { ...twins, [name]: engine.g2 }, deal })).toBeNull();
+  });
+
+  test('a deal is refused if it shares another secret or needs more than a majority', () => {
+    expect(checkDeal(engine, deal, engine.gt)).toBeNull();
+    expect(checkDeal(engine, deal.slice(0, 3), parameters.zc)).toBeNull();
+  });
+
+  test('a contribution is refused if its context or any field changes', () => {
+    const good = decodeContribution(engine, encodeContribution(engine, contribute(engine, keys, context, random).contribution));
+    expect(checkContribution(engine, good, context)).toBe(true);
+    expect(checkContribution(engine, good, utf8('another network'))).toBe(false);
+    const other = contribute(engine, keys, context, random).contribution;
+    for (const group of ['parameters', 'twins', 'responses'] as const)
+      for (const [name, value] of Object.entries(other[group]))
+        expect(checkContribution(engine, { ...good, [group]: { ...good[group], [name]: value } }, context), name).toBe(false);
+  });
+
+  test('decoders refuse wrong lengths, the point at infinity and mismatched sealing keys', () => {
+    const bytes = encodePublishedShares(engine, { twins, deal });
+    for (const count of [0, 4, 6, 16]) expect(() => decodePublishedShares(engine, bytes, count)).toThrow(DecodeError);
+    const withInfinity = concatBytes(bytes.subarray(0, -96), Uint8Array.of(0xc0), new Uint8Array(95));
+    expect(() => decodePublishedShares(engine, withInfinity, 5)).toThrow(DecodeError);
+    expect(() => decodeSealingKey(engine, encodeSealingKey(engine, { point: engine.g1, twin: twins.ha }))).toThrow(DecodeError);
+  });
+});
