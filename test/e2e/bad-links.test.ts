@@ -139,7 +139,7 @@ describe('with a profile', () => {
       const join = window.getByRole('button', { name: 'Join this network' });
       await join.waitFor();
       expect(await join.isEnabled()).toBe(isTaken);
-      expect(await window.getByText('This is not the file that the link was about').count()).toBe(isTaken ? 0 : 1);
+      expect(await window.getByText('This file does not match the link').count()).toBe(isTaken ? 0 : 1);
       if (!isTaken) await picture(running.app, 'link-other-signer');
       await window.getByRole('button', { name: 'Choose another file' }).click();
     }

@@ -212,7 +212,7 @@ test('new files of a watched folder become datasets that can be offered, and wai
   write('march.csv');
   await window.getByRole('button', { name: 'Unlock' }).click();
   await entry('march.csv', 'Imported');
-  await entry('march.csv', 'It waited while Vouchsafe was locked or closed.');
+  await entry('march.csv', 'The file arrived while Vouchsafe was locked or closed.');
   await until(
     'the records of both files',
     () => ask(window, 'dataset.list', {}),

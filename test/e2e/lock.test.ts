@@ -29,7 +29,7 @@ describe('the lock', () => {
     await window.getByRole('button', { name: /^Try with sample data/ }).click();
     await window.getByText('The keychain and a passphrase').click();
     await window.getByRole('button', { name: 'Choose a passphrase' }).click();
-    expect(await choosePassphrase(app, passphrase)).toContain('whenever Vouchsafe unlocks');
+    expect(await choosePassphrase(app, passphrase)).toContain('to unlock Vouchsafe');
     await window.getByRole('button', { name: 'Set it up' }).click();
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 250_000 });
     const { profiles } = await ask(window, 'app.get', {});

@@ -128,14 +128,14 @@ describe('an operator', () => {
     const { window } = running;
     await goTo('/validators');
     await hands.pick('Actions for group 2', 'Stop group 2');
-    await says(window, 'The other groups go on. When it is started again it catches up with their blocks. Nothing is lost.');
+    await says(window, 'The other groups keep working. This group catches up when you start it again. Nothing is lost.');
     await hands.agree('Stop group 2');
     await says(window, 'Network is working, but parts of it are down');
     await says(window, 'It stops if another whole group fails.');
     await giveCoins();
     expect.soft(await lookAt(running, 'operator-without-a-group')).toEqual([]);
     await hands.pick('Actions for group 3', 'Stop group 3');
-    await window.getByText('Without it too few groups can vote', { exact: false }).waitFor();
+    await window.getByText('Without this group, too few groups can vote', { exact: false }).waitFor();
     await hands.agree('Stop group 3');
     await says(window, 'Network is not working');
     await says(window, '2 of 4 groups can vote; 3 are needed.');
@@ -182,10 +182,10 @@ describe('an operator', () => {
     await says(window, 'It is final: 3 of 4 groups signed it');
     await says(window, 'Coins sent');
     await hands.press('Check it');
-    await says(window, '6 signatures hold, each of another validator of the block’s epoch, as it follows from the genesis document.');
+    await says(window, '6 signatures are valid. Each comes from a different validator of the block’s epoch.');
     expect.soft(await lookAt(running, 'operator-block')).toEqual([]);
     await goTo(`/network/${networkId}/blocks/0`);
-    await window.getByText('This is where the chain begins', { exact: false }).waitFor();
+    await window.getByText('This is the first block', { exact: false }).waitFor();
     await goTo(`/network/${networkId}/blocks/99999999`);
     await window.getByText('BLOCK_UNKNOWN').waitFor();
   });
@@ -253,7 +253,7 @@ describe('an operator', () => {
       .click();
     expect.soft(await lookAt(running, 'operator-replace-member')).toEqual([]);
     await hands.agree('Replace');
-    await says(window, 'All of them have been removed. You need not do anything.');
+    await says(window, 'All of these validators have been removed. You need not do anything.');
     await goTo('/network/validators');
     await window.getByText(/^It votes in group 4/).waitFor({ timeout: 60_000 });
   });

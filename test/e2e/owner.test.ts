@@ -217,7 +217,7 @@ test('exclusively sold data matches no other request, even as another dataset', 
   await hands.button('Matching requests 0').waitFor();
   await hands.open('Requests');
   await hands.choose(/Machine readings.*Does not fit/);
-  await see('You have offered or sold this data to one buyer alone.');
+  await see('This data is reserved for one buyer.');
   expect(await hands.button('Encrypt & record').count()).toBe(0);
   await look('reserved');
 });

@@ -75,7 +75,7 @@ test('removing a network removes its profiles, and shows the first-start screen 
   await pick('Actions for this network', 'Stop');
   await agree('Stop');
   await pick('Actions for this network', 'Remove it for good');
-  await window.getByText('These profiles go with it, and their data: Carl, Ada.').waitFor();
+  await window.getByText('These profiles and their data are removed too: Carl, Ada.').waitFor();
   expect(await lookAt(running, 'ask-remove-network')).toEqual([]);
   await agree('Remove it for good');
   await window.getByRole('heading', { name: 'Vouch for data. Share it safely.' }).waitFor();

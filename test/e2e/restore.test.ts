@@ -46,7 +46,7 @@ describe('backup and restore', () => {
     const { app, window } = first;
     await window.getByRole('button', { name: /^Run a network here/ }).click();
     await window.getByText('This system has no keychain').waitFor();
-    await window.getByText('It offers only “basic_text”, which hides a key without protecting it.', { exact: false }).waitFor();
+    await window.getByText('The system offers only “basic_text”, which does not protect keys.', { exact: false }).waitFor();
     expect(await window.getByRole('radio').count(), 'there is nothing to choose from').toBe(0);
     await window.getByRole('button', { name: 'Choose a passphrase' }).click();
     const page = await secretPage(app);
@@ -54,7 +54,7 @@ describe('backup and restore', () => {
     await page.getByLabel('The same once more').fill('short');
     await page.keyboard.press('Enter');
     await page.getByRole('alert').filter({ hasText: 'at least 8' }).waitFor();
-    expect(await choosePassphrase(app, passphrase)).toContain('This system has no keychain that protects a key');
+    expect(await choosePassphrase(app, passphrase)).toContain('This system has no secure keychain');
     await window.getByLabel('Name of the network').waitFor();
     expect((await ask(window, 'app.get', {})).keychain).toMatchObject({ mode: 'passphrase', available: false });
     // The header must specify lock type 1 (passphrase), and Argon2id with 64 MiB, three passes and one lane.
@@ -88,7 +88,7 @@ describe('backup and restore', () => {
     });
     await window.getByText('There is no backup of this profile').waitFor();
     await window.getByRole('button', { name: 'Save a backup' }).click();
-    expect(await choosePassphrase(app, backupPassphrase)).toContain('The backup holds everything, keys included');
+    expect(await choosePassphrase(app, backupPassphrase)).toContain('This passphrase encrypts the backup, including your keys');
     // Calls that arrive during the backup must still be answered.
     const rows = ask(window, 'dataset.list', {});
     await window.getByText('The backup is saved and verified', { exact: false }).waitFor({ timeout: PATIENCE_MS });
