@@ -25,13 +25,12 @@ import { type RequestKey, requestKeyFrom } from '../crypto/request-key.ts';
 import { readPublishedAnswer } from '../proofs/conditions/answer.ts';
 import { readPublishedRequirement } from '../proofs/conditions/encoding.ts';
 import { textsAsked } from '../proofs/conditions/texts.ts';
-import type { TransactionSender } from '../sharing/chain.ts';
 import { type ChainDataRecord, type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { contractDomain, enrolmentTypes, hexOfLength } from '../sharing/enrolment.ts';
 import type { NetworkAuthority, NetworkProxy } from '../sharing/network-file.ts';
 import { proxiesOfAll } from '../sharing/network-proxies.ts';
-import { Outbox } from '../sharing/outbox.ts';
+import type { Outbox } from '../sharing/outbox.ts';
 import { readHeader } from '../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import type { Markets } from '../sharing/trade/markets.ts';
@@ -45,7 +44,7 @@ export interface JudgeOptions {
   readonly applications: Applications;
   readonly chain: ChainReader;
   readonly trade: Markets;
-  readonly sender: TransactionSender;
+  readonly outbox: Outbox;
   readonly certificateAuthority?: NetworkAuthority | undefined;
   /** Returns the balance of an account in wei. */
   readonly coinsOf: (account: Hex) => Promise<bigint>;
@@ -109,7 +108,7 @@ export class Judge {
 
   constructor(options: JudgeOptions) {
     this.#options = options;
-    this.#outbox = new Outbox(options.documents, options.sender);
+    this.#outbox = options.outbox;
     const { address, privateKey } = options.authority.enrolmentAccount;
     this.#account = { address: address.toLowerCase() as Hex, privateKey: fromHex(privateKey as Hex) };
   }

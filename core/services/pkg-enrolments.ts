@@ -2,16 +2,16 @@
  * Enrolment at the PKG (paper section 6.1). People apply under their real names, and the operator decides. The PKG then enrols the
  * pseudonyms of approved applicants.
  */
-import { verifyTypedData } from 'ethers';
+
+import { verifyTypedData, Wallet } from 'ethers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../adapters/http/http-service.ts';
-import { networkOf, type RateLimiter } from '../adapters/http/rate-limiter.ts';
+import { bodyBytes, readJsonBody, takeFromRate } from '../adapters/http/http-service.ts';
+import { networkOf, type RateLimit, RateLimiter } from '../adapters/http/rate-limiter.ts';
 import { AppError } from '../base/app-error.ts';
 import { type Hex, isHex, toHex } from '../base/bytes.ts';
-import type { Clock, Random } from '../base/ports.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import {
-  type contractDomain,
+  contractDomain,
   type Enrolment,
   enrolmentBatchMax,
   enrolmentTypes,
@@ -29,8 +29,8 @@ import {
   pkgMessagesVersion,
   type RevocationList,
 } from '../sharing/pkg-messages.ts';
-import type { Application, Applications, PkgAuthority } from './pkg-state.ts';
-import type { RequestAuthentication } from './request-authentication.ts';
+import type { AuthorityContext } from './authority/context.ts';
+import type { Application } from './pkg-state.ts';
 
 export interface EnrolmentLimits {
   /** The maximum number of pending applications. */
@@ -38,28 +38,38 @@ export interface EnrolmentLimits {
   /** The maximum number of pseudonyms per person. */
   readonly pseudonymsMax: number;
   readonly enrolmentSeconds: number;
+  /** Limits new applications by IP address, because an applicant has no identity yet. */
+  readonly applicationRate: RateLimit;
 }
 
-interface EnrolmentsOptions {
-  readonly applications: Applications;
+const defaultLimits: EnrolmentLimits = {
+  applicationsMax: 10_000,
+  pseudonymsMax: 1024,
+  enrolmentSeconds: 365 * 24 * 3600,
+  applicationRate: { burst: 50, perSecond: 0.05 },
+};
+
+interface EnrolmentsOptions extends AuthorityContext {
   /** Signs enrolments. */
-  readonly account: PkgAuthority['enrolmentAccount'];
+  readonly account: Wallet;
   readonly domain: ReturnType<typeof contractDomain>;
-  /** Throws unless the operator signed the request. */
-  readonly requireOperator: (request: FastifyRequest) => Promise<void>;
-  readonly authentication: RequestAuthentication;
   readonly applicationLimiter: RateLimiter;
   readonly limits: EnrolmentLimits;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: ServiceLog;
 }
 
 export class PkgEnrolments {
   readonly #options: EnrolmentsOptions;
 
-  constructor(options: EnrolmentsOptions) {
-    this.#options = options;
+  constructor(context: AuthorityContext, changedLimits: Partial<EnrolmentLimits> = {}) {
+    const { chain, contracts } = context.followed.network;
+    const limits = { ...defaultLimits, ...changedLimits };
+    this.#options = {
+      ...context,
+      account: new Wallet(toHex(context.keys.account.privateKey)),
+      domain: contractDomain(BigInt(chain.chainId), contracts.entityRegistry),
+      applicationLimiter: new RateLimiter(limits.applicationRate, context.clock),
+      limits,
+    };
   }
 
   addRoutes(app: FastifyInstance): void {

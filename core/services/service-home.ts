@@ -6,7 +6,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { asking } from '../adapters/chain/contract-events.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersMarkets } from '../adapters/chain/ethers-trade.ts';
@@ -239,12 +238,7 @@ async function startPkgOrProxy(
   if (description.service === 'pkg') {
     const { startPkg } = await import('./pkg.ts');
     const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
-    const coinsOf = asking((account: string) => provider.getBalance(account));
-    const pkg = await startPkg({
-      ...common,
-      ...(hasMarket && { sales: { trade, sender, coinsOf, certificateAuthority: network.authority } }),
-      operatorKey: description.operatorKey,
-    });
+    const pkg = await startPkg({ ...common, followed, provider, trade, sender, authorities: null, operatorKey: description.operatorKey });
     followed.start('pkg', log);
     return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
   }

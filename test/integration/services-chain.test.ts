@@ -1,4 +1,5 @@
 /** Tests the PKG against the real contracts on anvil, from an application to the key of a recorded dataset. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -24,6 +25,7 @@ import { openPkgAuthority } from '../../core/services/pkg-state.ts';
 import { type ContractAddresses, type ContractCall, noContract } from '../../core/sharing/chain.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { dataRecordTypes, signTypedData } from '../../core/sharing/typed-data.ts';
+import { pkgNetwork } from '../kit/pkg-network.ts';
 import { codeOf, freshKeySigner, freshPseudonym, MemoryDocuments, sharedEngine } from '../kit/services-scene.ts';
 
 const chainId = 31337n;
@@ -82,11 +84,10 @@ describe('the PKG on a real chain', () => {
     const network = { chainId, ...addresses };
     const pkg = await startPkg({
       listen: { host: '127.0.0.1', port: 0 },
-      home: folder,
+      ...pkgNetwork(folder, addresses),
       documents,
       engine,
       chain,
-      network,
       operatorKey: operator.keyId,
       clock: systemClock,
       random: systemRandom,

@@ -3,6 +3,7 @@
  * service's URL as one line of JSON.
  * Usage: service-process.ts <pkg|proxy> <folder> <port>
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
@@ -15,6 +16,7 @@ import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
 import { startPkg } from '../../core/services/pkg.ts';
 import { openPkgAuthority } from '../../core/services/pkg-state.ts';
 import { startProxy } from '../../core/services/proxy.ts';
+import { pkgNetwork } from './pkg-network.ts';
 import { MemoryChain, network } from './services-scene.ts';
 
 const [role, folder, port] = process.argv.slice(2);
@@ -52,6 +54,6 @@ const common = {
 if (role === 'pkg') chain.parameters = (await openPkgAuthority(common.documents, engine, systemRandom)).parametersHash;
 const service =
   role === 'pkg'
-    ? await startPkg({ ...common, operatorKey })
+    ? await startPkg({ ...common, ...pkgNetwork(home, network), operatorKey })
     : await startProxy({ ...common, parameters: decodePublicParameters(engine, fromHex(parameters)) });
 process.stdout.write(`${JSON.stringify({ url: service.url })}\n`);

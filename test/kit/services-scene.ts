@@ -1,4 +1,5 @@
 /** A small network for service tests. The chain is in memory, while keys, cryptography and HTTP are real. */
+
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -35,6 +36,7 @@ import {
 } from '../../core/sharing/chain-reader.ts';
 import type { Documents } from '../../core/sharing/documents.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
+import { pkgNetwork } from './pkg-network.ts';
 
 export const network = {
   chainId: 31337n,
@@ -158,7 +160,7 @@ export async function createWorld() {
       const service = await startPkg({
         ...shared,
         listen: { host: '127.0.0.1', port: 0 },
-        home: join(folder, 'pkg'),
+        ...pkgNetwork(join(folder, 'pkg'), network),
         documents: pkgDocuments,
         operatorKey: operator.keyId,
         ...change,

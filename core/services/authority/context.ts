@@ -1,4 +1,6 @@
 /** The dependencies that the modules of an authority's service share. */
+
+import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { ServiceLog } from '../../adapters/http/http-service.ts';
@@ -8,7 +10,9 @@ import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
 import type { ChainReader } from '../../sharing/chain-reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import type { Outbox } from '../../sharing/outbox.ts';
+import type { Markets } from '../../sharing/trade/markets.ts';
 import type { FollowedNetwork } from '../network-following.ts';
+import type { Applications } from '../pkg-state.ts';
 import type { RequestAuthentication } from '../request-authentication.ts';
 import type { AuthorityKeys } from './keys.ts';
 import type { Shares } from './shares.ts';
@@ -17,6 +21,8 @@ import type { Shares } from './shares.ts';
 export interface AuthorityBase {
   readonly home: string;
   readonly documents: Documents;
+  /** Holds the used nonces and the log of issued keys. */
+  readonly database: DatabaseSync;
   readonly engine: PairingEngine;
   readonly keys: AuthorityKeys;
   readonly shares: Shares;
@@ -36,6 +42,8 @@ export interface AuthorityContext extends AuthorityBase {
   readonly followed: FollowedNetwork;
   readonly provider: ChainProvider;
   readonly chain: ChainReader;
+  readonly trade: Markets;
+  readonly applications: Applications;
   /** Null if the network has no contract `Authorities`. */
   readonly authorities: AuthoritiesReader | null;
   /** Sends all transactions of the authority's account, so that their nonces cannot collide. */

@@ -1,4 +1,5 @@
 /** Tests the proxies' and the PKG's part of a sale: receipts, fragments, openings and retention. HTTP and cryptography are real. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -17,11 +18,11 @@ import { headerHash } from '../../../../core/crypto/scheme-hashes.ts';
 import { tradeOfferId } from '../../../../core/proofs/conditions/identifiers.ts';
 import type { ProxyConfig } from '../../../../core/services/proxy.ts';
 import { ProxyShares } from '../../../../core/services/proxy-shares.ts';
-import type { TransactionSender } from '../../../../core/sharing/chain.ts';
 import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../../../core/sharing/network-file.ts';
 import type { SaleState } from '../../../../core/sharing/trade/market.ts';
 import { isReceiptOf } from '../../../../core/sharing/trade/messages.ts';
+import { pkgNetwork } from '../../../kit/pkg-network.ts';
 import {
   type AskedRequest,
   askOnChain,
@@ -290,10 +291,10 @@ describe('the PKG', () => {
   let asked: AskedRequest;
 
   beforeEach(async () => {
-    const sales = { trade: trade.readerOf(market), sender: {} as TransactionSender, coinsOf: async () => 0n };
+    const sales = { ...pkgNetwork(join(world.folder, 'pkg'), network, { markets: [market] }), trade: trade.readerOf(market) };
     // The chain stays unreachable until the test has recorded the PKG's parameters.
     world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is offline.', consequence: 'None.', remedy: 'Wait.' });
-    const service = await world.startPkg({ sales });
+    const service = await world.startPkg(sales);
     const info = await world.pkgClient(service.url, '0x').info();
     [world.chain.failure, world.chain.parameters] = [null, info.parametersHash];
     url = service.url;

@@ -1,0 +1,104 @@
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { openServiceDatabase } from '../../adapters/home/service-database.ts';
+import {
+  createHttpServer,
+  defaultHttpLimits,
+  type HttpLimits,
+  type ListenAddress,
+  type RunningService,
+  startHttpService,
+} from '../../adapters/http/http-service.ts';
+import type { RateLimit } from '../../adapters/http/rate-limiter.ts';
+import { createReplayStore, replayStoreSchema } from '../../adapters/http/replay-store.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { issuanceSchema } from '../pkg-state.ts';
+import { RequestAuthentication } from '../request-authentication.ts';
+
+import type { AuthorityBase } from './context.ts';
+import { openAuthorityKeys } from './keys.ts';
+import { Shares } from './shares.ts';
+
+export interface ServerConfig extends Pick<AuthorityBase, 'home' | 'documents' | 'engine' | 'clock' | 'random' | 'log'> {
+  readonly listen: ListenAddress;
+  /** The Ed25519 public key of the authority's operator. */
+  readonly operatorKey: Hex;
+  readonly httpLimits?: Partial<HttpLimits>;
+}
+
+/** A module's work outside of requests. */
+export interface BackgroundTask {
+  /** Runs after the port is bound, so no other process serves this home. */
+  start?(): Promise<void> | void;
+  /** Runs after `stopped` has aborted and the last request is answered. */
+  stop?(): Promise<void> | void;
+}
+
+const signerRate: RateLimit = { burst: 60, perSecond: 5 };
+
+const statuses = {
+  PKG_APPLICATION_UNKNOWN: 404,
+  PKG_APPLICATION_EXISTS: 409,
+  PKG_APPLICATIONS_FULL: 503,
+  PKG_NOT_OPERATOR: 403,
+  PKG_NOT_APPROVED: 403,
+  PKG_ROLES_NOT_APPROVED: 403,
+  PKG_POSSESSION_UNPROVEN: 403,
+  PKG_PSEUDONYM_TAKEN: 409,
+  PKG_PSEUDONYMS_FULL: 409,
+  PKG_IDENTITY_NOT_YOURS: 403,
+  PKG_IDENTITY_NOT_OWNED: 403,
+  PKG_PSEUDONYM_REVOKED: 403,
+  PKG_PARAMETERS_MISMATCH: 503,
+  PKG_OFFER_NOT_YOURS: 403,
+  PKG_HEADER_NOT_OPENED: 422,
+};
+
+/** Starts the server with the routes of `addRoutes`. @throws AppError if the port or the home is unusable */
+export async function startAuthorityServer(
+  config: ServerConfig,
+  addRoutes: (app: FastifyInstance, base: AuthorityBase) => Promise<readonly BackgroundTask[]>,
+): Promise<RunningService> {
+  const { listen, clock, log } = config;
+  const database = openServiceDatabase(config.home, 'pkg.sqlite', [`${replayStoreSchema}; ${issuanceSchema}`]);
+  const stopped = new AbortController();
+  let service: RunningService | undefined;
+  const stop = async () => {
+    stopped.abort();
+    await (service === undefined ? database.close() : service.stop());
+  };
+  try {
+    const options = { name: say`PKG`, listen, limits: { ...defaultHttpLimits, ...config.httpLimits }, clock, log, statuses };
+    const app = createHttpServer(options);
+    const tasks = await addRoutes(app, await openBase(config, database, stopped.signal));
+    service = await startHttpService(app, options, async () => {
+      for (const task of tasks) await task.stop?.();
+      database.close();
+    });
+    for (const task of tasks) await task.start?.();
+    return { url: service.url, stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function openBase(config: ServerConfig, database: DatabaseSync, stopped: AbortSignal): Promise<AuthorityBase> {
+  const { home, documents, engine, clock, random, log, operatorKey } = config;
+  const authentication = new RequestAuthentication({ serviceName: say`PKG`, clock, replays: createReplayStore(database), signerRate });
+  const requireOperator = async (request: FastifyRequest): Promise<void> => {
+    await authentication.signer(request, (keyId) => {
+      if (keyId === operatorKey) return keyId;
+      throw new AppError('PKG_NOT_OPERATOR', {
+        what: "Only the PKG's operator may do this.",
+        consequence: 'The request was refused and changed nothing.',
+        remedy: "Sign with the operator's key.",
+      });
+    });
+  };
+  const keys = await openAuthorityKeys(documents, random);
+  const shares = new Shares(documents, engine);
+  return { home, documents, database, engine, keys, shares, authentication, requireOperator, clock, random, log, stopped };
+}
