@@ -71,6 +71,7 @@ const common = {
     parametersHash: hexOf(32),
   }),
 };
+export const networkChain = common.chain;
 const proxy = { index: z.int().min(1).max(proxiesMax), url: serviceUrl, signingKey: hexOf(32), messageKey: hexOf(32) };
 const proxiesOf = <Proxy extends { readonly index: number; readonly signingKey: Hex }>(entry: z.ZodType<Proxy>) =>
   z

@@ -1,0 +1,122 @@
+/**
+ * The document that authorities complete to found a network or to change their list (docs/formats.md, "Version 3").
+ * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds. So the sender cannot exchange any of them.
+ */
+import { sha256 } from '@noble/hashes/sha2.js';
+import canonicalize from 'canonicalize';
+import { SigningKey } from 'ethers/crypto';
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { authoritiesMax } from '../../base/limits.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { type AuthorityCard, authorityCard, NETWORK_FILE_BYTES_MAX, networkChain, readNetworkFile } from '../network-file.ts';
+import { signerCode } from '../signer-code.ts';
+import { signerOf } from './calls.ts';
+
+const placeSchema = z.object({
+  name: authorityCard.shape.name,
+  chain: networkChain,
+  authority: authorityCard.shape.authority,
+  firstBlock: z.int().min(0),
+});
+
+export const proposalSchema = z.discriminatedUnion('kind', [
+  z.strictObject({
+    kind: z.literal('founding'),
+    network: placeSchema,
+    contract: hexOfLength(20),
+    next: z.array(authorityCard).min(1).max(authoritiesMax),
+  }),
+  // `file` is the network file that takes effect with the change. It holds the next list.
+  z.strictObject({ kind: z.literal('change'), number: z.int().positive(), file: z.string().max(NETWORK_FILE_BYTES_MAX) }),
+]);
+export type Proposal = z.infer<typeof proposalSchema>;
+
+const attemptSchema = z.strictObject({
+  proposal: proposalSchema,
+  proposer: authorityCard,
+  nonce: hexOfLength(16),
+  /** The last second in which the contract accepts this attempt, in Unix time. */
+  until: z.int().positive(),
+});
+export type Attempt = z.infer<typeof attemptSchema>;
+
+export const rounds = ['consent', 'sealing-key', 'deal', 'part', 'signature'] as const;
+export type Round = (typeof rounds)[number];
+
+const pieceSchema = z.strictObject({ author: hexOfLength(20), content: hexUpTo(4096), signature: hexOfLength(65) });
+/** One authority's message in one round. */
+export type Piece = z.infer<typeof pieceSchema>;
+
+export const changeDocumentSchema = z.strictObject({
+  version: z.literal(3),
+  attempt: attemptSchema,
+  /** The pieces of each completed round. The document asks for a piece of the next round. */
+  pieces: z.array(z.array(pieceSchema).max(2 * authoritiesMax)).max(rounds.length - 1),
+});
+export type ChangeDocument = z.infer<typeof changeDocumentSchema>;
+
+export const changeAnswerSchema = z.object({ version: z.literal(3), piece: pieceSchema.or(z.enum(['waiting', 'refused'])) });
+/** An authority's piece, or the state of its operator's approval. */
+export type ChangeAnswer = z.infer<typeof changeAnswerSchema>['piece'];
+
+/** The facts that an operator approves. They are the same in all attempts. */
+export interface ChangeTerms {
+  readonly network: z.infer<typeof placeSchema>;
+  readonly contract: Hex;
+  readonly number: number;
+  readonly next: readonly AuthorityCard[];
+  /** The encoded public parameters. Null in a founding, which generates them. */
+  readonly parameters: Hex | null;
+}
+
+/** @throws AppError `CHANGE_INVALID`, `NETWORK_FILE_*` */
+export function termsOf(proposal: Proposal): ChangeTerms {
+  if (proposal.kind === 'founding') {
+    const { network, contract, next } = proposal;
+    return { network: placeSchema.parse(network), contract, number: 1, next, parameters: null };
+  }
+  const { name, chain, authority, firstBlock, authorities, pkg } = readNetworkFile(proposal.file).network;
+  if (authorities === undefined) throw changeInvalid(say`The network file lists no authorities.`);
+  const { contract, members: next } = authorities;
+  return { network: { name, chain, authority, firstBlock }, contract, number: proposal.number, next, parameters: pkg.parameters };
+}
+
+export function termsId(terms: ChangeTerms): Hex {
+  return digestOf('terms', terms);
+}
+
+/** Returns the short code that operators compare before they approve. */
+export function proposalCode(proposal: Proposal): string {
+  return signerCode(termsId(termsOf(proposal)));
+}
+
+/** Hashes an attempt with the pieces of its completed rounds. */
+export function documentId({ attempt, pieces }: Omit<ChangeDocument, 'version'>): Hex {
+  return digestOf('document', { attempt, pieces });
+}
+
+/** Signs `content` as the answer to the document with the id `document`. */
+export function signPiece({ address: author, privateKey }: ChainAccount, document: Hex, content: Hex): Piece {
+  const signature = new SigningKey(toHex(privateKey)).sign(digestOf('piece', { document, author, content })).serialized as Hex;
+  return { author, content, signature };
+}
+
+export function isSignedPiece({ author, content, signature }: Piece, document: Hex): boolean {
+  return signerOf(digestOf('piece', { document, author, content }), signature) === author;
+}
+
+export function changeInvalid(what: Sentence): AppError {
+  return new AppError('CHANGE_INVALID', {
+    what,
+    consequence: 'The list of authorities is unchanged.',
+    remedy: 'Look at the list of authorities, then propose the change again.',
+  });
+}
+
+function digestOf(purpose: string, value: unknown): Hex {
+  return toHex(sha256(utf8(`vouchsafe:change-${purpose}:3\n${canonicalize(value)}`)));
+}
