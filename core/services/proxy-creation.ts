@@ -1,4 +1,5 @@
 /** Creates the home of a new proxy, and the `proxy.json` with which the operator adds it to a network. */
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -6,13 +7,10 @@ import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { lockFileName } from '../adapters/home/home-lock.ts';
 import { HomeStore, homeExists } from '../adapters/home/home-store.ts';
 import { addressFor } from '../adapters/http/http-service.ts';
-import { type CertificateFiles, readCertificate } from '../adapters/http/service-certificate.ts';
 import { ArtifactStore } from '../adapters/proving/artifact-store.ts';
 import { partialSuffix, writeFileAtomically } from '../adapters/system/atomic-file.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
-import { AppError } from '../base/app-error.ts';
 import { toHex, utf8 } from '../base/bytes.ts';
-import { type Sentence, say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { marketProxy, readNetworkFile } from '../sharing/network-file.ts';
@@ -20,7 +18,8 @@ import { certifyServices } from './network-certificates.ts';
 import { renewNetworkFile } from './network-renewal.ts';
 import { proxyClients } from './proxy-clients.ts';
 import { openProxyKeys } from './proxy-state.ts';
-import { type ServicePlace, writeServiceDescription } from './service-home.ts';
+import { writeServiceDescription } from './service-home.ts';
+import { type PlacePlan, placeOf } from './service-place.ts';
 import { requireUpgraded } from './trade-tools.ts';
 
 /** The content of `proxy.json`. Nothing in it is secret. */
@@ -31,17 +30,11 @@ export const proxyFileSchema = z.object({
 });
 export type ProxyFile = z.infer<typeof proxyFileSchema>;
 
-interface ProxyPlan {
+interface ProxyPlan extends PlacePlan {
   readonly home: string;
   readonly lock: DocumentLock;
   /** Text of the network's file. */
   readonly networkFile: string;
-  readonly port: number;
-  /**
-   * The public host of the proxy. If `tls` is absent, the proxy creates its own certificate authority, which the network file then
-   * pins.
-   */
-  readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
 }
 
 /**
@@ -51,7 +44,7 @@ interface ProxyPlan {
 export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   const { home, lock, networkFile } = plan;
   const known = readNetworkFile(networkFile);
-  const listen = placeOf(plan);
+  const listen = placeOf(plan, 'PROXY_PLAN_INVALID');
   if ((await HomeStore.exists(home)) && !isUnfinishedProxy(home)) throw homeExists(home);
   const store = await HomeStore.openOrCreate(home, lock);
   try {
@@ -73,17 +66,6 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   } finally {
     await store.close();
   }
-}
-
-function placeOf({ port, reach }: ProxyPlan): ServicePlace {
-  const invalid = (what: Sentence) =>
-    new AppError('PROXY_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
-  if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);
-  if (reach === undefined) return { host: '127.0.0.1', port };
-  const address = /^[0-9A-Za-z.-]{1,253}$/.test(reach.host) ? URL.parse(`https://${reach.host}:${port}`) : null;
-  if (address === null) throw invalid(say`"${reach.host}" is neither the name of a machine nor an IPv4 address.`);
-  if (reach.tls !== undefined) readCertificate(reach.tls);
-  return { host: '0.0.0.0', port, publicHosts: [address.host], tls: reach.tls ?? 'sealed' };
 }
 
 /** Whether the home holds only the files that this module writes before `service.json`. */

@@ -28,6 +28,7 @@ import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
+import { authorityCard } from '../sharing/network-file.ts';
 import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
 import { FollowedNetwork } from './network-following.ts';
@@ -56,7 +57,14 @@ const serviceSchema = z.discriminatedUnion('service', [
     /** The listen address for other validators. The public address is in the genesis document. */
     listenForPeers: z.strictObject({ host: z.string().max(255), port: z.int().min(0).max(65535) }),
   }),
-  z.strictObject({ version: z.literal(1), service: z.literal('pkg'), listen, operatorKey: hexOfLength(32) }),
+  z.strictObject({
+    version: z.literal(1),
+    service: z.literal('pkg'),
+    listen,
+    operatorKey: hexOfLength(32),
+    /** Set if the authority was created without a network. */
+    card: authorityCard.optional(),
+  }),
   z.strictObject({ version: z.literal(1), service: z.literal('proxy'), listen, artifactsFolder: z.string().max(4096) }),
 ]);
 /** The content of `service.json`. */

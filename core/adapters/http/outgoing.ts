@@ -13,6 +13,8 @@ import { WebProxyAgent } from './web-proxy-agent.ts';
 export interface Destination {
   readonly url: string;
   readonly authority?: NetworkAuthority | undefined;
+  /** Skips the certificate check. Use it only to fetch public data whose hash is already known. */
+  readonly acceptsAnyCertificate?: boolean | undefined;
 }
 
 interface OutgoingRequest {
@@ -31,10 +33,11 @@ const contexts = new Map<string, SecureContext>();
 let trustsSystem = false;
 
 /** Creates a pool of connections to one destination. The caller must destroy the pool. */
-export function newAgent({ url, authority }: Destination): HttpAgent {
+export function newAgent({ url, authority, acceptsAnyCertificate }: Destination): HttpAgent {
   const address = URL.parse(url);
   if (address?.protocol !== 'https:') return new HttpAgent(pooling);
   trustSystem();
+  if (acceptsAnyCertificate) return new WebProxyAgent({ rejectUnauthorized: false });
   if (authority?.host !== address.hostname) return new WebProxyAgent(pooling);
   const { certificate } = authority;
   const secureContext = contexts.get(certificate) ?? createSecureContext({ ca: [certificate, ...getCACertificates('default')] });
@@ -45,7 +48,7 @@ export function newAgent({ url, authority }: Destination): HttpAgent {
 /** Sends a request over a shared pool, and resolves when the response headers arrive. Redirects are not followed. */
 export function send(destination: Destination, { method, headers, body, signal }: OutgoingRequest): Promise<IncomingMessage> {
   const url = new URL(destination.url);
-  const pool = JSON.stringify([url.origin, destination.authority]);
+  const pool = JSON.stringify([url.origin, destination.authority, destination.acceptsAnyCertificate]);
   const agent = sharedAgents.get(pool) ?? newAgent(destination);
   sharedAgents.set(pool, agent);
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest;

@@ -104,7 +104,7 @@ export class ServiceConnection {
   }
 
   async #exchangeOnce(request: ServiceRequest): Promise<ServiceAnswer> {
-    const { authority, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
+    const { authority, acceptsAnyCertificate, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
     const headers = request.signer === undefined ? unsigned.headers : await signRequest(unsigned, request.signer, clock, random);
@@ -115,7 +115,8 @@ export class ServiceConnection {
     const giveUp = setTimeout(() => silent.abort(new DOMException('no answer began in time', 'TimeoutError')), answerMs);
     const signal = AbortSignal.any(signals);
     try {
-      const response = await send({ url: unsigned.url, authority }, { method: request.method, headers, body, signal }).finally(() => {
+      const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
+      const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {
         clearTimeout(slow);
         clearTimeout(giveUp);
       });

@@ -1,0 +1,57 @@
+/** Finds authorities: another company's by its address, and the operator's own by its folder. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { addressFor } from '../../adapters/http/http-service.ts';
+import type { Destination } from '../../adapters/http/outgoing.ts';
+import { ServiceConnection } from '../../adapters/http/service-connection.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../sharing/authorities/address.ts';
+import { type AuthorityCard, isAllowedUrl } from '../../sharing/network-file.ts';
+import { networkIn } from '../network-renewal.ts';
+import { readServiceDescription } from '../service-home.ts';
+
+/**
+ * Fetches the card of the authority at `address`. The fingerprint in the address authenticates the card.
+ * An address without a fingerprint needs a certificate that this machine trusts.
+ * @throws AppError `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*`
+ */
+export async function cardAt(address: string, signal?: AbortSignal): Promise<AuthorityCard> {
+  const parsed = isAllowedUrl(address) ? new URL(address) : null;
+  if (parsed === null || !/^\/(#[0-9a-f]{32})?$/.test(parsed.href.slice(parsed.origin.length)))
+    throw addressInvalid(say`"${address}" is not the address of an authority.`);
+  const fingerprint = parsed.hash.slice(1);
+  const { card } = await infoAt({ url: parsed.origin, acceptsAnyCertificate: fingerprint !== '' }, signal);
+  if (fingerprint !== '' && fingerprint !== fingerprintOf(card))
+    throw addressInvalid(say`The authority at ${parsed.origin} does not match the fingerprint in its address.`);
+  if (new URL(card.url).origin !== parsed.origin)
+    throw addressInvalid(say`The authority at ${parsed.origin} reports a different address: ${card.url}.`);
+  return card;
+}
+
+/** @throws AppError `SERVICE_*` */
+export function infoAt(destination: Destination, signal?: AbortSignal): Promise<AuthorityInfo> {
+  const connection = new ServiceConnection({ ...destination, serviceName: say`authority`, clock: systemClock, random: systemRandom });
+  return connection.requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
+}
+
+/** Returns the destination of the authority that belongs to the company's folder `home`. */
+export async function ownDestination(home: string): Promise<Destination> {
+  const pkg = join(home, 'pkg');
+  const description = existsSync(join(pkg, 'service.json')) ? await readServiceDescription(pkg) : undefined;
+  if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
+  const { network } = await networkIn(home);
+  // A sole PKG may run on another machine or behind a reverse proxy, so only the network file has its address.
+  const isSole = (network.authorities?.members.length ?? 1) === 1;
+  return { url: isSole || description === undefined ? network.pkg.url : addressFor(description.listen), authority: network.authority };
+}
+
+function addressInvalid(what: Sentence): AppError {
+  return new AppError('AUTHORITY_ADDRESS_INVALID', {
+    what,
+    consequence: 'Nothing was changed.',
+    remedy: 'Ask the company for its address again, and copy the whole address.',
+  });
+}

@@ -1,0 +1,86 @@
+/** Creates a company's folder, with the homes of its operator and its authority. The company joins a network later. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
+import { addressFor } from '../../adapters/http/http-service.ts';
+import { freePorts } from '../../adapters/system/free-ports.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, toHex } from '../../base/bytes.ts';
+import { networkNameMax } from '../../base/limits.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { requestKeyFrom } from '../../crypto/request-key.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { cardAddress } from '../../sharing/authorities/address.ts';
+import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts';
+import { certifyServices } from '../network-certificates.ts';
+import { openOperatorKeys } from '../network-operator.ts';
+import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../service-home.ts';
+import { type PlacePlan, placeOf } from '../service-place.ts';
+import { openAuthorityKeys, publicKeysOf } from './keys.ts';
+
+/** Port 0 picks a free port. */
+interface AuthorityPlan extends PlacePlan {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  /** The company's name. */
+  readonly name: string;
+}
+
+/** Creates the folder. A repeated call returns the same card. @throws AppError `AUTHORITY_PLAN_INVALID`, `HOME_*`, `SERVICE_*` */
+export async function createAuthorityHome(plan: AuthorityPlan): Promise<{ card: AuthorityCard; address: string }> {
+  const { home, name } = plan;
+  if (!authorityCard.shape.name.safeParse(name).success || name !== name.trim())
+    throw planInvalid(say`The name of a company must be one line of 1 to ${networkNameMax} characters.`);
+  if (await HomeStore.exists(home)) throw homeExists(home);
+  const known = await storedAuthority(home);
+  if (known === undefined && (hasJoined(home) || existsSync(join(home, 'pkg', 'service.json'))))
+    throw planInvalid(say`There is a network in ${home} already.`);
+  const port = plan.port === 0 ? (known?.listen.port ?? ((await freePorts(1))[0] as number)) : plan.port;
+  const listen = placeOf({ ...plan, port }, 'AUTHORITY_PLAN_INVALID');
+  if (known !== undefined && !(known.card.name === name && isDeepStrictEqual(known.listen, listen)))
+    throw planInvalid(say`${home} already holds the authority of ${known.card.name} at ${known.card.url}, with other settings.`);
+  const card = known?.card ?? (await createHomes(plan, listen));
+  return { card, address: cardAddress(card) };
+}
+
+/** Returns the address of the authority in `home`, or null if that authority was created together with its network. */
+export async function addressOf(home: string): Promise<string | null> {
+  const known = await storedAuthority(home);
+  return known === undefined ? null : cardAddress(known.card);
+}
+
+export function hasJoined(home: string): boolean {
+  return existsSync(join(home, 'network.json'));
+}
+
+async function storedAuthority(home: string): Promise<{ card: AuthorityCard; listen: ServicePlace } | undefined> {
+  const pkg = join(home, 'pkg');
+  if (!existsSync(join(pkg, 'service.json'))) return undefined;
+  const description = await readServiceDescription(pkg);
+  return description.service === 'pkg' && description.card ? { card: description.card, listen: description.listen } : undefined;
+}
+
+async function createHomes({ home, lock, name }: AuthorityPlan, listen: ServicePlace): Promise<AuthorityCard> {
+  const operator = await HomeStore.openOrCreate(join(home, 'operator'), lock);
+  const { decisionKey } = await openOperatorKeys(operator).finally(() => operator.close());
+  const store = await HomeStore.openOrCreate(join(home, 'pkg'), lock);
+  try {
+    const keys = publicKeysOf(await openAuthorityKeys(homeDocuments(store), systemRandom));
+    const url = addressFor(listen);
+    const trusted = listen.tls === 'sealed' ? { authority: await certifyServices([store], new URL(url).hostname) } : {};
+    const card = { name, url, ...keys, ...trusted };
+    const operatorKey = toHex(requestKeyFrom(fromHex(decisionKey)).publicKey);
+    // Write `service.json` last, because it marks the home as complete.
+    await writeServiceDescription(store.folder, { version: 1, service: 'pkg', listen, operatorKey, card });
+    return card;
+  } finally {
+    await store.close();
+  }
+}
+
+function planInvalid(what: Sentence): AppError {
+  return new AppError('AUTHORITY_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
+}
