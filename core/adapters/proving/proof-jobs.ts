@@ -83,7 +83,15 @@ export class ProofJobs {
     await this.#fast?.close();
   }
 
+  /** Makes a proof. If the engine fails, retries once with snarkjs, which reads the key again. */
   async #prove(job: ProveJob, signal: AbortSignal): Promise<unknown> {
+    return (
+      (await this.#withWitness(job, signal, (witness) => this.#firstAttempt(job, witness, signal))) ??
+      this.#withWitness(job, signal, (witness) => this.#verifiedProof(this.#snarkjs, job, witness, signal))
+    );
+  }
+
+  async #withWitness(job: ProveJob, signal: AbortSignal, prove: (witness: Uint8Array) => Promise<unknown>): Promise<unknown> {
     const endWitness = await this.#witnessLock.take();
     try {
       signal.throwIfAborted();
@@ -93,10 +101,9 @@ export class ProofJobs {
       try {
         if (publicSignalsOf(witness, job.publicSignals.length).join() !== job.publicSignals.join())
           throw new Error('the public signals of the witness differ from the statement');
-        return await this.#proofOf(job, witness, signal);
+        return await prove(witness);
       } finally {
-        witness.fill(0);
-        freeAtOnce(witness);
+        wipe(witness);
         endProof();
       }
     } finally {
@@ -104,8 +111,8 @@ export class ProofJobs {
     }
   }
 
-  /** Makes a proof. After a failure, retries once with snarkjs, which reads the key again. */
-  async #proofOf(job: ProveJob, witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
+  /** Returns the proof, or null if a retry may help. */
+  async #firstAttempt(job: ProveJob, witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const engine = this.#engine();
     try {
       return await this.#verifiedProof(engine, job, witness, signal);
@@ -114,7 +121,7 @@ export class ProofJobs {
       // A retry would fail too: snarkjs needs the same files and more memory.
       if (error instanceof DamagedFileError || error instanceof RangeError) throw error;
       await engine.close();
-      return await this.#verifiedProof(this.#snarkjs, job, witness, signal);
+      return null;
     }
   }
 
@@ -127,7 +134,10 @@ export class ProofJobs {
         releaseGarbage();
       }
       const key = this.#verifyingKey.key as VerifyingKey;
-      const made = (await engine.prove(witness, AbortSignal.any([signal, limit.signal]))) as Groth16Proof;
+      const proving = engine.prove(witness, AbortSignal.any([signal, limit.signal]));
+      // The fast prover has already copied the witness into its own memory.
+      if (engine !== this.#snarkjs) wipe(witness);
+      const made = (await proving) as Groth16Proof;
       const curve = await singleThreadedCurve();
       // Re-randomise a proof from snarkjs. To blind the proof's point A, snarkjs uses a part of the proving key that verification does
       // not check. A hostile key could exploit this to leak data.
@@ -145,6 +155,11 @@ export class ProofJobs {
     if (this.#fast === undefined || this.#fast?.ended !== undefined) this.#fast = createWasmProver() ?? null;
     return this.#fast ?? this.#snarkjs;
   }
+}
+
+/** Zeroes and frees a witness, unless it is already freed. */
+function wipe(witness: Uint8Array): void {
+  if (witness.length > 0) freeAtOnce(witness.fill(0));
 }
 
 /** A first-in, first-out mutex. */
