@@ -82,7 +82,7 @@ async function protocols(): Promise<void> {
         );
   }
   print(
-    `the same over TLS on loopback, all nodes in one process, so one core for all: medians of ${rounds} rounds of ${measureMs / 1_000} s (min to max);`,
+    `Real time, over TLS on loopback. All nodes share one process and one core. Medians of ${rounds} rounds of ${measureMs / 1_000} s (min to max);`,
   );
   print('* the validators of a group share signature checks, as they do in one process');
   for (const [nodes, kinds] of Object.entries(clusters)) {
@@ -102,7 +102,7 @@ async function protocols(): Promise<void> {
       plotted.push({ name, rate: medianOf(rates), p50, p99 });
       print(
         `${nodes.padStart(2)} nodes, ${name.padEnd(13)} ${medianOf(rates).toFixed(1)} blocks per second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
-          `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; a block final after ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)` +
+          `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; time to finality ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)` +
           `; ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} view changes`,
       );
     }

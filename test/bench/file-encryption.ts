@@ -87,7 +87,7 @@ async function compare(bytes: number, rounds: number): Promise<void> {
       median(ours, (run) => run.encryptSeconds),
     );
     line(
-      '  processor time of that, all threads',
+      '  processor time of the encryption',
       median(ours, (run) => run.encryptProcessorSeconds),
     );
     line(

@@ -66,7 +66,7 @@ try {
     writeRows(rows);
     print(`${rows} rows, ${Math.round(statSync(file).size / 1e6)} MB`, 'wall', 'processor', 'peak memory');
     const ours = measure('inspect', rows, [program, 'dataset', 'inspect', file]);
-    measure('import, with the passphrase', rows, [program, 'dataset', 'import', file, '--home', home, '--passphrase-fd', '0']);
+    measure('import, including unlocking', rows, [program, 'dataset', 'import', file, '--home', home, '--passphrase-fd', '0']);
     if (duckdb === undefined) print('DuckDB is not measured: VOUCHSAFE_BENCH_DUCKDB is not set.');
     else {
       const theirs = measure('DuckDB', rows, ['--input-type=module', '--eval', readWithDuckdb], duckdb);

@@ -16,17 +16,21 @@ interface Bench {
 }
 
 const benches: Readonly<Record<string, Bench>> = {
-  proof: { title: 'Proving, beside snarkjs and rapidsnark', arguments: [] },
+  proof: { title: 'Proving, compared with snarkjs and rapidsnark', arguments: [] },
   're-encryption': { title: 'Re-encryption: noble, mcl, Umbral', arguments: [] },
   'file-encryption': { title: 'Encrypting a 1 GB file, compared with the tool age', arguments: [] },
-  import: { title: 'A CSV file inspected and imported, beside DuckDB', arguments: [] },
-  ledger: { title: 'The ledger without its consensus, beside anvil', arguments: [] },
-  'consensus-protocols': { title: 'RBFT beside flat PBFT and flat Raft', arguments: ['protocols'], file: 'consensus' },
-  'consensus-transfers': { title: 'Twelve validators with real transfers, beside anvil', arguments: ['transfers'], file: 'consensus' },
-  'consensus-recovery': { title: 'The next final block after a leader or a group is gone', arguments: ['recovery'], file: 'consensus' },
-  demo: { title: 'The demo on twelve validators, beside a chain of one', arguments: [] },
+  import: { title: 'Inspecting and importing a CSV file, compared with DuckDB', arguments: [] },
+  ledger: { title: 'The ledger without its consensus, compared with anvil', arguments: [] },
+  'consensus-protocols': { title: 'RBFT, compared with flat PBFT and flat Raft', arguments: ['protocols'], file: 'consensus' },
+  'consensus-transfers': {
+    title: 'Twelve validators with real transfers, compared with anvil',
+    arguments: ['transfers'],
+    file: 'consensus',
+  },
+  'consensus-recovery': { title: 'Recovery after a leader or a group fails', arguments: ['recovery'], file: 'consensus' },
+  demo: { title: 'The demo on twelve validators, compared with a chain of one', arguments: [] },
   trade: { title: 'Trades: first sale, second sale, and a large file', arguments: [] },
-  app: { title: 'The app beside an empty Electron app', arguments: [], window: true },
+  app: { title: 'The app, compared with an empty Electron app', arguments: [], window: true },
   'app-data': { title: 'Window responsiveness: importing 1 GB and scrolling a million rows', arguments: [], window: true },
 };
 
@@ -78,7 +82,7 @@ function record(name: string, text: string, load: string): void {
     begin(name),
     `## ${benches[name]?.title}`,
     '',
-    `\`npm run bench -- ${[name, ...options].join(' ')}\` on ${new Date().toISOString().slice(0, 10)}; ${machine}; load average ${load} when it began.`,
+    `\`npm run bench -- ${[name, ...options].join(' ')}\` on ${new Date().toISOString().slice(0, 10)}; ${machine}; load average ${load} at the start.`,
     '',
     '```',
     text.trimEnd(),

@@ -76,7 +76,7 @@ try {
     row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
   const [peak, shared] = [megabytes('VmHWM'), megabytes('RssFile')];
   process.stdout.write(
-    `the product's process needs up to ${peak} MB, ${shared} MB of them program files that all processes of the app share\n`,
+    `peak memory of the prover process: ${peak} MB, ${shared} MB of which are program files shared with other processes\n`,
   );
 } finally {
   await product.close();

@@ -51,7 +51,8 @@ function ours(engine: PairingEngine): Candidate {
       encapsulate: () => void encapsulate(engine, net.publicParameters, dataset.sourceContext, net.random),
       'one fragment with its proof': () =>
         void createFragment(engine, net.publicParameters, grantContext, grant, share, dataset.header, net.random),
-      'open 2 of 3, every check': () => assert(open(engine, net.publicParameters, receiverKey, delivery).opened, 'the delivery must open'),
+      'decrypt with 2 of 3 fragments, including all checks': () =>
+        assert(open(engine, net.publicParameters, receiverKey, delivery).opened, 'the delivery must open'),
     },
   };
 }
@@ -70,7 +71,7 @@ function umbral(): Candidate {
     steps: {
       encapsulate: () => void encrypt(owner.publicKey(), plaintext),
       'one fragment with its proof': () => void reencrypt(capsule, key),
-      'open 2 of 3, every check': () => {
+      'decrypt with 2 of 3 fragments, including all checks': () => {
         const verified = ready.map((fragment) => fragment.verify(capsule, signer.verifyingKey(), owner.publicKey(), receiver.publicKey()));
         assert(decryptReencrypted(receiver, owner.publicKey(), capsule, verified, ciphertext).length === 32, 'the capsule must open');
         ready = fragments();

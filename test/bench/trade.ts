@@ -97,8 +97,8 @@ async function measureLargeFile(owner: Participant): Promise<void> {
   row(`  ${made.done} of ${made.total} proofs`, seconds(made.seconds));
   const projected = made.preparing + ((made.seconds - made.preparing) * made.total) / made.done;
   if (made.done < made.total) row(`  all ${made.total} proofs: a projection, not measured`, `${(projected / 60).toFixed(1)} min`);
-  row('  peak memory meanwhile: the prover', `${peaks.prover} MB`);
-  row('  and the program that did all of the above', `${peaks.program} MB`);
+  row('  peak memory of the prover', `${peaks.prover} MB`);
+  row('  peak memory of the main program', `${peaks.program} MB`);
   row('  both, with their shared program files counted once', `${peaks.program + peaks.prover - megabytes(prover, 'RssFile')} MB`);
 }
 
