@@ -22,8 +22,7 @@ export async function openApp(args, { electronWords = [], ...options } = {}) {
   }
   reportPinnedCopy();
   const isRoot = process.platform === 'linux' && process.getuid() === 0;
-  if (isRoot)
-    console.log("Running as root, for whom Chromium's sandbox does not work: starting without it. Use an ordinary user for real data.");
+  if (isRoot) console.log("Starting without Chromium's sandbox, because it does not work for root. Use an ordinary user for real data.");
   else if (process.platform === 'linux' && !args.includes('--no-sandbox')) {
     const { code } = await run('sh', ['scripts/check-sandbox.sh', electronFolder()]);
     if (code !== 0) return code;

@@ -15,10 +15,10 @@ interface BackupOptions {
 const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; readonly next: (home: string) => string }>> = {
   person: {
     holds: 'everything of yours: keys, trades, datasets and received data',
-    next: () => 'Use a phrase on one installation at a time: leave the home that was saved alone from now on.',
+    next: () => 'Stop using the original home. A recovery phrase must be used on only one installation at a time.',
   },
   operator: {
-    holds: "the operator's keys, the treasury's among them, and the files of the network",
+    holds: "the operator's keys, including the treasury's key, and the files of the network",
     next: (home) =>
       basename(resolve(home)) === 'operator'
         ? `Use it with: vouchsafe pkg list --network-home ${shellWord(dirname(home))}`

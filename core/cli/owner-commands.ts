@@ -97,7 +97,7 @@ function offerCommand(): Command {
   homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
   const steps = {
     revoke: 'take back an offer',
-    claim: 'settle a sold offer; fails unless you were paid',
+    claim: 'collect the payment for a sold offer; fails if the sale did not end as paid',
     expire: 'take the deposit back after the offer’s deadline',
     post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
   } as const;

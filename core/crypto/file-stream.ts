@@ -75,7 +75,7 @@ export function fileRefused(defect: FileDefect, chunk: number): AppError {
         {
           what:
             chunk === 0
-              ? 'The first chunk of the encrypted file cannot be decrypted. It was changed, or the key or the source context belongs to another file.'
+              ? 'The first chunk of the encrypted file cannot be decrypted. The chunk was changed, or the key belongs to another file.'
               : say`Chunk ${chunk} of the encrypted file was changed, moved or exchanged.`,
           consequence,
           remedy: refetch,
@@ -116,7 +116,7 @@ export function encodeFileHeader(header: FileHeader): Uint8Array {
  * @throws AppError `FILE_NOT_ENCRYPTED`, `FILE_NEWER_VERSION` or `FILE_HEADER_INVALID`.
  */
 export function decodeFileHeader(bytes: Uint8Array): FileHeader {
-  const consequence = say`Nothing of it was decrypted.`;
+  const consequence = say`Nothing was decrypted.`;
   if (bytes.length < fileHeaderBytes || !equalBytes(bytes.subarray(0, magic.length), magic))
     throw new AppError('FILE_NOT_ENCRYPTED', {
       what: 'The file does not start with the header of an encrypted Vouchsafe file.',

@@ -82,7 +82,7 @@ export function parsePhrase(text: string): string {
     throw new AppError('PHRASE_WRONG_CHECKSUM', {
       what: 'All 24 words are known, but together they are not a valid phrase: the checksum does not match.',
       consequence,
-      remedy: 'A word is wrong or two are in the wrong order. Compare each word and its place with your written copy.',
+      remedy: 'A word is wrong, or the order is wrong. Compare each word and its position with your written copy.',
     });
   }
   return phrase;

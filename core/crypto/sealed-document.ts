@@ -127,7 +127,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
             ? say`The sealed document ${name} is locked with a passphrase, not by a stored key.`
             : say`The sealed document ${name} is locked by a stored key, not with a passphrase.`,
         consequence: 'It was not opened and not changed.',
-        remedy: 'Open it the way it was locked.',
+        remedy: 'Use the same method that locked the document.',
       },
       { data: { name } },
     );
@@ -135,7 +135,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
     throw new AppError(
       'SEALED_COST_REFUSED',
       {
-        what: say`Opening ${name} would take ${cost.memoryKibibytes} KiB of memory and ${cost.passes} passes, beyond what Vouchsafe ever asks for.`,
+        what: say`Opening ${name} would take ${cost.memoryKibibytes} KiB of memory and ${cost.passes} passes, which exceeds the limits of Vouchsafe.`,
         consequence: 'It was not opened: the file was not written by this program, or was changed.',
         remedy: 'Restore the file from a backup.',
       },
@@ -147,7 +147,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
   const body = sealed.subarray(bodyStart);
   const plaintext = new Uint8Array(body.length - aeadTagBytes);
   if (!ports.aead.key(key).openInto(plaintext, new Uint8Array(aeadNonceBytes), associatedData(name, header), body))
-    throw damaged(name, say`its content was changed, or it is another document under this name`);
+    throw damaged(name, say`its content was changed, or the file was renamed`);
   return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(plaintext));
 }
 
@@ -211,7 +211,7 @@ function damaged(name: string, how: Sentence): AppError {
     {
       what: say`${name} is not an intact sealed document: ${how}.`,
       consequence: 'Nothing was read from it, and it was not changed.',
-      remedy: 'Restore it from a backup; a person can restore all keys from the 24 words.',
+      remedy: 'Restore the document from a backup. Members can also restore their keys from the recovery phrase.',
     },
     { data: { name } },
   );
@@ -233,7 +233,7 @@ function wrongLock(name: string, lock: DocumentLock): AppError {
         {
           what: say`The stored key does not open ${name}.`,
           consequence: 'The document is intact and was not changed.',
-          remedy: 'Use the home directory with the keychain it was made with, or restore from the 24 words.',
+          remedy: 'Use the keychain that was used to create this home, or restore from the 24 words.',
         },
         { data: { name } },
       );

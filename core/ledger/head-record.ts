@@ -59,7 +59,7 @@ function newerVersion(version: number): AppError {
 export function corruptStore(what: Said): AppError {
   return new AppError('LEDGER_STORE_CORRUPT', {
     what,
-    consequence: 'The ledger on this disk cannot be trusted and was not opened; the other validators and their blocks are not affected.',
+    consequence: 'The ledger on this disk cannot be trusted and was not opened. The other validators are not affected.',
     remedy: 'Check the disk, then move the ledger folder away and start the validator again. It copies the ledger from the others.',
   });
 }

@@ -251,14 +251,14 @@ function networkRuns(folder: string): AppError {
   return new AppError('BACKUP_OF_RUNNING_NETWORK', {
     what: say`The network in ${folder} is running. Its chain can be saved only when the validators are stopped.`,
     consequence: 'No backup was made.',
-    remedy: say`Stop it and save it again. While it runs, you can save these homes one by one: ${operator}, ${pkg}, and the storage nodes beside them.`,
+    remedy: say`Stop the network and repeat the backup. While the network runs, you can save ${operator}, ${pkg} and each storage node separately.`,
   });
 }
 
 export function notWhole(): AppError {
   return new AppError('BACKUP_NOT_A_PERSONS_HOME', {
     what: 'This home holds no keys yet, because its creation was interrupted.',
-    consequence: 'No backup was made. There is nothing in it that could be lost.',
+    consequence: 'No backup was made, because the home has nothing to save.',
     remedy: 'Repeat the command that created it, which resumes where it stopped. Then save the backup.',
   });
 }

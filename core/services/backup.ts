@@ -176,7 +176,7 @@ async function requireReplaceable(path: string, passphrase: string, homeKey: Hex
   throw new AppError(
     'BACKUP_PLACE_OCCUPIED',
     {
-      what: say`${path} is not an earlier backup of this home under this passphrase.`,
+      what: say`${path} already exists, and is not a backup of this home with this passphrase.`,
       consequence: 'It was not changed, and no backup was made.',
       remedy: 'Choose another name, or move the file away first.',
     },
@@ -397,8 +397,8 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
 
 function ofValidator(): AppError {
   return new AppError('BACKUP_OF_VALIDATOR', {
-    what: 'The home of a validator has no backup. Started from an old copy, it could vote twice, which counts as fraud.',
+    what: 'A validator cannot be backed up. A validator restored from an old copy could vote twice, which counts as fraud.',
     consequence: 'No backup was made. The other validators have all of its blocks.',
-    remedy: 'If it is lost, create a new validator with `vouchsafe validator init`. Then run `vouchsafe network members replace`.',
+    remedy: 'If a validator is lost, create a new one with `vouchsafe validator init`. Then run `vouchsafe network members replace`.',
   });
 }

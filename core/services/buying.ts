@@ -256,7 +256,7 @@ function notReceived(offerId: string): AppError {
   return new AppError('PURCHASE_NOT_RECEIVED', {
     what: say`The data of offer ${offerId} has not been received here.`,
     consequence: 'Nothing was copied or changed.',
-    remedy: 'Receive it first; a received file can be copied as often as you like.',
+    remedy: 'Receive the data first. You can then copy it as often as you like.',
   });
 }
 

@@ -99,7 +99,7 @@ async function replaceEntry(participant: Participant, dataset: DatasetWork, word
   const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));
   if (failure !== undefined)
     throw new AppError('STORAGE_NODES_TOO_FEW', {
-      what: say`Too few storage nodes took the change. ${sentenceOf(failure.sentences.what)}`,
+      what: say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
       consequence: 'Some members may see the change, and others may not.',
       remedy: failure.sentences.remedy,
     });

@@ -40,9 +40,9 @@ async function requireUnrecorded(participant: Participant, datasetId: Hex): Prom
   throw new AppError(
     'DATASET_ON_CHAIN',
     {
-      what: say`The dataset "${work.name}" is recorded on the chain, or on its way there.`,
+      what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
       consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
-      remedy: 'Keep it. Its record is permanent, but contains none of its readings.',
+      remedy: 'Keep the dataset. Its record is permanent, but contains no readings.',
     },
     { data: { datasetId } },
   );

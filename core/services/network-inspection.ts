@@ -130,7 +130,7 @@ function blockUnknown(height: number): AppError {
   return new AppError(
     'BLOCK_UNKNOWN',
     {
-      what: say`No validator that answers has a final block ${height}.`,
+      what: say`No reachable validator has a final block ${height}.`,
       consequence: 'Nothing was checked and nothing was changed.',
       remedy: 'Choose a block from the list, or wait until the validators have caught up.',
     },

@@ -317,7 +317,7 @@ function grantRefused(reason: Sentence): AppError {
   return new AppError('PROXY_GRANT_REFUSED', {
     what: say`The storage node refuses this offer: ${reason}.`,
     consequence: 'The storage node did not keep the key share.',
-    remedy: 'Make the key shares for the offer as it is recorded, and send them again.',
+    remedy: 'Make new key shares for the recorded offer, and send them.',
   });
 }
 
@@ -325,6 +325,6 @@ function grantNotLive(): AppError {
   return new AppError('PROXY_GRANT_NOT_LIVE', {
     what: 'This offer cannot be delivered: it has ended, was taken back, or is being refunded.',
     consequence: 'The storage node does not deliver its data.',
-    remedy: 'Check the state of the offer. A buyer who paid and got nothing can ask for a refund there.',
+    remedy: 'Check the state of the offer. If you paid and received nothing, ask for a refund.',
   });
 }

@@ -120,6 +120,6 @@ export function headerNotRecorded(): AppError {
   return new AppError('PROXY_HEADER_NOT_RECORDED', {
     what: 'The header does not match the hash that is recorded for the dataset.',
     consequence: 'The storage node does not re-encrypt it.',
-    remedy: 'Send the header whose hash is in the data record; a dataset has exactly one.',
+    remedy: 'Send the header that was recorded for this dataset.',
   });
 }

@@ -126,7 +126,7 @@ export class ProxySales {
         {
           what: say`The storage node has promised to keep this file for offer ${row.offer_id}, until ${new Date(Number(until) * 1000)} at least.`,
           consequence: 'Nothing was deleted: a buyer may need it.',
-          remedy: 'Take the offer back if it is not sold, or ask again after that time.',
+          remedy: 'Take the offer back if it is not sold. Otherwise try again after that date.',
         },
         { data: { offerId: row.offer_id } },
       );
@@ -286,6 +286,6 @@ function refused(reason: Sentence): AppError {
   return new AppError('PROXY_GRANT_REFUSED', {
     what: say`The storage node refuses this offer: ${reason}.`,
     consequence: 'The storage node signed nothing.',
-    remedy: 'Make the offer for the request and the dataset as they are recorded, and send it again.',
+    remedy: 'Make the offer again from the recorded request and dataset.',
   });
 }

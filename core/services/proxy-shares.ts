@@ -49,7 +49,7 @@ export class ProxyShares {
     if (!commitmentsAgree(this.#options.engine, grant))
       throw new AppError('PROXY_GRANT_COMMITMENTS', {
         what: 'The key shares of this offer do not fit together.',
-        consequence: 'Only some groups of storage nodes could deliver the data, so this node did not keep its share.',
+        consequence: 'This storage node refused its share, because the data might not be deliverable.',
         remedy: 'Make the offer again with the Vouchsafe app or command line.',
       });
     if ((await this.#open(context, grant, box)) === null)
@@ -99,7 +99,7 @@ export class ProxyShares {
       throw new AppError('PROXY_GRANT_NOT_FOR_ME', {
         what: 'The offer does not name this storage node.',
         consequence: 'The storage node did not keep the key share.',
-        remedy: 'Send each key share to the storage node that the offer names for it.',
+        remedy: 'Send each key share to its own storage node, as listed in the offer.',
       });
     const plaintext = await openBox(keys.message, proxyShareLabel(context), box);
     if (plaintext === null) return null;

@@ -468,7 +468,7 @@ function announcedSize(field: string | string[] | undefined, bytesMax: number): 
     throw new AppError('REQUEST_MALFORMED', {
       what: 'The upload does not say how many bytes it has.',
       consequence: 'Nothing was uploaded.',
-      remedy: 'Give the size in Upload-Length; an empty file is not a ciphertext.',
+      remedy: 'Give the size in Upload-Length. It must be greater than zero.',
     });
   if (size > bytesMax)
     throw new AppError('REQUEST_TOO_LARGE', {
@@ -497,8 +497,8 @@ function announcedHash(field: string | string[] | undefined): Hex {
 
 function uploadUnknown(): AppError {
   return new AppError('PROXY_UPLOAD_UNKNOWN', {
-    what: 'The storage node has no such upload or file of yours.',
-    consequence: 'Nothing was changed. An upload that was not finished in time has been dropped.',
+    what: 'The storage node has no such upload or file from you.',
+    consequence: 'Nothing was changed. The storage node deletes uploads that are not finished in time.',
     remedy: 'Begin the upload again.',
   });
 }

@@ -61,7 +61,7 @@ export class RequestAuthentication {
       throw new AppError('REQUEST_SIGNATURE_INVALID', {
         what: 'The signature is not valid for this request and key.',
         consequence: 'The request was refused and changed nothing.',
-        remedy: 'Send it again. If this repeats, the pseudonym was enrolled with another request key than the one in use.',
+        remedy: 'Send the request again. If this repeats, your request key differs from the key that was enrolled for the pseudonym.',
       });
     if (!bodyFollows) requireSignedDigest(signed);
     takeFromRate(this.#limiter, claim.keyId, serviceName);
@@ -70,7 +70,7 @@ export class RequestAuthentication {
       throw new AppError('REQUEST_REPLAYED', {
         what: 'The request was received before.',
         consequence: 'This copy was refused and changed nothing. The first request is not affected.',
-        remedy: 'Sign a new request. If you did not send it twice, somebody recorded and repeated it.',
+        remedy: 'Sign a new request. If you did not send the request twice, somebody else has replayed it.',
       });
     return claim.keyId;
   }

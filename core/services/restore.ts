@@ -252,13 +252,13 @@ class Restoration {
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
     const record = await chain.dataRecord(datasetId);
     const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
-    if (record === null || salt === null) throw notRestorable(say`The chain does not show with which salt it was recorded.`);
+    if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
     const { header, context } = await this.#header(keys, record);
     const sourceContext = decodeSourceContext(context);
     const identityKey = await pkg.identityKey(keys, datasetIdentity(network, owner, datasetId));
     const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, header), sourceContext);
     const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
-    if (key === null || !belongs) throw notRestorable(say`The header that was recorded for it does not open with the key of its identity.`);
+    if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
     if (folder === undefined) await this.#fetchDataset(keys, record, key, context);
     const found = folder ?? (await this.#ownFolder(datasetId));
     if (found?.seed == null) throw notRestorable(say`Its folder comes from an interrupted import and lacks the seed.`);

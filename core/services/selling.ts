@@ -346,7 +346,7 @@ export async function draftSale(
   const { requirement } = await requestNamed(participant, requestId);
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
-      what: 'The request asks for a text that a proof cannot tell from a different text in your data.',
+      what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',
       consequence: 'Nothing was offered. You would have lost your deposit.',
       remedy: 'Do not answer this request. Report it to the operator of the network.',
     });
@@ -382,11 +382,11 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
       refuse(say`You have offered this dataset to one buyer alone.`, say`Take that offer back, or wait until it has ended.`);
     else refuse(say`You have sold this dataset to one buyer alone, until ${until}.`, offerOther);
   }
-  if (conflict === 'sold') refuse(say`This buyer wants to be the only one, and somebody has bought this dataset before.`, offerOther);
+  if (conflict === 'sold') refuse(say`This request is exclusive, but the dataset has already been sold.`, offerOther);
   if (conflict === 'offered')
     refuse(
-      say`This buyer wants to be the only one, and this dataset has other offers that have not ended.`,
-      say`Take them back first, or offer another dataset.`,
+      say`This request is exclusive, but the dataset has other open offers.`,
+      say`Take those offers back first, or offer another dataset.`,
     );
 }
 

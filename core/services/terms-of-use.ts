@@ -75,8 +75,8 @@ export async function termsText(participant: Participant, hash: Hex, pseudonymIn
   for await (const answer of answersOf([...proxies, ...retired], (proxy, _, signal) => proxy.terms(hash, signal)))
     if ('value' in answer && termsHash(answer.value) === hash) return answer.value;
   throw new AppError('TERMS_OF_USE_MISSING', {
-    what: 'No storage node gives the text of these terms of use.',
-    consequence: 'Nothing can be bought under them until you can read them.',
+    what: 'The text of these terms of use is not available from any storage node.',
+    consequence: 'You cannot buy this offer until the terms are available.',
     remedy: 'Try again later. If the problem persists, tell the operator of the network.',
   });
 }

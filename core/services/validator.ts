@@ -201,7 +201,7 @@ function serve(
   return startJsonRpcServer({
     listen: { host, port, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },
     handler: { methods: new Map([...ofEthereum, ...orderingMethods(chain)]), onFailure, pause: nextEvents },
-    refusal: chain.ordering.isRefilling ? 'this validator copies its ledger again: ask another one' : undefined,
+    refusal: chain.ordering.isRefilling ? 'this validator is copying the ledger: ask another one' : undefined,
   });
 }
 

@@ -241,7 +241,7 @@ function noPreset(file: string): AppError {
   return new AppError('PRESET_MISSING', {
     what: say`There is no preset for the columns of ${file}.`,
     consequence: 'The file is not imported yet.',
-    remedy: 'Import one such file yourself, and keep the choices for files with the same columns.',
+    remedy: 'Import one such file by hand, and choose to keep the settings for files with the same columns.',
   });
 }
 

@@ -127,7 +127,7 @@ export class Outbox {
     throw new AppError('CHAIN_ACCOUNT_IN_USE', {
       what: say`Another program keeps sending from the account ${account.address}.`,
       consequence: 'This step has not happened.',
-      remedy: 'Use this phrase on one installation at a time, then repeat the step.',
+      remedy: 'Use this recovery phrase on one installation at a time, then repeat the step.',
     });
   }
 

@@ -15,7 +15,7 @@ export type Miss = (kind: 'dataset' | 'offer' | 'purchase', id: string, what: st
 export function notRestorable(reason: Sentence): AppError {
   return new AppError('RESTORE_NOT_POSSIBLE', {
     what: reason,
-    consequence: 'It was left out; everything else is restored.',
+    consequence: 'This item was skipped. Everything else is restored.',
     remedy: 'Restore again when all storage nodes are online. If none of them has the data, you need a backup.',
   });
 }

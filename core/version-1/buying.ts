@@ -93,7 +93,7 @@ function unknownHere(code: string, kind: Sentence, id: string): AppError {
     {
       what: say`There is no ${kind} ${id} here.`,
       consequence: 'Nothing was changed.',
-      remedy: 'List what there is and use the id that is shown.',
+      remedy: 'Look up the id in the list, and try again.',
     },
     { data: { id } },
   );

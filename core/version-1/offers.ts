@@ -22,7 +22,7 @@ export async function offerNamed({ documents }: FirstHome, offerId: string): Pro
     {
       what: say`There is no offer ${offerId} here.`,
       consequence: 'Nothing was changed.',
-      remedy: 'List what there is and use the id that is shown.',
+      remedy: 'Look up the id in the list, and try again.',
     },
     { data: { id: offerId } },
   );

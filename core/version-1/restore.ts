@@ -103,7 +103,7 @@ export async function restoreFirstPurchase(
       'purchase',
       offerId.toString(),
       `The data of offer ${offerId}`,
-      'Too few proxies gave a fragment: the grant is over, or they cannot be reached. If it is live, repeat the restoration.',
+      'Too few storage nodes sent their part of the key. They are offline, or your access has expired. Restore again when they are online.',
     );
   return { state: work.state, known };
 }

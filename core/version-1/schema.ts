@@ -164,7 +164,7 @@ export function keywordTags(keywords: readonly string[]): readonly Tag[] {
         unusable === undefined
           ? say`There are ${normalized.length} keywords.`
           : say`The keyword "${unusable.slice(0, KEYWORD_LENGTH_MAX)}" is empty, too long or holds control characters.`,
-      consequence: 'The dataset was not committed to.',
+      consequence: 'Nothing was imported.',
       remedy: say`Give at most ${TAGS_MAX} keywords of 1 to ${KEYWORD_LENGTH_MAX} characters.`,
     });
   }

@@ -66,7 +66,7 @@ function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unk
         ? say`The other side still has time until ${due}.`
         : say`The offer is ${stateWords[offer.state]}, so "${step}" is not possible.`,
       consequence: 'Nothing was sent; offer and money are as they were.',
-      remedy: early ? 'Repeat the step after that time.' : 'Look at the activity of the offer to see what it waits for.',
+      remedy: early ? 'Repeat the step after that time.' : 'The activity of the offer shows the next step.',
     },
     { data: { step, state: offer.state, reason }, cause: error },
   );

@@ -42,7 +42,7 @@ function needsProfile(): AppError {
   return new AppError('LINK_NEEDS_PROFILE', {
     what: 'This link needs a profile in a network, and you have none yet.',
     consequence: 'It was not followed, and nothing was changed.',
-    remedy: 'Join the network that it is about, then open the link again.',
+    remedy: 'Join the network that the link belongs to, then open the link again.',
   });
 }
 

@@ -66,7 +66,7 @@ async function checkedSize(path: string): Promise<number> {
     throw refusal('FILE_MISSING', say`The dropped item is not a file on this computer.`, say`Choose a file from a folder.`);
   const status = await stat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT')
-      throw refusal('FILE_MISSING', say`The file ${name} is not there any more.`, say`Choose it where it is now.`);
+      throw refusal('FILE_MISSING', say`The file ${name} is not there any more.`, say`Choose the file in its new location.`);
     throw unreadable(name, error);
   });
   if (status.isDirectory())

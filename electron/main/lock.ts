@@ -136,7 +136,7 @@ export class Lock {
       const system = this.#ports.system();
       if (!system.available)
         throw new AppError('KEYCHAIN_UNAVAILABLE', {
-          what: 'This system has no keychain that could keep the key by itself.',
+          what: 'This system has no keychain, so Vouchsafe needs a passphrase to protect your key.',
           consequence: 'The passphrase stays as it is.',
           remedy: 'Set up a keyring (GNOME Keyring or KWallet) and start Vouchsafe again.',
         });
@@ -164,8 +164,8 @@ export class Lock {
       } catch (error) {
         if (isAppError(error, 'SEALED_WRONG_PASSPHRASE')) {
           this.#wrong++;
-          const problem = say`This is not the passphrase. Mind capital letters and the keyboard layout, and try again.`;
-          return this.#wrong > quickTries ? say`${problem} Each further wrong one makes the next take longer.` : problem;
+          const problem = say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
+          return this.#wrong > quickTries ? say`${problem} Each further wrong attempt increases the waiting time.` : problem;
         }
         failure = error;
       }
@@ -226,7 +226,7 @@ export class Lock {
 
 function notLost(): AppError {
   return new AppError('KEY_NOT_LOST', {
-    what: 'The key to the data on this computer is not lost.',
+    what: 'A new key is not needed, because the key to your data still exists.',
     consequence: 'Nothing was changed.',
     remedy: 'Unlock Vouchsafe.',
   });

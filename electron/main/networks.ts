@@ -324,9 +324,9 @@ function networkFileIn(home: string): string {
 
 function hereAlready(name: string): AppError {
   return new AppError('NETWORK_HERE_ALREADY', {
-    what: say`This network is here already, as ${name}, and must never run twice.`,
+    what: say`This network is already on this computer as ${name}. A network must never run twice.`,
     consequence: 'Nothing was restored, and the backup was not changed.',
-    remedy: 'Keep using the network that is here. If it is broken, stop it and remove it for good, with its profiles. Then restore it.',
+    remedy: 'Keep using the existing network. If it is broken, stop it and remove it with its profiles. Then restore the backup.',
   });
 }
 

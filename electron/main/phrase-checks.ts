@@ -34,7 +34,7 @@ export function rehearsalProblem(phrase: string, text: string): Said | null {
   const given = wordsOf(text);
   if (given.length !== words.length) return say`These are ${given.length} words; the phrase has ${words.length}.`;
   const wrong = words.findIndex((word, position) => given[position] !== word);
-  return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. Correct it on your paper if the mistake is there.`;
+  return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. If you wrote it down wrongly, correct your copy.`;
 }
 
 function problemOf(check: () => unknown): Said | null {

@@ -381,7 +381,7 @@ function cancelled(): DOMException {
 function restoredInPart(): AppError {
   return new AppError('RESTORE_INCOMPLETE', {
     what: 'Some of your datasets or trades could not be restored.',
-    consequence: 'You can use the profile. Until you quit, the missing items and the reasons are listed in Settings, Services and logs.',
+    consequence: 'You can use the profile. The page "Services and logs" in Settings lists the missing items until you quit.',
     remedy:
       'Restore a backup if you have one. If a service was offline, restore from your recovery phrase again later, and use that new profile.',
   });

@@ -102,7 +102,7 @@ function keychainReset(cause?: unknown): AppError {
     {
       what: "The system's keychain was reset and cannot unlock the key to your data.",
       consequence: 'The data on this machine is intact, but nothing can open it without that key. Nothing was changed.',
-      remedy: "Bring the system's old keychain back, or restore from your 24 words or from a backup.",
+      remedy: "Restore the system's old keychain. Or restore your profile from your 24 words or a backup.",
     },
     cause === undefined ? {} : { cause },
   );

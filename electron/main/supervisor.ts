@@ -329,7 +329,8 @@ function failing(kind: ServiceKind, deaths: number, reason: ErrorView | null): A
     {
       what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is not restarted.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
       consequence: 'Only the features that need this part are unavailable. Your saved data is safe.',
-      remedy: 'Start it again in Settings, Services and logs. If it fails again, save the diagnostics under About and report it.',
+      remedy:
+        'Open "Services and logs" in Settings and start this part again. If it still fails, save the diagnostics under "About" and report the fault.',
     },
     { data: { service: kind } },
   );

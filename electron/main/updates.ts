@@ -48,7 +48,7 @@ export async function checkForUpdate(): Promise<{ version: string | null }> {
     throw new AppError('UPDATE_NOT_HERE', {
       what: 'This build of Vouchsafe does not update itself and cannot check for a newer version.',
       consequence: 'This version keeps working. Nothing was changed.',
-      remedy: 'Get a newer one where you got this one: the package’s source, or the version control of this checkout.',
+      remedy: 'Get the newer version from the same source as this version.',
     });
   const { autoUpdater } = (await import('electron-updater')).default;
   autoUpdater.allowDowngrade = false;

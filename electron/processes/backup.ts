@@ -77,7 +77,7 @@ runService(async (_, { main }) => ({
 
 function ofOneService(kind: string): AppError {
   return new AppError('BACKUP_OF_ONE_SERVICE', {
-    what: say`This is the backup of one service of a network (${serviceWords(kind)}), and the app restores whole networks and profiles.`,
+    what: say`This backup holds a single service (${serviceWords(kind)}). The app restores only whole networks and profiles.`,
     consequence: 'Nothing was restored, and the backup was not changed.',
     remedy: 'Restore it on the command line, with `vouchsafe backup restore`.',
   });

@@ -133,7 +133,7 @@ async function firstRow(totalRows: number, at: (row: number) => Promise<number>,
 function notNumbers(): AppError {
   return new AppError('TABLE_COLUMN_NOT_NUMBERS', {
     what: 'This column holds no numbers.',
-    consequence: 'There is nothing to draw; the table shows its cells.',
+    consequence: 'No chart can be drawn. The table shows the cells of this column.',
     remedy: 'Choose a column of numbers for the chart.',
   });
 }

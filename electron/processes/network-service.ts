@@ -47,7 +47,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
         throw new AppError('HOME_NOT_A_SERVICE', {
           what: say`The folder ${home} is the home of a ${serviceWords(service)}, not of a ${serviceWords(kind)}.`,
           consequence: 'Nothing was started and nothing was changed.',
-          remedy: 'The folder of this network was mixed up: restore it from a backup, or make the network again.',
+          remedy: "The network's folder is damaged. Restore it from a backup, or create the network again.",
         });
       running.push(
         await startService(

@@ -195,9 +195,9 @@ async function networkFileText(home: string): Promise<string> {
     throw new AppError(
       'NETWORK_NOT_MADE',
       {
-        what: 'The file of this network is not there: making the network was interrupted, or its folder was removed.',
+        what: 'The network file is missing. The creation of the network was interrupted, or its folder was removed.',
         consequence: 'Nothing was changed.',
-        remedy: 'Make the network again; what was finished before is used.',
+        remedy: 'Create the network again. Finished steps are not repeated.',
       },
       { data: { home }, cause },
     );

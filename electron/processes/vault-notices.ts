@@ -24,14 +24,14 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'consumer at-fault': [say`You have your price back`, say`The data was not as recorded. You have the owner's deposit as well.`],
   'consumer no-verdict': [say`You have your price back`, say`Nobody confirmed or checked the data in time.`],
   'consumer refunded': [say`You have your price back`, say`The owner did not deliver in time.`],
-  'consumer revoked': [say`An offer was taken back`, say`The owner has taken it back. What you had locked is in your balance.`],
+  'consumer revoked': [say`An offer was taken back`, say`The owner has taken the offer back. Your locked price is back in your balance.`],
   'owner sold': [
     say`Your data was bought`,
-    say`You are paid when the buyer has checked it, or the operator of the network has. You need not be online.`,
+    say`You are paid after the buyer or the network's operator has checked the data. You need not be online.`,
   ],
-  'owner accepted': [say`Your data was bought`, say`This program gives access by itself while it runs and is unlocked.`],
+  'owner accepted': [say`Your data was bought`, say`Vouchsafe gives the buyer access automatically while it is running and unlocked.`],
   'owner paid': [say`You were paid`, say`The price and your deposit are in your balance.`],
-  'owner at-fault': [say`A sale ended without payment`, say`The data was not as recorded. The buyer has the price back, and your deposit.`],
+  'owner at-fault': [say`A sale ended without payment`, say`The data was not as recorded. The buyer got a refund and your deposit.`],
   'owner no-verdict': [say`A sale ended without payment`, say`Nobody confirmed or checked the data in time. You have your deposit back.`],
   'owner refunded': [say`A sale ended without payment`, say`The buyer has the price back because time ran out.`],
 };

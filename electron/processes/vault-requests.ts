@@ -126,9 +126,9 @@ export async function requestDiscard(vault: Vault, requestId: Hex, document = re
     throw new AppError(
       'REQUIREMENT_NOT_A_DRAFT',
       {
-        what: 'The request is published, or on its way to the chain.',
+        what: 'The request is published, or is being published.',
         consequence: 'Nothing was removed.',
-        remedy: 'It ends by itself at its deadline. You pay nothing unless you buy.',
+        remedy: 'The request closes at its deadline. You pay nothing unless you buy.',
       },
       { data: { requestId } },
     );

@@ -301,7 +301,7 @@ function notStarted(kind: string): AppError {
     {
       what: say`The part of Vouchsafe that does this work (${serviceWords(kind)}) does not start.`,
       consequence: 'This step was not done. Your saved data is safe.',
-      remedy: 'Look at its state in Settings and start it there; then repeat the step.',
+      remedy: 'Start this part in Settings, then repeat the step.',
     },
     { data: { service: kind } },
   );

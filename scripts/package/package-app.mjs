@@ -155,7 +155,7 @@ async function requireArchive({ resources }) {
     const found = await sha256Of(path.join(resources, 'artifacts', name));
     if (`0x${found}` !== sha256) throw failed(`the artifact ${name} does not match the manifest`);
   }
-  console.log(`archive: ${names.length} files; ${Object.keys(manifest.files).length} artifacts beside it, as its manifest says`);
+  console.log(`the archive has ${names.length} files, and all ${Object.keys(manifest.files).length} artifacts match the manifest`);
 }
 
 async function printTable() {

@@ -16,7 +16,7 @@ const endOfSupport = new Date(Date.parse(electronLine.since) + supportedWeeks * 
  */
 export function whyNoRelease({ named, installed, today }) {
   if (installed !== named)
-    return `A release is made with Electron ${named} from its makers, which could not be downloaded. Here is only a copy of ${installed}, for development and tests.`;
+    return `A release needs the official Electron ${named}, which could not be downloaded. The installed copy of ${installed} is only for development and tests.`;
   if (Number.parseInt(named, 10) !== electronLine.major)
     return `scripts/package/release-runtime.mjs does not say how long Electron ${named} is supported.`;
   if (today >= endOfSupport)

@@ -68,14 +68,14 @@ async function tryWindow(page) {
   const before = await call('app.get');
   const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
   check(`it is version ${before.version}`, [version, `${version}-trial`].includes(before.version));
-  check(`its key can be kept by the system's keychain (${before.keychain.backend})`, before.keychain.backend === 'gnome_libsecret');
+  check(`the app can store its key in the system's keychain (${before.keychain.backend})`, before.keychain.backend === 'gnome_libsecret');
   await call('lock.begin', { withPassphrase: false });
   const started = performance.now();
   const { networkId } = await call('ownNetwork.create', { name: 'Installed', proxies: 3, threshold: 2 });
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   const { networks } = await call('app.get');
   const network = networks.find(({ id }) => id === networkId);
-  check(`a network was made and runs, ${seconds} s after it was asked for`, network?.state === 'running');
+  check(`a new network was running after ${seconds} s`, network?.state === 'running');
   const blocks = await call('ownNetwork.blocks', { networkId, before: null });
   check(`its chain has ${blocks.length} blocks`, blocks.length > 0);
   const proxies = await call('ownNetwork.proxies', { networkId });

@@ -114,7 +114,7 @@ async function obtain(runtimes, version, download) {
 async function downloadOfficial(partial, lend) {
   const unpacked = path.join(electronPackage, 'dist');
   removeRuntime(unpacked);
-  return step(`downloading Electron ${namedVersion()} from its makers`, async () => {
+  return step(`downloading the official Electron ${namedVersion()}`, async () => {
     const limit = new URL('answer-limit.mjs', import.meta.url).href;
     const { code, output } = await run(process.execPath, ['--import', limit, path.join(electronPackage, 'install.js')], {
       stdio: ['ignore', 'inherit', 'pipe'],
@@ -142,7 +142,7 @@ async function downloadCopy(copy, partial, lend) {
     if (hash.digest('base64') !== copy.sha512) {
       rmSync(partial, { recursive: true });
       throw new SetUpError(
-        `${copy.package} is not the file that this project pins: its SHA-512 differs.`,
+        `${copy.package} does not match the pinned file: its SHA-512 differs.`,
         'It was deleted and never run.',
         'Find the cause before you use this network or registry mirror again.',
       );

@@ -48,7 +48,7 @@ function makeCopy(folder, files, manifest) {
     throw new SetUpError(
       `Vouchsafe cannot write to its cache folder: ${cause.message}.`,
       'Nothing was run; your data is not touched.',
-      'Check the free disk space, or name a folder that you may write to in XDG_CACHE_HOME.',
+      'Check the free disk space, or set XDG_CACHE_HOME to a writable folder.',
       { cause },
     );
   }

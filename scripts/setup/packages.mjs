@@ -40,7 +40,7 @@ export async function installPackages(lend) {
       },
     );
     const consequence = 'The packages are incomplete; your data is not touched.';
-    const remedy = 'Check the network and the free disk space, then run the same command again: it starts over by itself.';
+    const remedy = 'Check the network and the free disk space, then run the same command again.';
     if (code !== 0) throw new SetUpError(`npm install ended with code ${code}.`, consequence, remedy);
     const differences = compareWithLock();
     if (differences.length > 0) {

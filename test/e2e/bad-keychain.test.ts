@@ -68,7 +68,7 @@ test('after a keychain reset the sealed key is unreadable but kept, and a backup
   window.setDefaultTimeout(30_000);
   const unlock = window.getByRole('button', { name: 'Unlock' });
   await unlock.click();
-  expect(await alertOf(window, 'KEYCHAIN_RESET')).toMatch(/keychain was reset.*intact.*nothing can open it.*24 words or from a backup/s);
+  expect(await alertOf(window, 'KEYCHAIN_RESET')).toMatch(/keychain was reset.*intact.*nothing can open it.*24 words or a backup/s);
   await picture(app, 'keychain-reset');
   await unlock.click();
   await alertOf(window, 'KEYCHAIN_RESET');

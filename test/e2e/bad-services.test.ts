@@ -38,7 +38,7 @@ describe('a service that crashes at each start', () => {
     expect(await killAtEachStart(running, id)).toBe(4);
     // The error appears above every screen, even a screen with cached data. Calls from the window do not restart the vault.
     await open('My data');
-    expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*Your saved data is safe.*Settings, Services/s);
+    expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*Your saved data is safe.*Services and logs/s);
     await picture(app, 'service-failing');
     for (let question = 0; question < 5; question++) await expect(ask(window, 'dataset.list', {})).rejects.toThrow('SERVICE_FAILING');
     expect(await pidsOf(app, id)).toEqual([]);

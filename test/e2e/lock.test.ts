@@ -104,9 +104,9 @@ describe('the lock', () => {
     const page = await secretPage(app);
     for (const [wrong, words] of [
       ['wrong horse battery', 'This is not the passphrase.'],
-      ['Correct horse battery', 'Mind capital letters'],
+      ['Correct horse battery', 'Check capital letters'],
       ['correct horse', 'try again'],
-      ['correct horse batter', 'makes the next take longer'],
+      ['correct horse batter', 'increases the waiting time'],
     ] as const) {
       await typePassphrase(page, wrong);
       const problem = page.getByRole('alert').filter({ hasText: words });

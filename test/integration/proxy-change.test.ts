@@ -160,7 +160,7 @@ test('an offer that is replaced after the buyer listed it is not bought', async 
 test('an owner makes no offer if a requested text has the same hash as a different text in the data', async () => {
   // The collision is mocked, because finding a real one takes 2^63 hashes.
   const checked = vi.spyOn(await owner.tables, 'hasTextOfSameNumber').mockResolvedValueOnce(true);
-  await expect(draftSale(owner, newRequest, reserved)).rejects.toThrow('cannot tell from a different text');
+  await expect(draftSale(owner, newRequest, reserved)).rejects.toThrow('cannot distinguish the two texts');
   expect(checked).toHaveBeenCalledWith(reserved, warm, [1]);
 });
 

@@ -19,7 +19,7 @@ export function requireValidators({ chain }: Network): void {
   if (chain.genesisHash === null)
     throw new AppError('CHAIN_WITHOUT_VALIDATORS', {
       what: 'This network uses an external chain and has no validators of its own.',
-      consequence: 'Nothing was asked and nothing was changed.',
+      consequence: 'Nothing was changed.',
       remedy: 'The operators of that chain decide who makes its blocks.',
     });
 }

@@ -130,7 +130,7 @@ function chainSilent(cause: unknown): AppError {
     'CHAIN_UNREACHABLE',
     {
       what: 'The chain does not answer.',
-      consequence: 'Nothing was decided and nothing was changed; the request can be repeated.',
+      consequence: 'Nothing was changed. You can repeat the request.',
       remedy: 'Check that the validator runs and that its address is right, then try again.',
     },
     { cause },

@@ -117,7 +117,7 @@ export class ChainProvider extends JsonRpcProvider {
           this.#agents[asked]?.destroy();
           if (count > 1) {
             triesMax = count + 1;
-            tellSlowService(say`The validator at ${this.#nodes[asked]?.url ?? ''} does not answer in time; another one is asked.`);
+            tellSlowService(say`The validator at ${this.#nodes[asked]?.url ?? ''} does not answer in time. Trying another validator.`);
           }
         }
         if (tried >= triesMax) throw networkFailure(error);

@@ -290,9 +290,9 @@ function feeTooHigh(method: string): AppError {
   return new AppError(
     'CHAIN_FEE_TOO_HIGH',
     {
-      what: say`The node asks more than a quarter of a coin in fees for ${method}.`,
+      what: say`The fee that the node demands for ${method} is more than a quarter of a coin.`,
       consequence: 'Nothing was signed and nothing was sent.',
-      remedy: 'Wait until the chain is less busy, or use another node if this one asks too much.',
+      remedy: 'Wait until the chain is less busy, or use another node.',
     },
     { data: { method } },
   );

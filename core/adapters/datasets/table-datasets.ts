@@ -352,7 +352,7 @@ export class TableDatasets {
     if (copied.sha256 === original.sha256) return { ...copied, name: original.name };
     await rm(path, { force: true });
     throw new AppError('RECEIVED_DATA_DAMAGED', {
-      what: say`The received file in ${folder} was changed since it was checked: its SHA-256 differs.`,
+      what: say`The received file in ${folder} has changed since it was checked: its SHA-256 differs.`,
       consequence: 'The copy was thrown away.',
       remedy: 'Restore the home from a backup, or check the disk.',
     });

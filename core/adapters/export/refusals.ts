@@ -6,6 +6,6 @@ export function notPossible(what: Said): AppError {
   return new AppError('EXPORT_NOT_POSSIBLE', {
     what,
     consequence: 'No file was written. The received data is kept.',
-    remedy: 'Save it as CSV, which holds every table.',
+    remedy: 'Save the table as CSV, which has no such limit.',
   });
 }

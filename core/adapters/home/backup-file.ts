@@ -314,7 +314,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
   } catch (error) {
     // Prefer the decryption error to the tar error that it caused.
     if (failure !== undefined) throw failure;
-    if (error instanceof Error && !isAppError(error) && isTarRefusal(error)) throw contentInvalid(say`it is not a whole archive`);
+    if (error instanceof Error && !isAppError(error) && isTarRefusal(error)) throw contentInvalid(say`the archive is incomplete`);
     throw error;
   } finally {
     source.destroy();
@@ -458,7 +458,7 @@ function wrongPassphrase(): AppError {
   return new AppError('BACKUP_WRONG_PASSPHRASE', {
     what: 'The passphrase does not open this backup.',
     consequence: untouched,
-    remedy: 'Try again with the passphrase that you chose when you saved it; mind capital letters and the keyboard layout.',
+    remedy: 'Enter the passphrase that you chose for this backup. Check capital letters and the keyboard layout.',
   });
 }
 
@@ -473,7 +473,7 @@ function damaged(defect: FileDefect, chunk: number, cause?: unknown): AppError {
 
 function contentInvalid(reason: Sentence): AppError {
   return new AppError('BACKUP_CONTENT_INVALID', {
-    what: say`The backup opens, but it is not one that this program writes: ${reason}.`,
+    what: say`The backup was decrypted, but its content is invalid: ${reason}.`,
     consequence: untouched,
     remedy: say`If somebody gave it to you, do not trust it. ${anotherCopy}`,
   });
@@ -483,8 +483,8 @@ function sourceChanged(path: string): AppError {
   return new AppError(
     'BACKUP_SOURCE_CHANGED',
     {
-      what: say`The file ${path} of the home changed while it was saved.`,
-      consequence: 'No backup was made; an earlier one under this name is unchanged.',
+      what: say`The file ${path} changed while the backup was being written.`,
+      consequence: 'No backup was made. An existing backup with this name is unchanged.',
       remedy: 'Save the backup again. If this repeats, the disk of the home is failing.',
     },
     { data: { path } },

@@ -208,7 +208,7 @@ export function homeExists(folder: string): AppError<'HOME_EXISTS'> {
     {
       what: say`There is a Vouchsafe home in ${folder} already.`,
       consequence: 'It was not changed.',
-      remedy: 'Use it as it is, or choose another folder.',
+      remedy: 'Use the existing home, or choose another folder.',
     },
     { data: { folder } },
   );
@@ -330,7 +330,7 @@ function parseDocument<T>(name: string, schema: z.ZodType<T>, value: unknown): T
   throw new AppError(
     'HOME_DOCUMENT_INVALID',
     {
-      what: say`The document ${name} opens, but does not have the expected form (${places}).`,
+      what: say`The document ${name} was decrypted, but does not have the expected form (${places}).`,
       consequence: 'It was not used and not changed.',
       remedy: 'Open the home with the version of Vouchsafe that wrote it, or restore a backup.',
     },

@@ -106,7 +106,11 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
       }
       if (key.name === 'return' || key.name === 'enter') end(() => resolve(line.text));
       else if (key.ctrl && (key.name === 'c' || key.name === 'd'))
-        end(() => reject(refused('PASSPHRASE_CANCELLED', say`No passphrase was entered.`, say`Start the command again when you have it.`)));
+        end(() =>
+          reject(
+            refused('PASSPHRASE_CANCELLED', say`No passphrase was entered.`, say`Run the command again when you have the passphrase.`),
+          ),
+        );
       else {
         line.press(text, key);
         if (line.length > passphraseLengthMax) end(() => reject(tooLong()));

@@ -22,7 +22,7 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
     };
   if (silence.test(error.code)) return null;
   const remedy = unknownAuthority.test(error.code)
-    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add its authority to the system's certificates.`
+    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add the company's root certificate to this computer.`
     : say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`;
   return { reason: runtimeReason(error), remedy };
 }

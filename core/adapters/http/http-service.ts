@@ -141,7 +141,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   if (!loopbackHosts.includes(listen.host) && listen.tls === undefined)
     throw new AppError('SERVICE_TLS_REQUIRED', {
       what: say`The ${name} was told to listen on ${listen.host} without a certificate.`,
-      consequence: 'It was not started: on a network, requests must be encrypted.',
+      consequence: 'The service was not started, because requests from other machines must be encrypted.',
       remedy: 'Give it a certificate and its key, or let it listen on 127.0.0.1 behind a reverse proxy that speaks HTTPS.',
     });
   const app = fastify({
@@ -194,7 +194,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
     throw new AppError('NOT_FOUND', {
       what: say`The ${name} has nothing at this address.`,
       consequence: 'The request changed nothing.',
-      remedy: 'Check the address; the service may be of another version of Vouchsafe.',
+      remedy: 'Check the address. The service may run another version of Vouchsafe.',
     });
   });
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options));
@@ -239,7 +239,7 @@ function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyReq
         'SERVICE_BUSY',
         {
           what: say`The ${name} is busy with too many requests.`,
-          consequence: 'The request was not begun and changed nothing.',
+          consequence: 'The request was not processed.',
           remedy: 'Send it again in a moment.',
         },
         { data: { retryAfterSeconds: 1 } },
@@ -260,7 +260,7 @@ function rateLimited(name: Sentence, waitSeconds: number): AppError {
     'REQUEST_RATE_LIMITED',
     {
       what: say`The ${name} got too many requests from you.`,
-      consequence: 'The request was not begun and changed nothing.',
+      consequence: 'The request was not processed.',
       remedy: say`Send it again in ${waitSeconds} s.`,
     },
     { data: { retryAfterSeconds: waitSeconds } },
@@ -299,7 +299,7 @@ function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void 
     throw new AppError('REQUEST_MALFORMED', {
       what: 'The address of the request has a query.',
       consequence: 'It was refused and changed nothing.',
-      remedy: 'Leave the query out; no address of this service has one.',
+      remedy: 'Remove the query. This service does not accept queries.',
     });
 }
 
@@ -349,7 +349,7 @@ function errorAnswer(error: unknown, options: HttpServiceOptions): { status: num
         code: 'SERVICE_FAILED',
         what: say`The ${options.name} had an internal error.`,
         consequence: 'The request may not have been carried out. It is safe to repeat.',
-        remedy: "Send it again. If it fails again, the service's operator finds the reason in its log.",
+        remedy: "Send the request again. If it still fails, ask the service's operator to check the log.",
       },
     },
     retryAfterSeconds: null,
@@ -385,7 +385,7 @@ export async function startHttpService(
           : say`The ${options.name} cannot listen on ${host}:${String(port)}.`,
         consequence: say`The ${options.name} was not started; its data was not touched.`,
         remedy: taken
-          ? 'Stop the other program and start again. Others look for this service at this port.'
+          ? 'Stop the other program and start again. Other machines expect this service on this port.'
           : 'Check the address and the rights of this user.',
       },
       { data: { host, port }, cause: error },

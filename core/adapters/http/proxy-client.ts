@@ -263,9 +263,9 @@ export class ProxyClient {
     const { signer, index } = this.#options;
     if (signer !== undefined) return signer;
     throw new AppError('PROXY_NEEDS_PSEUDONYM', {
-      what: say`Storage node ${index} answers this to enrolled pseudonyms only, and none was chosen.`,
+      what: say`Storage node ${index} requires the signature of an enrolled pseudonym, but no pseudonym was chosen.`,
       consequence: 'Nothing was sent.',
-      remedy: 'Choose the pseudonym that is to sign.',
+      remedy: 'Choose a pseudonym to sign the request.',
     });
   }
 
@@ -273,7 +273,7 @@ export class ProxyClient {
     return new AppError(
       'PROXY_SIGNATURE_INVALID',
       {
-        what: say`The ${what} from ${this.#connection.serviceName} is for something else, or not signed by the key that the network file names for it.`,
+        what: say`The ${what} from ${this.#connection.serviceName} does not match the request, or has an invalid signature.`,
         consequence: say`The ${what} was not used.`,
         remedy: 'Use the other storage nodes, and tell the operator of the network.',
       },

@@ -32,7 +32,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
         remedy:
           files === undefined
             ? say`Use a name or an address that leads to this machine.`
-            : say`Use a name that leads to this machine, and a certificate for it from an authority that your system trusts.`,
+            : say`Use a name that leads to this machine. Your system must trust the certificate for that name.`,
       },
       { data: { host, port }, cause },
     );

@@ -138,7 +138,7 @@ export function requireSignedDigest(request: Pick<SignableRequest, 'headers' | '
   if (request.body.length === 0 ? digest !== undefined : digest !== contentDigest(request.body))
     throw new AppError('REQUEST_DIGEST_MISMATCH', {
       what: 'The body of the request does not match its signed digest.',
-      consequence: 'It was changed or cut on the way; the request was refused and changed nothing.',
+      consequence: 'The request was changed or cut off in transit. It was refused and changed nothing.',
       remedy: 'Send it again.',
     });
 }

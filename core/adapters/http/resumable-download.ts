@@ -85,7 +85,7 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
     throw new AppError(
       'DOWNLOAD_HASH_MISMATCH',
       {
-        what: say`The file that the ${connection.serviceName} sent is not the one that was asked for: its SHA-256 differs.`,
+        what: say`The ${connection.serviceName} sent a different file than requested: its SHA-256 differs.`,
         consequence: 'It was thrown away; nothing was opened and nothing was paid.',
         remedy: 'Get it from another storage node. If all send the same wrong file, its owner is at fault.',
       },
@@ -114,6 +114,6 @@ async function readRange(connection: ServiceConnection, download: FileDownload, 
     signal,
   });
   if (answer.status !== 206 || answer.body.length !== end - start + 1)
-    throw connection.malformed(say`it is not the part of the file that was asked for`);
+    throw connection.malformed(say`it is not the requested part of the file`);
   return answer.body;
 }

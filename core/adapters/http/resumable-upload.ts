@@ -75,7 +75,7 @@ function uploadFailed(connection: ServiceConnection, cause: Error): AppError {
     {
       what: say`The upload to ${connection.serviceName} stopped: ${cause.message}.`,
       consequence: 'The upload is incomplete. The part that was already uploaded is kept.',
-      remedy: 'Check that the encrypted file is still whole, then repeat the step.',
+      remedy: 'Check that the encrypted file is still complete, then repeat the step.',
     },
     { data: { service: english(connection.serviceName) }, cause },
   );

@@ -38,7 +38,7 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
       'SERVICE_CERTIFICATE_UNUSABLE',
       {
         what: say`The certificate ${certificate} cannot be used with the key ${privateKey}: ${verbatim(cause instanceof Error ? cause.message : String(cause))}.`,
-        consequence: 'No service was started with it. A running service keeps its current certificate.',
+        consequence: 'The certificate was not used. A running service keeps its current certificate.',
         remedy: 'Check that both are PEM files that this user may read, or choose other files.',
       },
       { cause },

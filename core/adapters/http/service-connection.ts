@@ -112,7 +112,7 @@ export class ServiceConnection {
     const signals = [AbortSignal.timeout(timeoutMs), silent.signal, ...(request.signal === undefined ? [] : [request.signal])];
     const slow = setTimeout(() => tellSlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
     const answerMs = body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
-    const giveUp = setTimeout(() => silent.abort(new DOMException('no answer began in time', 'TimeoutError')), answerMs);
+    const giveUp = setTimeout(() => silent.abort(new DOMException('the request timed out', 'TimeoutError')), answerMs);
     const signal = AbortSignal.any(signals);
     try {
       const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
@@ -185,8 +185,8 @@ export class ServiceConnection {
       'SERVICE_ANSWER_MALFORMED',
       {
         what: say`The ${this.serviceName} gave an answer that cannot be read: ${reason}.`,
-        consequence: 'The answer was not used. The step can be repeated; nothing is done twice.',
-        remedy: 'Check that the address is that of the service and that both sides run the same version of Vouchsafe.',
+        consequence: 'The answer was not used. The step is safe to repeat.',
+        remedy: "Check the service's address, and that both sides run the same version of Vouchsafe.",
       },
       { data: { service: english(this.serviceName) } },
     );
@@ -212,7 +212,7 @@ export class ServiceConnection {
           fault === null
             ? say`The ${this.serviceName} at ${this.#base} does not answer.`
             : say`The ${this.serviceName} at ${this.#base} does not answer: ${fault.reason}.`,
-        consequence: 'The step waits. Data that was already sent is kept, and the step is safe to repeat.',
+        consequence: 'The step is not finished. Data that was already sent is kept, and the step is safe to repeat.',
         remedy: fault === null ? 'Check that the service runs and that this computer reaches it, then repeat the step.' : fault.remedy,
       },
       { data: { service: english(this.serviceName), url: this.#base }, cause },

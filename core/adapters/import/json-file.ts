@@ -21,7 +21,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
   if (place === null) return columnRows(file);
   const decisions = [
     ...encodingDecisions(file),
-    ...(place.path === '' ? [] : [say`The rows are the list "${place.path}". The rest of the file is left out.`]),
+    ...(place.path === '' ? [] : [say`The rows come from the list "${place.path}". The rest of the file is left out.`]),
   ];
   const eachRecord = async (visit: (cells: ReadonlyMap<string, string>, line: number) => void): Promise<void> => {
     const reader = new RecordReader(place.start, (text, line) => {

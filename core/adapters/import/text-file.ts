@@ -166,7 +166,7 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
     if (odd > bytes.length / 4 && even * 50 < odd) return 'utf-16le';
     if (even > bytes.length / 4 && odd * 50 < even) return 'utf-16be';
     throw notATable(
-      'The file is binary: it holds zero bytes, which no text has.',
+      'The file is binary: it contains NUL bytes, which do not occur in text.',
       'Export the data as CSV with the program that wrote the file.',
     );
   }

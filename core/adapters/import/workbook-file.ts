@@ -79,7 +79,7 @@ export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise
       delimiter: ',',
       decimals,
       sheets,
-      decisions: sheets.length > 1 ? [say`The sheet "${name}" is read, the other sheets are left out: ${sheets.length - 1}.`] : [],
+      decisions: sheets.length > 1 ? [say`Only the sheet "${name}" is read. Number of other sheets: ${sheets.length - 1}.`] : [],
       questions: sheets.length > 1 && answers.sheet === undefined ? [question] : [],
       first: first.map(({ cells, line }) => ({ cells: padded(cells), line })),
       last: [],

@@ -116,7 +116,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       {
         what: say`Port ${String(port)} of ${host} is in use by another program.`,
         consequence: 'The validator did not start; its ledger is unchanged.',
-        remedy: 'Stop the other program and start again. Others look for this service at this port.',
+        remedy: 'Stop the other program and start again. Other machines expect this service on this port.',
       },
       { data: { host, port }, cause: error },
     );

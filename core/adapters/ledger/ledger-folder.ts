@@ -128,7 +128,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
   throw new AppError(
     'DISK_FULL',
     {
-      what: say`A copy of the others' ledger would leave less than ${bytes} bytes free on the disk of ${folder}.`,
+      what: say`Copying the ledger from other validators would leave less than ${bytes} bytes free on the disk of ${folder}.`,
       consequence: 'The copy was cancelled. The existing ledger catches up block by block.',
       remedy: 'If that takes too long, free space and start the validator again.',
     },

@@ -73,7 +73,7 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
           'LEDGER_DISK_FAILED',
           {
             what: 'The ledger could not be written to the disk.',
-            consequence: 'The last block is not final here, and this validator stops; nothing that was acknowledged is lost.',
+            consequence: 'This validator stops without saving the last block. All confirmed blocks are safe.',
             remedy: 'Make room on the disk or repair it, then start the validator again.',
           },
           { cause: error },

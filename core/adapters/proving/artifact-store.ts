@@ -54,7 +54,7 @@ export class ArtifactStore {
         {
           what: say`The network "${this.#network.name}" has no keys for the circuit ${circuit}.`,
           consequence: 'Statements of this kind cannot be proved there.',
-          remedy: 'Choose another form of requirement, or ask the operator for a network with this template.',
+          remedy: 'Ask the operator for the current network file.',
         },
         { data: { circuit } },
       );

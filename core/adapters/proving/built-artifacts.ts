@@ -101,7 +101,7 @@ function missing(name: string, cause: unknown): AppError {
   return new AppError(
     'RESOURCES_MISSING',
     {
-      what: say`The file ${name}, which belongs to Vouchsafe, is not there.`,
+      what: say`The file ${name}, which belongs to Vouchsafe, is missing.`,
       consequence: 'The action was not completed. Nothing was changed.',
       remedy: 'Run the set-up again (npm start) or reinstall Vouchsafe.',
     },

@@ -73,7 +73,7 @@ export async function circuitArtifacts(circuit: string): Promise<CircuitArtifact
       {
         what: say`This package of Vouchsafe has no keys for the circuit ${circuit}, and no compiler to make them.`,
         consequence: 'The network was not made.',
-        remedy: 'Leave that form of requirement out, or make the network from the sources, which can compile it.',
+        remedy: 'Install Vouchsafe again, or create the network from a source checkout.',
       },
       { data: { circuit } },
     );

@@ -50,7 +50,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
     },
     async engine() {
       const answer = await runner.run({ kind: 'engine' });
-      if (answer.kind !== 'engine') throw crashed(say`it did not say which prover works here`);
+      if (answer.kind !== 'engine') throw crashed(say`it did not report which prover it uses`);
       return answer.name;
     },
     close: () => runner.close(),
@@ -158,7 +158,7 @@ function witnessRefused(circuit: string, reason: string): AppError<'PROOF_WITNES
     'PROOF_WITNESS_REFUSED',
     {
       what: say`The circuit ${circuit} refuses the statement: it is not true of this data.`,
-      consequence: 'No proof exists, and none was made.',
+      consequence: 'No proof was made.',
       remedy: 'Run the dry run to see which condition fails and where.',
     },
     { data: { circuit, reason } },
@@ -171,7 +171,7 @@ export function crashed(reason: Sentence, cause?: unknown): AppError<'PROOF_PROV
     'PROOF_PROVER_CRASHED',
     {
       what: say`The prover's process failed: ${reason}.`,
-      consequence: 'This proof was not made; proofs made before are kept.',
+      consequence: 'This proof was not made. Earlier proofs are kept.',
       remedy: 'Prove again. If it fails each time, restart the computer, and report the fault with this text.',
     },
     { cause },
@@ -182,8 +182,8 @@ function filesDamaged(circuit: string, reason: string): AppError<'PROOF_FILES_DA
   return new AppError(
     'PROOF_FILES_DAMAGED',
     {
-      what: say`A file that proofs of the circuit ${circuit} need is missing or damaged.`,
-      consequence: 'This proof was not made; proofs made before are kept.',
+      what: say`A proving file of the circuit ${circuit} is missing or damaged.`,
+      consequence: 'This proof was not made. Earlier proofs are kept.',
       remedy: 'Connect to the network and prove again. The file is then downloaded from a storage node.',
     },
     { data: { circuit, reason } },
@@ -193,14 +193,14 @@ function filesDamaged(circuit: string, reason: string): AppError<'PROOF_FILES_DA
 function memoryShort(): AppError<'PROOF_MEMORY_SHORT'> {
   return new AppError('PROOF_MEMORY_SHORT', {
     what: 'This computer does not have enough free memory for a proof, which needs about 250 MB.',
-    consequence: 'This proof was not made; proofs made before are kept.',
+    consequence: 'This proof was not made. Earlier proofs are kept.',
     remedy: 'Close other programs, then prove again.',
   });
 }
 
 function queueFull(): AppError<'PROOF_QUEUE_FULL'> {
   return new AppError('PROOF_QUEUE_FULL', {
-    what: say`More than ${JOBS_MAX} proofs wait to be made.`,
+    what: say`More than ${JOBS_MAX} proofs are queued.`,
     consequence: 'This one was not queued.',
     remedy: 'Wait until some are done, then try again.',
   });

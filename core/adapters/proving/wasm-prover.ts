@@ -128,7 +128,7 @@ class WasmProver implements ProofEngine {
     signal.throwIfAborted();
     if (this.ended !== undefined) throw this.ended;
     const layout = this.#layout;
-    assert(layout !== undefined && this.#proof === undefined, 'a key is loaded, and no other proof is being made');
+    assert(layout !== undefined && this.#proof === undefined, 'a key must be loaded, and no other proof may be running');
     const values = witness.subarray(WITNESS_HEADER_BYTES);
     if (values.length !== layout.values * FIELD_BYTES) throw new Error('the witness belongs to another circuit');
     const cancel = (): void => {

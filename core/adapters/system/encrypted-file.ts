@@ -209,7 +209,7 @@ export async function* fileSource(path: string): AsyncGenerator<Uint8Array> {
 function sourceChanged(how: 'longer' | 'shorter' | 'other', expectedBytes: number, readBytes: number): AppError {
   const what =
     how === 'other'
-      ? say`The source has the announced length, but its content is not what was committed to.`
+      ? say`The source has the announced length, but its content has changed since the import.`
       : how === 'longer'
         ? say`The source is longer than announced (${expectedBytes} bytes expected, at least ${readBytes} read).`
         : say`The source is shorter than announced (${expectedBytes} bytes expected, ${readBytes} read).`;
@@ -248,7 +248,7 @@ function notReadable(path: string, cause: unknown): AppError {
     'FILE_NOT_READABLE',
     {
       what: say`${path} cannot be read (${reason}).`,
-      consequence: 'Nothing was made from it.',
+      consequence: 'No output was written.',
       remedy: 'Check that the file is there and may be read, then repeat the step.',
     },
     { data: { path, reason }, cause },

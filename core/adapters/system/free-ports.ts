@@ -37,7 +37,7 @@ export async function requireFreePorts(host: string, first: number, count: numbe
       throw new AppError(
         'SERVICE_PORT_TAKEN',
         {
-          what: say`Port ${String(port)} of ${host} cannot be used: another program has it, or this user may not open it.`,
+          what: say`Port ${String(port)} of ${host} cannot be used. Another program uses it, or this user may not open it.`,
           consequence: 'Nothing was made.',
           remedy: say`Stop the other program, or choose ${count} other ports with --first-port.`,
         },
@@ -59,6 +59,6 @@ function noneFree(count: number): AppError {
   return new AppError('PORTS_NOT_FREE', {
     what: say`Fewer than ${count} ports between ${portsFrom} and ${portsTo} can be opened on this machine.`,
     consequence: 'Nothing was made.',
-    remedy: 'Check what keeps programs from listening here, such as a firewall or a sandbox, and try again.',
+    remedy: 'Check whether a firewall or a sandbox blocks these ports, and try again.',
   });
 }

@@ -225,10 +225,10 @@ function diverged({ height, hash }: ProposedBlock, reason: string): AppError {
   return new AppError(
     'LEDGER_DIVERGED',
     {
-      what: say`The other validators made block ${height} final, but it is not valid on this one: ${reason}.`,
+      what: say`The other validators made block ${height} final, but this validator finds it invalid: ${reason}.`,
       consequence: 'This validator stopped at the previous block. Its votes and its ledger are unchanged, and it confirmed nothing wrong.',
       remedy:
-        'Check that it runs the same version of Vouchsafe as the others. If it does, report the fault with its log, and rebuild its ledger.',
+        "Check that all validators run the same version of Vouchsafe. If they do, report the fault with this validator's log, and rebuild its ledger.",
     },
     { data: { height, hash, reason } },
   );

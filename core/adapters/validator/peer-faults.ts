@@ -2,7 +2,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 
-const otherValidators = 'This validator continues with the others.';
+const otherValidators = 'This validator keeps working with the other validators.';
 const texts = {
   PEER_UNREACHABLE: {
     what: 'The validator cannot be reached',
@@ -12,7 +12,7 @@ const texts = {
   PEER_HUNG_UP: {
     what: 'The validator closed the connection before it had introduced itself',
     consequence: say`${sentenceOf(otherValidators)} It keeps trying to connect.`,
-    remedy: 'It may be starting, or it may not know the key of this validator: compare the network files.',
+    remedy: "The other validator may still be starting, or may not know this validator's key. Compare their network files.",
   },
   PEER_LOST: {
     what: 'The connection to the validator was lost',
@@ -32,7 +32,7 @@ const texts = {
   PEER_WRONG_KEY: {
     what: 'The other side did not present the key of the expected validator',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
-    remedy: 'Compare the network files of both sides. If they are equal, somebody else is at this address.',
+    remedy: 'Compare the network files of both sides. If they are equal, another program answers at this address.',
   },
   PEER_NO_CERTIFICATE: {
     what: 'Somebody connected without showing a key',
@@ -40,7 +40,7 @@ const texts = {
     remedy: 'If it was not a validator, restrict access to the port.',
   },
   PEER_OTHER_NETWORK: {
-    what: 'The validator belongs to another network: its genesis is a different one',
+    what: 'The validator belongs to another network: its genesis block differs',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
     remedy: 'Give both validators the genesis document of the same network.',
   },
@@ -62,7 +62,7 @@ const texts = {
   PEER_LIES: {
     what: 'The validator kept sending invalid messages',
     consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
-    remedy: 'Ask its operator: the machine may be in the hands of somebody else.',
+    remedy: 'Warn its operator: the machine may be compromised.',
   },
 } satisfies Record<string, { what: string; consequence: Sentence; remedy: string }>;
 

@@ -125,7 +125,7 @@ async function listen(server: Server, host: string, port: number): Promise<void>
           : say`It is not possible to listen on port ${port} of ${host} (${reason}).`,
         consequence: 'The validator did not start, and other validators cannot reach it.',
         remedy: isTaken
-          ? 'Stop the other program and start again. Others look for this service at this port.'
+          ? 'Stop the other program and start again. Other machines expect this service on this port.'
           : 'Correct the address after `listenForPeers` in the service.json of this validator, and start it again.',
       },
       { data: { host, port, reason }, cause },

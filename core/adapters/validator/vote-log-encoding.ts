@@ -141,7 +141,7 @@ function checksum(bytes: Uint8Array): Uint8Array {
 /** The consequence and remedy shared by the errors of an untrusted log. */
 const lostVotes = {
   consequence:
-    'The validator did not start and the file was not changed. Without it the validator could cast conflicting votes, which looks like fraud.',
+    'The validator did not start, and the file was not changed. Without its vote log, the validator could cast conflicting votes, which looks like fraud.',
   remedy: 'If the file was moved, put it back. Otherwise give this validator a new key, and replace the old key in the list of members.',
 };
 

@@ -309,8 +309,8 @@ function existing(folder: string): AppError {
     'VOTE_LOG_EXISTS',
     {
       what: say`There is a vote log in ${folder} already.`,
-      consequence: 'It was not changed, and no other was made.',
-      remedy: 'Start the validator that it belongs to, or choose another folder.',
+      consequence: 'The existing vote log was not changed.',
+      remedy: 'Start the validator that owns this vote log, or choose another folder.',
     },
     { data: { folder } },
   );
@@ -324,7 +324,7 @@ function failure(folder: string, cause: NodeJS.ErrnoException): AppError {
       what: isFull
         ? say`There is no room on the disk for the vote log in ${folder}.`
         : say`The vote log in ${folder} could not be written (${cause.code ?? 'unknown'}).`,
-      consequence: 'The validator stops voting at once. No vote that it sent is lost.',
+      consequence: 'The validator stops voting at once. All votes that it has sent are saved.',
       remedy: isFull ? 'Make room on the disk, then start the validator again.' : 'Check the disk, then start the validator again.',
     },
     { data: { folder, reason: cause.code ?? 'unknown' }, cause },

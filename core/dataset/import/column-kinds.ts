@@ -93,7 +93,7 @@ function settleNumbers(
   const words = new Set([...column.words.keys()].filter((word) => known.words.has(word)));
   const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
   const settled = { ...plain, words, sentinels, odd };
-  if (chosenKind === 'number' && texts > 0) decisions.push(say`Texts in the column "${name}" count as missing: ${texts}.`);
+  if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
   // Some cells only look like numbers. The same `60min` in every row is a label. `007` in a column without a unit is a code.
   const isLabel = (units.size > 0 && isConstant(numbers) && numbers.count > 1) || (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.

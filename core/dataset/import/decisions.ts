@@ -59,7 +59,7 @@ export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipp
     unitsLine === null
       ? say`The header is in line ${headerLine}.`
       : say`The header is in line ${headerLine}, the units are in line ${unitsLine}.`;
-  return titles.length === 0 ? [header, ...others] : [header, say`Rows above the header are left out: ${titles.length}.`, ...others];
+  return titles.length === 0 ? [header, ...others] : [header, say`Number of rows skipped above the header: ${titles.length}.`, ...others];
 }
 
 export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout): Question[] {
@@ -73,7 +73,7 @@ export function rowDecisions({ footers, shortRows, undated, between, misdated, f
   const decisions: Sentence[] = [];
   if (footers[0] !== undefined)
     decisions.push(say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`);
-  if (between > 0) decisions.push(say`Headers, subtotals and remarks between the rows are left out: ${between}.`);
+  if (between > 0) decisions.push(say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`);
   if (undated > 0) decisions.push(say`Number of rows without a date: ${undated}. Each uses the date of the row above.`);
   if (shortRows > 0) decisions.push(say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`);
   if (firstMisdated !== null)

@@ -36,7 +36,7 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   const zones = new Set(parts.map(({ plan }) => zoneInTitles(plan.layout)?.name));
   const ordered = parts.map((part) => ({ part, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
   const decisions = [
-    say`The files are read as one, in the order of their times: ${files.length}.`,
+    say`The ${files.length} files are combined in the order of their times.`,
     ...new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision])).values(),
     // A missing header is reported later, once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),

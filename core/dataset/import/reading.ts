@@ -273,9 +273,10 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
     pass.columns,
   );
   const filled = recipes.filter(({ position }) => !isEmptyAndUnnamed(plan, pass, position));
-  if (filled.length < layout.width) decisions.push(say`Empty columns without a name are left out: ${layout.width - filled.length}.`);
+  if (filled.length < layout.width)
+    decisions.push(say`Number of empty, unnamed columns that are left out: ${layout.width - filled.length}.`);
   const kept = filled.filter(({ position }) => !countsRows(plan, pass, position));
-  if (kept.length < filled.length) decisions.push(say`A column without a name that only counts the rows is left out.`);
+  if (kept.length < filled.length) decisions.push(say`An unnamed column holds only row numbers and is left out.`);
   const series = settleSeries(pass, recipes[plan.series?.value ?? -1], known, decisions);
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
@@ -318,11 +319,11 @@ function timeWarnings({ rows, notes, times, offset, series, isPartlyZoned }: Pas
   const warnings: Said[] = [];
   const { order, stepsBack, hoursBack, count, repeated } = times;
   const empty = rows - count - notes.misdated;
-  if (empty > 0) warnings.push(say`Rows with an empty time are kept: ${empty}.`);
+  if (empty > 0) warnings.push(say`Number of rows with an empty time: ${empty}. They are kept.`);
   if (isPartlyZoned) warnings.push(say`Only some times name a zone. The others are read as UTC.`);
   if (offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < count + 1000)
-    warnings.push(say`The times go back by up to an hour: ${stepsBack}. Perhaps the clock left summer time.`);
-  if (series.size === 0 && repeated > 0) warnings.push(say`Rows with the time of an earlier row are kept: ${repeated}.`);
+    warnings.push(say`The times jump back by up to an hour (jumps: ${stepsBack}). Perhaps summer time ended.`);
+  if (series.size === 0 && repeated > 0) warnings.push(say`Number of rows that repeat an earlier time: ${repeated}. They are kept.`);
   return warnings;
 }
 

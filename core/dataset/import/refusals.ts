@@ -45,7 +45,7 @@ export function otherWidth(line: number, cells: number, width: number): AppError
     {
       what: say`Line ${line} of the file has ${cells} cells, but the table has ${width} columns.`,
       consequence: nothing,
-      remedy: 'Correct the line. Put a cell that holds the delimiter in quotes. Or choose the delimiter or the range to read.',
+      remedy: 'Correct the line, and put quotes around cells that contain the delimiter. Or choose another delimiter or range.',
     },
     { data: { line } },
   );
@@ -57,7 +57,7 @@ export function secondTable(line: number): AppError {
     {
       what: say`The file holds more than one table: line ${line} is the header of another table.`,
       consequence: nothing,
-      remedy: 'Choose the range to read, on the command line with --range.',
+      remedy: 'Choose the range to read. On the command line, use --range.',
     },
     { data: { line } },
   );
@@ -111,7 +111,7 @@ export function otherColumn(file: string, column: string, model: string): AppErr
     {
       what: say`${file} has no column "${column}", but ${model} has one.`,
       consequence: nothing,
-      remedy: 'Import files with the same columns together, and other files on their own.',
+      remedy: 'Import files together only if they have the same columns.',
     },
     { data: { file, column } },
   );
@@ -128,7 +128,7 @@ export function otherUnit(column: string, file: GivenUnit, model: GivenUnit): Ap
     {
       what: say`The column "${column}" has the unit "${file.unit ?? ''}" in ${file.name}, but "${model.unit ?? ''}" in ${model.name}.`,
       consequence: nothing,
-      remedy: 'Import files with the same columns together, and other files on their own.',
+      remedy: 'Import files together only if they have the same columns.',
     },
     { data: { file: file.name, column } },
   );
@@ -166,7 +166,7 @@ export function tooManyColumns(columns: number, most: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: say`The file has ${columns} columns, more than ${most}.`,
     consequence: nothing,
-    remedy: 'Choose which columns to record, on the command line with --columns.',
+    remedy: 'Choose which columns to record. On the command line, use --columns.',
   });
 }
 
@@ -182,7 +182,7 @@ export function textsTooLong(): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: 'A column has too much text for a dataset. Many of its rows have 4,000 characters or more.',
     consequence: nothing,
-    remedy: 'Choose which columns to record, on the command line with --columns.',
+    remedy: 'Choose which columns to record. On the command line, use --columns.',
   });
 }
 
@@ -217,7 +217,7 @@ export function otherEncoding(cause: unknown): AppError {
     {
       what: 'The file begins as UTF-8, but later it has characters of another encoding.',
       consequence: nothing,
-      remedy: 'Choose the encoding, on the command line with --encoding windows-1252.',
+      remedy: 'Choose the encoding. On the command line, use --encoding windows-1252.',
     },
     { cause },
   );
@@ -233,7 +233,7 @@ export function noSheet(name: string, sheets: readonly string[]): AppError {
 }
 
 export function noTable(number: number, tables: number): AppError {
-  return unfit(say`The file has no table ${number}. Tables in it: ${tables}.`);
+  return unfit(say`The file has no table ${number}. Number of tables in the file: ${tables}.`);
 }
 
 export function noLine(line: number): AppError {

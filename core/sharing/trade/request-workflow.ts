@@ -120,6 +120,6 @@ export function impossibleRequirement(): AppError {
   return new AppError('REQUIREMENT_IMPOSSIBLE', {
     what: 'No data can meet this request: its conditions contradict each other.',
     consequence: 'Nothing was published.',
-    remedy: 'Look for a lower bound above an upper one, or for a mean outside of the range.',
+    remedy: 'Check that each lower bound is below its upper bound, and that the mean lies within the range.',
   });
 }

@@ -32,5 +32,5 @@ test('refuses a major version without a known release date', () => {
 });
 
 test('refuses the unofficial Electron copy that is pinned for development', () => {
-  expect(whyNoRelease({ named, installed: '42.0.0', today: electronLine.since })).toContain('only a copy of 42.0.0');
+  expect(whyNoRelease({ named, installed: '42.0.0', today: electronLine.since })).toContain('installed copy of 42.0.0');
 });

@@ -35,7 +35,7 @@ describe('a workbook', () => {
       { name: 'State', kind: 'category', missing: 1 },
     ]);
     expect(reading.time).toMatchObject({ first: '2024-01-30T00:00:00', last: '2024-01-31T12:00:00' });
-    expect(reading.decisions.map(english)).toContain('The sheet "Data" is read, the other sheets are left out: 1.');
+    expect(reading.decisions.map(english)).toContain('Only the sheet "Data" is read. Number of other sheets: 1.');
   });
 
   test('is refused if it is a plain ZIP, empty, damaged or a zip bomb', async () => {

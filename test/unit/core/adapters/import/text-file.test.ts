@@ -262,7 +262,7 @@ describe('times', () => {
 
   test('reports a possible end of summer time', async () => {
     const { decisions } = await read(rows(['2024-10-27 02:30', '2024-10-27 02:45', '2024-10-27 02:00', '2024-10-27 02:15']));
-    expect(decisions.map(english)).toContain('The times go back by up to an hour: 1. Perhaps the clock left summer time.');
+    expect(decisions.map(english)).toContain('The times jump back by up to an hour (jumps: 1). Perhaps summer time ended.');
   });
 
   test('counts repeated times of unsorted rows', async () => {
@@ -276,7 +276,7 @@ describe('refuses', () => {
     ['an empty file', '', 'The file holds no rows of data.'],
     ['a header alone', 'time,x\n', 'The file holds no rows of data.'],
     ['a PDF', '%PDF-1.7\n', 'The file is a PDF document, not a table in text form.'],
-    ['a binary file', Buffer.from([1, 2, 0, 3, 0, 0, 4, 5, 0]), 'The file is binary: it holds zero bytes, which no text has.'],
+    ['a binary file', Buffer.from([1, 2, 0, 3, 0, 0, 4, 5, 0]), 'The file is binary: it contains NUL bytes, which do not occur in text.'],
     [
       'a quote that is never closed',
       `${plain}2024-02-01 10:00,"3,off\n2024-02-02 10:00,3,off\n`,

@@ -208,7 +208,7 @@ describe('peers', () => {
       await until(() => expect(statusOf(left, gone.name).state).not.toBe('connected'));
       left.transport.send(gone.name, poll(1));
       expect(statusOf(left, gone.name).dropped).toBe(1);
-      expect(statusOf(left, gone.name).fault?.text.consequence).toMatch('continues with the others');
+      expect(statusOf(left, gone.name).fault?.text.consequence).toMatch('keeps working with the other validators');
       const back = await start(gone.key, { port });
       back.transport.setPeers([addressOf(left), addressOf(back)]);
       await connected(left, back);
