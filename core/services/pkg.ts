@@ -2,6 +2,7 @@
  * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md). With one authority it is the PKG.
  * This file builds the context and connects the modules.
  */
+
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import { asking } from '../adapters/chain/contract-events.ts';
@@ -9,10 +10,12 @@ import type { RunningService } from '../adapters/http/http-service.ts';
 import { isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { TransactionSender } from '../sharing/chain.ts';
+import type { AuthorityCard } from '../sharing/network-file.ts';
 import { Outbox } from '../sharing/outbox.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
 import { tradeMessagesVersion } from '../sharing/trade/messages.ts';
 import type { AuthorityContext } from './authority/context.ts';
+import { addInfo } from './authority/info.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from './authority/server.ts';
 import { Judge } from './judge.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './pkg-enrolments.ts';
@@ -22,6 +25,7 @@ import { addOpenings } from './pkg-openings.ts';
 import { Applications, openPkgAuthority } from './pkg-state.ts';
 
 export interface PkgConfig extends ServerConfig, Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'trade' | 'authorities'> {
+  readonly card?: AuthorityCard | undefined;
   readonly sender: TransactionSender;
   readonly limits?: Partial<EnrolmentLimits>;
 }
@@ -38,6 +42,7 @@ export async function startPkg(config: PkgConfig): Promise<RunningService> {
 
 /** Adds the routes and signing policies of all modules. Returns their background tasks. */
 async function addModules(app: FastifyInstance, context: AuthorityContext, config: PkgConfig): Promise<BackgroundTask[]> {
+  addInfo(app, context, config.card);
   const tasks: BackgroundTask[] = [];
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: context.followed.text }));
 

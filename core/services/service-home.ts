@@ -34,6 +34,7 @@ import { artifactsOf } from './network-folders.ts';
 import { FollowedNetwork } from './network-following.ts';
 import { networkIn } from './network-renewal.ts';
 import type { ProxyStorage } from './proxy.ts';
+import { startRestartable } from './restartable.ts';
 import type { ValidatorConfig } from './validator.ts';
 
 const listen = z.strictObject({
@@ -106,7 +107,7 @@ export async function readServiceDescription(home: string): Promise<ServiceDescr
   );
 }
 
-/** Starts the service in `home`. `onFailure` receives a validator's fatal error. */
+/** Starts the service in `home`. `onFailure` receives an error that ends the running service. */
 export async function startService(
   home: string,
   lock: DocumentLock,
@@ -128,7 +129,7 @@ export async function startOpened(
     const running =
       description.service === 'validator'
         ? await startOrderingValidator(store.folder, description, store, log, onFailure)
-        : await startPkgOrProxy(store.folder, description, store, log);
+        : await startPkgOrProxy(description, store, log, onFailure);
     // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
     return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
   } catch (error) {
@@ -212,12 +213,27 @@ function loggedOf(event: OrderingEvent): Record<string, string | number> {
   return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
 }
 
+type PkgOrProxy = Exclude<ServiceDescription, { service: 'validator' }>;
+
 async function startPkgOrProxy(
-  home: string,
-  description: Exclude<ServiceDescription, { service: 'validator' }>,
+  description: PkgOrProxy,
   store: HomeStore,
   log: ServiceLog,
+  onFailure: (error: unknown) => void,
 ): Promise<Running> {
+  const service = await startRestartable((restart) => startInNetwork(description, store, log, restart), onFailure);
+  const { name, url, storage } = await service.current();
+  return {
+    name,
+    url,
+    ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
+    stop: () => service.stop().finally(() => store.close()),
+  };
+}
+
+/** Calls `restart` when a split gives the network a new registry, because the chain readers are bound to one registry. */
+async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: ServiceLog, restart: () => void): Promise<Running> {
+  const home = store.folder;
   const followed = new FollowedNetwork(home, await networkIn(home));
   const { network } = followed;
   const { chainId, confirmations } = network.chain;
@@ -241,13 +257,25 @@ async function startPkgOrProxy(
     await followed.stop();
     await running.stop();
     provider.destroy();
-    await store.close();
+  };
+  const followLog: ServiceLog = (line) => {
+    log(line);
+    if (line.event === 'network-file-renewed' && followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
   };
   if (description.service === 'pkg') {
     const { startPkg } = await import('./pkg.ts');
     const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
-    const pkg = await startPkg({ ...common, followed, provider, trade, sender, authorities: null, operatorKey: description.operatorKey });
-    followed.start('pkg', log);
+    const pkg = await startPkg({
+      ...common,
+      followed,
+      provider,
+      trade,
+      sender,
+      authorities: null,
+      operatorKey: description.operatorKey,
+      card: description.card,
+    });
+    followed.start('pkg', followLog);
     return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
   }
   const { startProxy } = await import('./proxy.ts');
@@ -264,7 +292,7 @@ async function startPkgOrProxy(
     ...(hasMarket && { sales: { trade } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
-  followed.start('proxy', log);
+  followed.start('proxy', followLog);
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => shutDown(proxy) };
 }
 

@@ -1,0 +1,16 @@
+/** Serves `GET /v3/info` for an authority in a network. */
+import type { FastifyInstance } from 'fastify';
+import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
+import type { AuthorityCard } from '../../sharing/network-file.ts';
+import type { AuthorityContext } from './context.ts';
+import { publicKeysOf } from './keys.ts';
+
+/** @param stored The card in `service.json`. A PKG that was created together with its network has none. */
+export function addInfo(app: FastifyInstance, { followed, keys }: AuthorityContext, stored: AuthorityCard | undefined): void {
+  app.get('/v3/info', async (request): Promise<AuthorityInfo> => {
+    const { name, chain, authorities } = followed.network;
+    const listed = authorities?.members.find(({ account }) => account === keys.account.address);
+    const card = stored ?? listed ?? { name, url: `${request.protocol}://${request.host}`, ...publicKeysOf(keys) };
+    return { version: 3, card, network: { chainId: chain.chainId, contract: authorities?.contract ?? null } };
+  });
+}
