@@ -17,11 +17,14 @@ contract DataRecords is IDataRecords, EIP712 {
 
   /// @notice The enrolled pseudonyms.
   IEntityRegistry public immutable registry;
+  /// @notice The records that the network used before its PKG was split, or zero.
+  IDataRecords public immutable earlier;
 
   mapping(bytes32 datasetId => DataRecord) private _records;
 
-  constructor(IEntityRegistry registry_) EIP712('Vouchsafe', '1') {
+  constructor(IEntityRegistry registry_, IDataRecords earlier_) EIP712('Vouchsafe', '1') {
     registry = registry_;
+    earlier = earlier_;
   }
 
   /// @inheritdoc IDataRecords
@@ -47,7 +50,7 @@ contract DataRecords is IDataRecords, EIP712 {
     });
     if (!Signatures.isBy(owner, _hashTypedDataV4(_structHash(datasetId, made)), signature)) revert SignatureInvalid();
     if (!registry.isLive(owner, Roles.OWNER)) revert OwnerNotLive(owner);
-    if (_records[datasetId].owner != address(0)) revert DatasetAlreadyRecorded(datasetId);
+    if (dataRecord(datasetId).owner != address(0)) revert DatasetAlreadyRecorded(datasetId);
     if (datasetRoot == 0 || datasetRoot >= Bn254.SCALAR_FIELD) revert DatasetRootInvalid(datasetRoot);
     if (headerHash == 0 || ciphertextHash == 0 || ciphertextSize == 0) revert RecordInvalid();
 
@@ -56,13 +59,21 @@ contract DataRecords is IDataRecords, EIP712 {
   }
 
   /// @inheritdoc IDataRecords
-  function dataRecord(bytes32 datasetId) external view returns (DataRecord memory) {
-    return _records[datasetId];
+  function dataRecord(bytes32 datasetId) public view returns (DataRecord memory) {
+    // Our own record comes first, because the earlier contract would still accept a second record with this id.
+    if (_records[datasetId].owner != address(0) || address(earlier) == address(0)) return _records[datasetId];
+    return earlier.dataRecord(datasetId);
+  }
+
+  /// @inheritdoc IDataRecords
+  function holderOf(bytes32 datasetId) external view returns (address) {
+    if (_records[datasetId].owner != address(0)) return address(this);
+    return dataRecord(datasetId).owner == address(0) ? address(0) : address(earlier);
   }
 
   /// @inheritdoc IDataRecords
   function recordHash(bytes32 datasetId) external view returns (bytes32) {
-    DataRecord memory held = _records[datasetId];
+    DataRecord memory held = dataRecord(datasetId);
     return held.owner == address(0) ? bytes32(0) : _structHash(datasetId, held);
   }
 

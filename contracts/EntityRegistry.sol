@@ -2,9 +2,10 @@
 pragma solidity 0.8.37;
 
 import {EIP712} from '@openzeppelin/contracts/utils/cryptography/EIP712.sol';
+import {SignatureChecker} from '@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol';
+import {IAuthorities} from './interfaces/IAuthorities.sol';
 import {IEntityRegistry} from './interfaces/IEntityRegistry.sol';
 import {Roles} from './libraries/Roles.sol';
-import {Signatures} from './libraries/Signatures.sol';
 
 /// @title The enrolled pseudonyms
 contract EntityRegistry is IEntityRegistry, EIP712 {
@@ -13,6 +14,8 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
       'Enrolment(address pseudonym,bytes32 requestKey,bytes32 messageKey,uint32 roles,uint64 expiry,uint256 secretCommitment)'
     );
   bytes32 private constant REVOCATION_TYPEHASH = keccak256('Revocation(address pseudonym)');
+  /// @dev Limits the enrolments that the PKG makes alone before a split. An honest PKG enrols for about 15 months at most.
+  uint64 private constant UNSPLIT_SECONDS_MAX = 730 days;
 
   /// @inheritdoc IEntityRegistry
   address public immutable enrolmentAccount;
@@ -20,14 +23,32 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
   bytes32 public immutable parametersHash;
   /// @inheritdoc IEntityRegistry
   bool public immutable development;
+  /// @inheritdoc IEntityRegistry
+  IEntityRegistry public immutable earlier;
 
   mapping(address pseudonym => Entity) private _entities;
 
-  constructor(address enrolmentAccount_, bytes32 parametersHash_, bool development_) EIP712('Vouchsafe', '1') {
+  constructor(address enrolmentAccount_, bytes32 parametersHash_, bool development_, IEntityRegistry earlier_) EIP712('Vouchsafe', '1') {
     if (enrolmentAccount_ == address(0) || parametersHash_ == 0) revert ParametersInvalid();
+    if (address(earlier_) != address(0) && earlier_.parametersHash() != parametersHash_) revert ParametersInvalid();
     enrolmentAccount = enrolmentAccount_;
     parametersHash = parametersHash_;
     development = development_;
+    earlier = earlier_;
+  }
+
+  /// @inheritdoc IEntityRegistry
+  function adopt(address[] calldata pseudonyms) external {
+    if (!_isSplitPending()) revert AdoptionClosed();
+    uint64 expiryMax = uint64(block.timestamp) + UNSPLIT_SECONDS_MAX;
+    for (uint256 i = 0; i < pseudonyms.length; i++) {
+      Entity storage held = _entities[pseudonyms[i]];
+      if (held.revoked) continue;
+      Entity memory copy = earlier.entity(pseudonyms[i]);
+      if (copy.expiry > expiryMax) copy.expiry = expiryMax;
+      if (copy.expiry > held.expiry) _entities[pseudonyms[i]] = copy;
+      held.revoked = copy.revoked;
+    }
   }
 
   /// @inheritdoc IEntityRegistry
@@ -43,7 +64,7 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
         enrolment.secretCommitment
       )
     );
-    if (!Signatures.isBy(enrolmentAccount, _hashTypedDataV4(structHash), signature)) revert SignatureInvalid();
+    _requireSigned(structHash, signature);
     if (
       enrolment.pseudonym == address(0) ||
       enrolment.requestKey == 0 ||
@@ -51,6 +72,7 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
       enrolment.roles == 0 ||
       enrolment.roles > Roles.ALL
     ) revert EnrolmentInvalid();
+    if (enrolment.expiry > block.timestamp + UNSPLIT_SECONDS_MAX && _isSplitPending()) revert EnrolmentTooLong(enrolment.expiry);
 
     Entity storage held = _entities[enrolment.pseudonym];
     if (held.revoked) revert PseudonymRevoked(enrolment.pseudonym);
@@ -82,7 +104,7 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
   /// @inheritdoc IEntityRegistry
   function revoke(address pseudonym, bytes calldata signature) external {
     bytes32 structHash = keccak256(abi.encode(REVOCATION_TYPEHASH, pseudonym));
-    if (!Signatures.isBy(enrolmentAccount, _hashTypedDataV4(structHash), signature)) revert SignatureInvalid();
+    _requireSigned(structHash, signature);
     _revoke(pseudonym);
   }
 
@@ -95,6 +117,14 @@ contract EntityRegistry is IEntityRegistry, EIP712 {
   function isLive(address pseudonym, uint32 role) external view returns (bool) {
     Entity storage held = _entities[pseudonym];
     return !held.revoked && block.timestamp <= held.expiry && held.roles & role == role;
+  }
+
+  function _isSplitPending() private view returns (bool) {
+    return address(earlier) != address(0) && IAuthorities(enrolmentAccount).changes() == 0;
+  }
+
+  function _requireSigned(bytes32 structHash, bytes calldata signature) private view {
+    if (!SignatureChecker.isValidSignatureNow(enrolmentAccount, _hashTypedDataV4(structHash), signature)) revert SignatureInvalid();
   }
 
   function _revoke(address pseudonym) private {

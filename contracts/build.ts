@@ -13,7 +13,7 @@ const outputFolder = path.join(projectRoot, 'build', 'contracts');
 const stampFile = path.join(outputFolder, 'stamp.json');
 
 /** The contracts that are deployed, in the order of their deployment (docs/formats.md, "Contracts"). */
-export const deployedContracts = ['EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
+export const deployedContracts = ['Authorities', 'EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
 
 /** Contracts of version 1. They are never deployed again, so only their interfaces are compiled. */
 const firstContracts = ['ISharingMarket'] as const;

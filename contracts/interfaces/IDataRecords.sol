@@ -52,8 +52,11 @@ interface IDataRecords {
     bytes calldata signature
   ) external;
 
-  /// @notice Returns the record of a dataset.
+  /// @notice Returns the record of a dataset, from this contract or the earlier one.
   function dataRecord(bytes32 datasetId) external view returns (DataRecord memory);
+
+  /// @notice Returns the contract that stores a dataset's record, or zero. The dataset's identity contains this address.
+  function holderOf(bytes32 datasetId) external view returns (address);
 
   /// @notice Returns the EIP-712 struct hash of a dataset's record, or 0 if there is none. Buyers of version 1 pass it to `accept`.
   function recordHash(bytes32 datasetId) external view returns (bytes32);

@@ -2,8 +2,8 @@
 pragma solidity 0.8.37;
 
 /// @title The enrolled pseudonyms (paper, section 6.1)
-/// @notice Stores the roles, expiry and public keys of each pseudonym. The enrolment account of the private key generator (PKG) signs every
-/// entry. Real names never reach the chain. Invariant: an expiry only increases, and a revocation is permanent.
+/// @notice Stores the roles, expiry and public keys of each pseudonym. The enrolment account signs every entry, with ERC-1271 if it is a
+/// contract. Real names never reach the chain. Invariant: an expiry only increases, and a revocation is permanent.
 interface IEntityRegistry {
   /// @notice The EIP-712 struct that the PKG signs for one pseudonym.
   struct Enrolment {
@@ -47,8 +47,16 @@ interface IEntityRegistry {
   error PseudonymRevoked(address pseudonym);
   /// @notice Only the enrolment account may revoke without a signature.
   error NotEnrolmentAccount(address caller);
-  /// @notice The enrolment account or the parameters hash passed to the constructor is zero.
+  /// @notice The enrolment account or the parameters hash is zero, or the earlier registry has other parameters.
   error ParametersInvalid();
+  /// @notice There is no earlier registry, or the split is final.
+  error AdoptionClosed();
+  /// @notice Until a split is final, an enrolment may last at most 730 days.
+  error EnrolmentTooLong(uint64 expiry);
+
+  /// @notice Copies newer entries from the earlier registry, for at most 730 days. Anyone may call this until the split is final.
+  /// After the split the earlier registry is never read. Otherwise the old PKG could replace an owner's keys and request its dataset keys.
+  function adopt(address[] calldata pseudonyms) external;
 
   /// @notice Enrols or renews a pseudonym. Anyone may submit the PKG's signed enrolment.
   function enrol(Enrolment calldata enrolment, bytes calldata signature) external;
@@ -59,7 +67,10 @@ interface IEntityRegistry {
   /// @notice Revokes a pseudonym if the PKG has signed `Revocation(address pseudonym)`. Anyone may send the transaction.
   function revoke(address pseudonym, bytes calldata signature) external;
 
-  /// @notice Returns the PKG's chain address, fixed at deployment.
+  /// @notice Returns the registry that the network used before its PKG was split, or zero.
+  function earlier() external view returns (IEntityRegistry);
+
+  /// @notice Returns the account that signs enrolments, fixed at deployment.
   function enrolmentAccount() external view returns (address);
 
   /// @notice Returns the SHA-256 of the re-encryption scheme's encoded public parameters, fixed at deployment.

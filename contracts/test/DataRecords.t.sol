@@ -65,7 +65,7 @@ contract DataRecordsTest is Scene {
 
   function testRefusesAnotherChainAndAnotherContract() public {
     bytes memory signature = signFor(address(records), OWNER_KEY, recordStructHash(dataset, owner, ROOT));
-    DataRecords other = new DataRecords(registry);
+    DataRecords other = new DataRecords(registry, NO_RECORDS);
     vm.expectRevert(IDataRecords.SignatureInvalid.selector);
     other.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, signature);
     vm.chainId(block.chainid + 1);

@@ -34,9 +34,9 @@ contract EntityRegistryTest is Scene {
 
   function testRefusesDeploymentWithoutAccountOrParameters() public {
     vm.expectRevert(IEntityRegistry.ParametersInvalid.selector);
-    new EntityRegistry(address(0), keccak256('parameters'), true);
+    new EntityRegistry(address(0), keccak256('parameters'), true, NO_REGISTRY);
     vm.expectRevert(IEntityRegistry.ParametersInvalid.selector);
-    new EntityRegistry(pkg, 0, true);
+    new EntityRegistry(pkg, 0, true, NO_REGISTRY);
   }
 
   function testFuzzRefusesAnythingThePkgDidNotSign(uint8 field, uint256 change) public {
@@ -61,7 +61,7 @@ contract EntityRegistryTest is Scene {
     registry.enrol(enrolment, byStranger);
     vm.expectRevert(IEntityRegistry.SignatureInvalid.selector);
     registry.enrol(enrolment, hex'');
-    EntityRegistry other = new EntityRegistry(pkg, keccak256('parameters'), true);
+    EntityRegistry other = new EntityRegistry(pkg, keccak256('parameters'), true, NO_REGISTRY);
     vm.expectRevert(IEntityRegistry.SignatureInvalid.selector);
     other.enrol(enrolment, byPkg);
     vm.chainId(block.chainid + 1);

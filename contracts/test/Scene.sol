@@ -24,6 +24,8 @@ abstract contract Scene {
   uint256 internal constant ROOT = 0x4007;
   bytes internal constant HEADER = 'ctx, C1, C2, C4';
   bytes internal constant GRANT = 'grantCtx, t, n, proxies, K1, W, R';
+  IEntityRegistry internal constant NO_REGISTRY = IEntityRegistry(address(0));
+  IDataRecords internal constant NO_RECORDS = IDataRecords(address(0));
 
   // Precomputed, because sha256 is an external call and would consume a preceding expectRevert.
   bytes32 internal immutable headerHash = sha256(HEADER);
@@ -42,8 +44,8 @@ abstract contract Scene {
 
   function setUp() public virtual {
     vm.warp(START);
-    registry = new EntityRegistry(pkg, keccak256('parameters'), true);
-    records = new DataRecords(registry);
+    registry = new EntityRegistry(pkg, keccak256('parameters'), true, NO_REGISTRY);
+    records = new DataRecords(registry, NO_RECORDS);
     verifier = new IdealVerifier();
     enrol(owner, 1);
     enrol(consumer, 2);

@@ -116,14 +116,19 @@ function inspected(transaction: Transaction, outcome: TransactionResult, network
 function callOf(to: Hex | null, data: string, network: Network): TransactionCall {
   if (to === null) return { kind: 'creation', contract: null, method: null };
   if (to === membershipAddress) return { kind: 'call', contract: 'membership', method: 'change' };
-  const contracts = { ...network.contracts, misbehaviourRecords: misbehaviourAddress };
-  const isVerifier = network.markets.some(({ verifier }) => verifier === to);
-  const named = (Object.keys(contracts) as (keyof typeof contracts)[]).find((name) => contracts[name] === to);
-  const isMarket = network.markets.some(({ address }) => address === to);
-  const contract = isVerifier ? 'groth16Verifier' : isMarket ? 'tradeMarket' : (named ?? null);
+  const contract = contractAt(to, network);
   if (data === '0x') return { kind: 'transfer', contract, method: null };
   const method = contract === null ? null : (loadContractArtifact(contract).abi.getFunction(data.slice(0, 10))?.name ?? null);
   return { kind: 'call', contract, method };
+}
+
+function contractAt(to: Hex, { contracts, markets, earlier }: Network): ContractName | GenesisContractName | null {
+  const { earlierRecords, ...current } = { ...contracts, misbehaviourRecords: misbehaviourAddress };
+  if (to === earlierRecords) return 'dataRecords';
+  if (to === earlier?.entityRegistry) return 'entityRegistry';
+  if (markets.some(({ verifier }) => verifier === to)) return 'groth16Verifier';
+  if (markets.some(({ address }) => address === to)) return 'tradeMarket';
+  return (Object.keys(current) as (keyof typeof current)[]).find((name) => current[name] === to) ?? null;
 }
 
 function blockUnknown(height: number): AppError {

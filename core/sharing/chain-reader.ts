@@ -22,6 +22,8 @@ export interface ChainEntity {
 
 /** A dataset in `DataRecords`. */
 export interface ChainDataRecord {
+  /** The `DataRecords` that stores the record. It is set only after a split, when the network has two such contracts. */
+  readonly holder?: Hex;
   readonly datasetId: Hex;
   readonly owner: Hex;
   readonly datasetRoot: bigint;

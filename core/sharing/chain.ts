@@ -5,10 +5,16 @@
 import type { Hex } from '../base/bytes.ts';
 
 /** The deployed contracts. Version 1 trades on `sharingMarket`, and version 2 trades on `tradeMarket`. */
-export type ContractName = 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
+export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
 
-/** Networks of version 1 have no `tradeMarket`. */
-export type ContractAddresses = Readonly<Record<Exclude<ContractName, 'tradeMarket'>, Hex> & { tradeMarket?: Hex }>;
+export interface ContractAddresses extends Readonly<Record<Exclude<ContractName, 'tradeMarket' | 'authorities'>, Hex>> {
+  /** Absent in a network of version 1. */
+  readonly tradeMarket?: Hex;
+  /** Absent in a network that began with version 1, until its PKG is split. */
+  readonly authorities?: Hex;
+  /** The `DataRecords` that the network used before its PKG was split. */
+  readonly earlierRecords?: Hex;
+}
 
 /** The zero address, used for a contract that the network does not have. */
 export const noContract: Hex = `0x${'00'.repeat(20)}`;

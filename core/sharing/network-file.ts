@@ -210,6 +210,8 @@ function networkOf(content: NetworkContent): Network {
       groth16Verifier: contracts.groth16Verifier ?? noContract,
       sharingMarket: contracts.sharingMarket ?? noContract,
       tradeMarket: newest.address,
+      ...(content.authorities && { authorities: content.authorities.contract }),
+      ...(content.earlier && { earlierRecords: content.earlier.dataRecords }),
     },
     firstBlock: content.firstBlock ?? 0,
     markets,

@@ -1,4 +1,5 @@
 /** Checks that TypeScript and Solidity agree on constants, ids and EIP-712 structs (docs/formats.md, "Contracts"). */
+
 import { readFileSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { TypedDataEncoder, Wallet } from 'ethers';
@@ -6,6 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import { datasetIdOf } from '../../core/proofs/identifiers.ts';
+import { noContract } from '../../core/sharing/chain.ts';
 import { entityRoles, entityRolesAll, offerStates } from '../../core/sharing/chain-reader.ts';
 import { enrolmentTypes } from '../../core/sharing/enrolment.ts';
 import { dataRecordTypes } from '../../core/sharing/typed-data.ts';
@@ -44,8 +46,8 @@ async function enrolment(of: Wallet, roles: number) {
 beforeAll(async () => {
   evm = await LocalEvm.create();
   for (const account of [pkg, owner, consumer]) await evm.fund(account.address, 10n ** 21n);
-  registry = await evm.deploy(pkg.address, 'entityRegistry', pkg.address, word('c'), true);
-  records = await evm.deploy(pkg.address, 'dataRecords', registry.address);
+  registry = await evm.deploy(pkg.address, 'entityRegistry', pkg.address, word('c'), true, noContract);
+  records = await evm.deploy(pkg.address, 'dataRecords', registry.address, noContract);
 });
 
 describe('constants', () => {

@@ -17,6 +17,7 @@ interface ContractArtifact {
 export type GenesisContractName = 'misbehaviourRecords';
 
 const fileNames: Record<ContractName | GenesisContractName, string> = {
+  authorities: 'Authorities',
   entityRegistry: 'EntityRegistry',
   dataRecords: 'DataRecords',
   groth16Verifier: 'Groth16Verifier',

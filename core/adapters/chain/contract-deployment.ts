@@ -1,6 +1,6 @@
 /**
- * Deploys a network's contracts in order: registry, records, verifier, market. Before the market is deployed, the verifier gets its
- * verifying keys and is sealed against further changes.
+ * Deploys a network's contracts in order: authorities, registry, records, verifier, market.
+ * Before the market is deployed, the verifier gets its verifying keys and is sealed against further changes.
  */
 import { ContractFactory, Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';
@@ -8,7 +8,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { circuitId } from '../../proofs/identifiers.ts';
 import { contractVerifyingKey } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
-import type { ContractName } from '../../sharing/chain.ts';
+import { type ContractName, noContract } from '../../sharing/chain.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
@@ -25,25 +25,37 @@ interface Deployment {
   /** The accounts that sign receipts. */
   readonly proxies: readonly Hex[];
   readonly threshold: number;
+  readonly confirmations?: number;
   readonly onStep?: (step: Sentence) => void;
 }
 
-type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep'> & { readonly confirmations?: number };
+type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
+type Registers = Readonly<Record<'entityRegistry' | 'dataRecords', Hex>>;
+
+/** Deploys `Authorities` with these accounts and without shares. */
+export function deployAuthorities(deployer: Deployer, accounts: readonly Hex[]): Promise<Hex> {
+  return deployerOf(deployer)('authorities', accounts);
+}
 
 /** Deploys the contracts of a new network and returns their addresses. A failure leaves only unused contracts behind. */
-export async function deployContracts(deployment: Deployment): Promise<Record<Exclude<ContractName, 'sharingMarket'>, Hex>> {
+export async function deployContracts(deployment: Deployment): Promise<Registers & Record<'groth16Verifier' | 'tradeMarket', Hex>> {
+  const registers = await deployRegisters(deployment);
+  return { ...registers, ...(await deployNextMarket(deployment, registers)) };
+}
+
+/** Deploys the registry and the records. A split passes the contracts that they replace as `earlier`. */
+export async function deployRegisters(
+  deployment: Deployer & Pick<Deployment, 'enrolmentAccount' | 'parametersHash' | 'development'>,
+  earlier: Registers = { entityRegistry: noContract, dataRecords: noContract },
+): Promise<Registers> {
   const { enrolmentAccount, parametersHash, development } = deployment;
   const deploy = deployerOf(deployment);
-  const entityRegistry = await deploy('entityRegistry', enrolmentAccount, parametersHash, development);
-  const dataRecords = await deploy('dataRecords', entityRegistry);
-  return { entityRegistry, dataRecords, ...(await deployNextMarket(deployment, { entityRegistry, dataRecords })) };
+  const entityRegistry = await deploy('entityRegistry', enrolmentAccount, parametersHash, development, earlier.entityRegistry);
+  return { entityRegistry, dataRecords: await deploy('dataRecords', entityRegistry, earlier.dataRecords) };
 }
 
 /** Deploys a verifier and a market for the existing registry and records. */
-export async function deployNextMarket(
-  deployment: Deployment,
-  known: { readonly entityRegistry: Hex; readonly dataRecords: Hex },
-): Promise<Record<'groth16Verifier' | 'tradeMarket', Hex>> {
+export async function deployNextMarket(deployment: Deployment, known: Registers): Promise<Record<'groth16Verifier' | 'tradeMarket', Hex>> {
   const groth16Verifier = await deployVerifier(deployment);
   return { groth16Verifier, tradeMarket: await deployMarket(deployment, { ...known, groth16Verifier }) };
 }

@@ -72,6 +72,7 @@ export function createEthersChainReader(provider: JsonRpcProvider, addresses: Co
         const record = await read('dataRecords', 'dataRecord', datasetId);
         if (hex(record.owner) === zeroAddress) return null;
         return {
+          ...(addresses.earlierRecords && { holder: hex(await read('dataRecords', 'holderOf', datasetId)) }),
           datasetId,
           owner: hex(record.owner),
           datasetRoot: BigInt(String(record.datasetRoot)),

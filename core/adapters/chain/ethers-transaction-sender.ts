@@ -93,6 +93,7 @@ export class EthersTransactionSender implements TransactionSender {
     this.#addresses = addresses;
     this.#confirmations = confirmations;
     this.#abis = {
+      authorities: loadContractArtifact('authorities').abi,
       entityRegistry: loadContractArtifact('entityRegistry').abi,
       dataRecords: loadContractArtifact('dataRecords').abi,
       groth16Verifier: loadContractArtifact('groth16Verifier').abi,

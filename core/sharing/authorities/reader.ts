@@ -2,7 +2,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesCall } from './calls.ts';
 
-/** The contract's state. All fields come from the same block. */
+/** The contract's state at one block. */
 export interface AuthoritiesState {
   /** The number of final changes. It is 0 until the first shares are published. */
   readonly changes: number;
@@ -13,7 +13,7 @@ export interface AuthoritiesState {
   readonly shares: Hex;
   /** The SHA-256 of the current network file, or null while the operator's signature decides which file is valid. */
   readonly networkFile: Hex | null;
-  /** The block's time, in Unix seconds. */
+  /** The time of that block or a slightly older one, in Unix seconds. */
   readonly blockSeconds: number;
 }
 

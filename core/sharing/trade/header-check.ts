@@ -28,9 +28,9 @@ export type HeaderReading =
 /** Returns the identity under which a dataset is encrypted. */
 export function identityOfDataset(
   { chainId, dataRecords }: RecordPlace,
-  { owner, datasetId }: Pick<ChainDataRecord, 'owner' | 'datasetId'>,
+  { owner, datasetId, holder = dataRecords }: Pick<ChainDataRecord, 'owner' | 'datasetId' | 'holder'>,
 ): string {
-  return formatIdentity({ kind: 'dataset', chainId, contract: dataRecords, pseudonym: owner, datasetId });
+  return formatIdentity({ kind: 'dataset', chainId, contract: holder, pseudonym: owner, datasetId });
 }
 
 /** Reads an encoded header and its context, and compares them with the record. */

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+pragma solidity 0.8.37;
+
+import {IERC1271} from '@openzeppelin/contracts/interfaces/IERC1271.sol';
+
+/// @title The joint account of a network's authorities
+/// @notice This account enrols members, judges sales and holds the treasury. It acts only with the signatures of a majority.
+/// Invariants: a call runs at most once, and never after its deadline. Only signatures of current authorities count.
+interface IAuthorities is IERC1271 {
+  /// @notice The EIP-712 struct that authorities sign.
+  struct Call {
+    address target;
+    uint256 value; // wei
+    bytes data; // empty for a payment
+    uint64 until; // last second at which the call is valid, in Unix time
+  }
+
+  /// @notice The list of authorities was replaced.
+  event Changed(uint64 indexed number, address[] accounts);
+  /// @notice The network file was replaced.
+  event Named(bytes32 indexed file);
+  /// @notice A call ran. `digest` is its EIP-712 hash.
+  event Made(bytes32 indexed digest, address indexed target);
+
+  /// @notice The function can be called only through {make}.
+  error NotSelf(address caller);
+  /// @notice The list is empty or too long, or contains a duplicate or the zero address.
+  error AccountsInvalid();
+  /// @notice Changes must be numbered consecutively.
+  error ChangeOutOfOrder(uint64 number, uint64 expected);
+  /// @notice The call was signed for another network file than the current one.
+  error FileOutdated(bytes32 current);
+  /// @notice The hash of the network file cannot return to zero.
+  error FileMissing();
+  /// @notice The call's deadline has passed.
+  error TooLate(uint64 until);
+  /// @notice The call has already run.
+  error AlreadyMade(bytes32 digest);
+  /// @notice The call has fewer signatures than a majority.
+  error TooFewSignatures(uint256 given, uint256 needed);
+  /// @notice A signature is malformed, out of order, or not from a current authority.
+  error SignerInvalid(uint256 index);
+
+  /// @notice Runs a call that a majority signed. Anyone may send the transaction.
+  /// @param signatures sorted by the signers' addresses, in ascending order
+  function make(Call calldata made, bytes[] calldata signatures) external returns (bytes memory);
+
+  /// @notice Replaces the authorities, their shares and the network file together. Only {make} may call this.
+  function change(uint64 number, address[] calldata next, bytes calldata sealedShares, bytes32 previousFile, bytes32 file) external;
+
+  /// @notice Replaces the network file if `previousFile` is still current. Only {make} may call this.
+  function name(bytes32 previousFile, bytes32 file) external;
+
+  /// @notice Authorises a change of validators, and replaces the previous order. Only {make} may call this.
+  function order(bytes calldata data) external;
+
+  /// @notice Returns the number of changes. It is 0 until the first shares are published.
+  function changes() external view returns (uint64);
+
+  /// @notice Returns the authorities in the order of their shares.
+  function accounts() external view returns (address[] memory);
+
+  /// @notice Returns the size of the smallest majority.
+  function threshold() external view returns (uint256);
+
+  /// @notice Returns the twins and the sealed shares. The contract cannot verify them, so clients must.
+  function shares() external view returns (bytes memory);
+
+  /// @notice Returns the SHA-256 of the network file, or 0 while the operator's signature decides which file is valid.
+  function networkFile() external view returns (bytes32);
+
+  /// @notice Returns {changes}, {accounts}, {threshold}, {shares} and {networkFile} from the same block.
+  function state() external view returns (uint64, address[] memory, uint256, bytes memory, bytes32);
+
+  /// @notice Returns whether the call has run.
+  function isMade(Call calldata made) external view returns (bool);
+}
