@@ -3,7 +3,9 @@
  * Never identify a proof by its bytes, because proofs are malleable.
  * For example, anyone can turn (A, B, C) into the valid proof (-A, -B, C).
  */
+
 import { z } from 'zod';
+import type { Hex } from '../base/bytes.ts';
 import { pointG1Shape, pointG2Shape, type VerifyingKey } from './verifying-key.ts';
 
 /** A circuit's inputs by the names of its signals. */
@@ -93,6 +95,12 @@ function affineG2([x, y]: Groth16Proof['pi_b']): ContractProof['b'] {
   ];
 }
 
+export interface ProofOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The SHA-256 of the proving key. Defaults to the key of the newest market. */
+  readonly key?: Hex | undefined;
+}
+
 /** Creates and verifies proofs. core/adapters/proving/prover.ts implements this port. */
 export interface Prover {
   /**
@@ -100,7 +108,7 @@ export interface Prover {
    * @throws AppError `PROOF_WITNESS_REFUSED` if the statement is false
    * @throws AppError `PROOF_FILES_DAMAGED`, `PROOF_MEMORY_SHORT`, `PROOF_PROVER_CRASHED` or `PROOF_QUEUE_FULL`
    */
-  prove(circuit: string, statement: Statement, options?: { readonly signal?: AbortSignal | undefined }): Promise<Groth16Proof>;
+  prove(circuit: string, statement: Statement, options?: ProofOptions): Promise<Groth16Proof>;
   /** Returns whether a proof is valid for these public signals. Returns false for a malformed proof. */
   verify(key: VerifyingKey, publicSignals: readonly bigint[], proof: Groth16Proof): Promise<boolean>;
   /** Returns the prover that made the last proof. Before the first proof, returns the prover that will be used. */

@@ -36,7 +36,7 @@ import { keepOrigin } from './origin.ts';
 import type { Participant } from './participant.ts';
 import { requestNamed } from './selling.ts';
 import { requireAgreed } from './terms-of-use.ts';
-import { tradeTools } from './trade-tools.ts';
+import { provingKeyOf, tradeTools } from './trade-tools.ts';
 
 /** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
 export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
@@ -72,18 +72,19 @@ export async function askFor(
 export async function publishRequest(participant: Participant, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
+  // The request id includes the market's address, so publish on the market that was current when the request was drafted.
+  const { markets, chain } = participant.network;
+  const market = markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, work.buyer, work.salt) === requestId);
+  const tools = tradeTools(participant, watch, market?.address);
   const prove = async () => {
     const hash = await loadPoseidon();
     const requirement = requirementOf(work);
     const example = exampleFor(requirement, participant.random, hash);
     if (example === null) throw impossibleRequirement();
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
-    return proveStatement(participant.prover, 'requirement', statement, watch.signal);
+    return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
   };
-  // The request id includes the market's address, so publish on the market that was current when the request was drafted.
-  const { markets, chain } = participant.network;
-  const market = markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, work.buyer, work.salt) === requestId);
-  return advance(requestMachine(tradeTools(participant, watch, market?.address), prove), work, {
+  return advance(requestMachine(tools, prove), work, {
     onState: ({ state }) => watch.onState?.(state),
   });
 }

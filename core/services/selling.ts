@@ -44,7 +44,7 @@ import { advance } from '../sharing/workflow.ts';
 import { datasetNamed, datasets } from './datasets.ts';
 import type { Participant } from './participant.ts';
 import { leaveTerms, termsOfDataset } from './terms-of-use.ts';
-import { tradeTools } from './trade-tools.ts';
+import { provingKeyOf, tradeTools } from './trade-tools.ts';
 
 export interface TableChoice extends ImportChoices {
   readonly name?: string;
@@ -149,6 +149,7 @@ export async function proveReadings(
   const { keysOf, prover } = participant;
   const tools = tradeTools(participant, watch, market);
   const { trade } = tools;
+  const key = provingKeyOf(tools, 'readings');
   const dataset = await readyTable(participant, datasetId);
   const tables = await participant.tables;
   const commitment = await tables.commitment(dataset, transferOf(participant, watch));
@@ -177,7 +178,7 @@ export async function proveReadings(
   for (const { position, proofs, first } of columns) {
     for (let from = first; from < proofs.states.length - 1; from += PROOFS_PER_TRANSACTION) {
       const until = Math.min(from + PROOFS_PER_TRANSACTION, proofs.states.length - 1);
-      const proved = await proveSegments({ tables, prover }, { datasetId, position, proofs, from, until }, watch.signal, () =>
+      const proved = await proveSegments({ tables, prover, key }, { datasetId, position, proofs, from, until }, watch.signal, () =>
         watch.onProgress?.({ step: 'prove', done: ++done, total }),
       );
       await unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
@@ -465,7 +466,8 @@ async function proveAnswer(
   { signal, onProgress }: Watch,
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
   onProgress?.({ step: 'prove', done: 0, total: 1 });
-  const { requirement } = await requestNamed(participant, requestId);
+  const { request, requirement } = await requestNamed(participant, requestId);
+  const key = provingKeyOf(tradeTools(participant, {}, request.market), 'requirement');
   const { columns } = await (await participant.tables).document(datasetId);
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
@@ -480,7 +482,7 @@ async function proveAnswer(
       consequence: 'Nothing was offered.',
       remedy: 'Import the file again with shorter titles.',
     });
-  return { statement: await proveStatement(participant.prover, 'requirement', statement, signal), words };
+  return { statement: await proveStatement(participant.prover, 'requirement', statement, { signal, key }), words };
 }
 
 /** Takes back an offer that nobody bought. */

@@ -1,6 +1,8 @@
 /** Builds the dependencies of the version 2 workflows from an open home. */
+
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
+import type { Hex } from '../base/bytes.ts';
 import type { ContractCall } from '../sharing/chain.ts';
 import type { TradeTools } from '../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
@@ -36,4 +38,11 @@ export function requireUpgraded(participant: Pick<Participant, 'network'>): void
     consequence: 'Nothing was sent. Open trades continue.',
     remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
   });
+}
+
+/** Returns the SHA-256 of a market's proving key. Markets from before and after a ceremony have different keys. */
+export function provingKeyOf({ place }: TradeTools, circuit: 'requirement' | 'readings'): Hex {
+  const entry = place.market.circuits[circuit];
+  assert(entry !== undefined, 'a market must have keys for both circuits');
+  return entry.provingKey.sha256;
 }

@@ -39,6 +39,7 @@ export class ReadingsLeft {
       const tools = {
         tables: new TableDatasets(home, async () => this.#hash),
         prover: createProver(async () => files, linkRunner(this.#prover)),
+        key: files.provingKey.sha256,
       };
       const { signal } = this.#stopping;
       this.#work = this.#work.then(async () => {

@@ -71,8 +71,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   encrypt: { takes: [facts, bytes(32, 32), label], writes: ({ datasetId }) => datasetId },
   receive: { takes: [offerIdText, id, bytes(32, 32), label, expected], writes: (offerId) => offerId },
   bringBack: { takes: [id, bytes(32, 32), label, z.bigint()], writes: (datasetId) => datasetId },
-  provedReadings: { takes: [id, position, segment] },
-  keepReadings: { takes: [id, position, segment, proved] },
+  provedReadings: { takes: [id, id, position, segment] },
+  keepReadings: { takes: [id, id, position, segment, proved] },
   save: { takes: [offerIdText, path] },
   export: { takes: [offerIdText, z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() })] },
 };

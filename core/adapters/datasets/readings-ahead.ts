@@ -1,5 +1,6 @@
 /** Proves the readings of recorded tables and stores the proofs for later submission to a market. Needs no private key and no network. */
 
+import type { Hex } from '../../base/bytes.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import type { Commitment } from '../../dataset/table/commitment.ts';
 import { type ReadingsProofs, readingsProofs } from '../../proofs/conditions/statements.ts';
@@ -10,6 +11,8 @@ import type { TableFacts, TableWorkshop } from './table-datasets.ts';
 export interface ReadingsTools {
   readonly tables: TableWorkshop;
   readonly prover: Prover;
+  /** The SHA-256 of the proving key. A stored proof is valid only for its key. */
+  readonly key: Hex;
 }
 
 /** A range of segments in the column at `position`. `from` is inclusive and `until` is exclusive. */
@@ -26,7 +29,7 @@ export interface Segments {
  * proof.
  */
 export async function proveSegments(
-  { tables, prover }: ReadingsTools,
+  { tables, prover, key }: ReadingsTools,
   { datasetId, position, proofs, from, until }: Segments,
   signal: AbortSignal | undefined,
   onDone: () => void,
@@ -38,9 +41,9 @@ export async function proveSegments(
   const proveOneByOne = async (): Promise<void> => {
     while (next < until && !stop.aborted) {
       const segment = next++;
-      const known = await tables.provedReadings(datasetId, position, segment);
-      proved[segment - from] = known ?? (await proveStatement(prover, 'readings', proofs.statement(segment), stop));
-      if (known === undefined) await tables.keepReadings(datasetId, position, segment, proved[segment - from] as ProvedStatement);
+      const known = await tables.provedReadings(datasetId, key, position, segment);
+      proved[segment - from] = known ?? (await proveStatement(prover, 'readings', proofs.statement(segment), { signal: stop, key }));
+      if (known === undefined) await tables.keepReadings(datasetId, key, position, segment, proved[segment - from] as ProvedStatement);
       onDone();
     }
   };

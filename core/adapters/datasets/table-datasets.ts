@@ -310,20 +310,20 @@ export class TableDatasets {
     return verdict;
   }
 
-  /** Returns the stored proof of a segment. */
-  async provedReadings(datasetId: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
-    return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, position, segment))).data;
+  /** Returns the stored proof of a segment. `key` is the SHA-256 of the proving key. */
+  async provedReadings(datasetId: Hex, key: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
+    return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, key, position, segment))).data;
   }
 
   /** Stores a proof, because another market may need it too. */
-  async keepReadings(datasetId: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
-    const path = this.#proofPath(datasetId, position, segment);
+  async keepReadings(datasetId: Hex, key: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
+    const path = this.#proofPath(datasetId, key, position, segment);
     await writing(path, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
     await writeFileAtomically(path, utf8(JSON.stringify(proved)));
   }
 
-  #proofPath(datasetId: Hex, position: number, segment: number): string {
-    return join(this.ownFolder(datasetId), proofsFolder, `${position}-${segment}.json`);
+  #proofPath(datasetId: Hex, key: Hex, position: number, segment: number): string {
+    return join(this.ownFolder(datasetId), proofsFolder, `${key.slice(2, 18)}-${position}-${segment}.json`);
   }
 
   /** Exports received data for other programs. @throws the errors of `exportTable` */

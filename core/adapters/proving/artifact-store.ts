@@ -1,7 +1,8 @@
 /**
  * Caches circuits and proving keys by SHA-256, in one folder for all of a user's profiles. Missing files are downloaded from the
- * network's proxies and kept only if their hash matches.
+ * network's services and kept only if their hash matches.
  */
+
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, stat } from 'node:fs/promises';
@@ -11,6 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import type { ProofOptions } from '../../proofs/proof.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { answersOf, type TransferOptions } from '../../sharing/service-ports.ts';
 import type { ProxyClient } from '../http/proxy-client.ts';
@@ -30,24 +32,35 @@ export async function sha256OfFile(path: string): Promise<Hex> {
   return toHex(hash.digest());
 }
 
-/** Finds the files of a network's circuits. Downloads a missing file from the first proxy that has it. */
+export interface ArtifactOptions extends TransferOptions, Pick<ProofOptions, 'key'> {
+  /** Checks the hashes of cached files, and downloads damaged files again. */
+  readonly compare?: boolean;
+}
+
+/** A proxy or an authority. */
+export interface ArtifactSource extends Pick<ProxyClient, 'downloadArtifact'> {
+  info(signal?: AbortSignal): Promise<unknown>;
+}
+
+/** Finds the files of a network's circuits. Downloads a missing file from the first source that has it. */
 export class ArtifactStore {
   readonly #folder: string;
   readonly #network: Network;
-  readonly #proxies: readonly ProxyClient[];
+  readonly #sources: readonly ArtifactSource[];
 
-  constructor(folder: string, network: Network, proxies: readonly ProxyClient[]) {
+  constructor(folder: string, network: Network, sources: readonly ArtifactSource[]) {
     this.#folder = folder;
     this.#network = network;
-    this.#proxies = proxies;
+    this.#sources = sources;
   }
 
   /**
-   * Returns a circuit's files. If `compare` is set, checks the hashes of cached files and downloads damaged files again.
+   * Returns a circuit's files.
    * @throws AppError `NETWORK_CIRCUIT_UNKNOWN`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and download errors
    */
-  async filesOf(circuit: string, options: TransferOptions & { readonly compare?: boolean }): Promise<ProvingFiles> {
-    const entry = this.#network.circuits[circuit];
+  async filesOf(circuit: string, options: ArtifactOptions): Promise<ProvingFiles> {
+    const { circuits, markets } = this.#network;
+    const entry = (markets.find((market) => market.circuits[circuit]?.provingKey.sha256 === options.key)?.circuits ?? circuits)[circuit];
     if (entry === undefined)
       throw new AppError(
         'NETWORK_CIRCUIT_UNKNOWN',
@@ -58,13 +71,14 @@ export class ArtifactStore {
         },
         { data: { circuit } },
       );
-    const witnessCalculator = await this.#file(entry.witnessCalculator, options);
-    return { witnessCalculator, provingKey: await this.#file(entry.provingKey, options) };
+    const witnessCalculator = await this.file(entry.witnessCalculator, options);
+    return { witnessCalculator, provingKey: await this.file(entry.provingKey, options) };
   }
 
-  async #file(
+  /** Returns a file from the cache, and downloads the file if it is missing. */
+  async file(
     { sha256, bytes }: { readonly sha256: Hex; readonly bytes: number },
-    { compare = false, ...transfer }: TransferOptions & { readonly compare?: boolean },
+    { compare = false, ...transfer }: ArtifactOptions,
   ): Promise<ArtifactFile> {
     const path = join(this.#folder, sha256.slice(2));
     const file = { path, sha256, bytes };
@@ -72,11 +86,11 @@ export class ArtifactStore {
     if (!compare && existsSync(path) && (await stat(path)).size === bytes) return file;
     await writing(this.#folder, () => mkdir(this.#folder, { recursive: true }));
     let failure: unknown;
-    for await (const answer of answersOf(this.#proxies, (proxy, _, signal) => proxy.info(signal))) {
+    for await (const answer of answersOf(this.#sources, (source, _, signal) => source.info(signal))) {
       try {
         if ('failure' in answer) throw answer.failure;
         // The download is skipped if the cached file is intact.
-        await this.#proxies[answer.position]?.downloadArtifact({ ...transfer, sha256, bytes, destination: path });
+        await this.#sources[answer.position]?.downloadArtifact({ ...transfer, sha256, bytes, destination: path });
         return file;
       } catch (error) {
         if (!(error instanceof AppError)) throw error;

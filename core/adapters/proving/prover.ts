@@ -2,12 +2,13 @@
  * The prover's public interface. By default, jobs run in a child process (prover-process.ts). Proving never blocks the caller, and a
  * crash fails only the pending jobs.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { type Groth16Proof, type Prover, proofShape, type WitnessInput, type WitnessInputs } from '../../proofs/proof.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { startOwnProcess } from '../system/own-process.ts';
+import type { ArtifactOptions } from './artifact-store.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import type { ProofAnswer, ProofJob } from './proof-jobs.ts';
 import type { ProverRequest, ProverResponse } from './prover-process.ts';
@@ -23,7 +24,7 @@ export interface ProvingFiles {
 }
 
 /** Finds a circuit's files, downloading them if needed. With `compare`, it also replaces damaged files. */
-export type FilesOfCircuit = (circuit: string, options?: TransferOptions & { readonly compare?: boolean }) => Promise<ProvingFiles>;
+export type FilesOfCircuit = (circuit: string, options?: ArtifactOptions) => Promise<ProvingFiles>;
 
 export interface JobRunner {
   /** If cancelled, throws `signal.reason`. @throws AppError `PROOF_PROVER_CRASHED`, `PROOF_QUEUE_FULL` */
@@ -34,9 +35,9 @@ export interface JobRunner {
 /** Creates a prover. Without a `runner`, the first job starts a child process. */
 export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new ChildRunner()): Prover {
   return {
-    prove: (circuit, statement, { signal } = {}) =>
+    prove: (circuit, statement, { signal, key } = {}) =>
       withSoundFiles(async (options) => {
-        const { witnessCalculator, provingKey } = await filesOf(circuit, options);
+        const { witnessCalculator, provingKey } = await filesOf(circuit, { ...options, key });
         const inputs = decimalInputs(statement.inputs);
         const publicSignals = statement.publicSignals.map(String);
         const answer = await runner.run({ kind: 'prove', inputs, publicSignals, witnessCalculator, provingKey }, signal);
