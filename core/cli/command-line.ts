@@ -1,6 +1,8 @@
 /** Assembles and runs the command line. */
+
 import { Command, CommanderError } from 'commander';
 import { english } from '../base/sentence.ts';
+import { authoritiesCommand } from './authorities-commands.ts';
 import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
 import { catalogueCommands } from './catalogue-commands.ts';
 import { completionCommand } from './completion.ts';
@@ -27,6 +29,7 @@ export function commandLine(): Command {
 
   program.addCommand(demoCommand());
   program.addCommand(networkCommand());
+  program.addCommand(authoritiesCommand());
   program.addCommand(verifyCommand());
   program.addCommand(backupCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])

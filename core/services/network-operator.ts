@@ -3,6 +3,7 @@
  * takes effect only on the chain, so revoking also submits the PKG's signed revocations there. After an interruption, revoking again
  * submits the remaining revocations.
  */
+
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,6 +18,7 @@ import { type RecordedMisbehaviour, recordedMisbehaviour } from '../adapters/cha
 import { paymentReader } from '../adapters/chain/trade-payments.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
+import type { AuthorityOperatorClient } from '../adapters/http/authority-client.ts';
 import { PkgClient } from '../adapters/http/pkg-client.ts';
 import { keySigner, type RequestSigner } from '../adapters/http/request-signature.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -36,6 +38,7 @@ import type { Network } from '../sharing/network-file.ts';
 import type { ApplicationList } from '../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../sharing/trade/messages.ts';
 import { surveyNetwork } from './network-survey.ts';
+import { ownAuthority } from './own-authority.ts';
 import { Settlement } from './settlement.ts';
 import { StartingCoins } from './starting-coins.ts';
 
@@ -114,6 +117,16 @@ export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> 
   const made = { version: 1 as const, networkKey: key(), decisionKey: key(), treasuryKey: key() };
   await documents.save(operatorDocument, operatorSchema, made);
   return made;
+}
+
+/** Connects to the company's authority, which need not have joined a network. The operator's home does not stay open. */
+export async function openOwnAuthority(home: string, lock: DocumentLock): Promise<AuthorityOperatorClient> {
+  const store = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    return await ownAuthority(home, (await openOperatorKeys(store)).decisionKey);
+  } finally {
+    await store.close();
+  }
 }
 
 /** Opens the operator's home inside the network folder `home`. */

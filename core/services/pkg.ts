@@ -14,9 +14,12 @@ import type { AuthorityCard } from '../sharing/network-file.ts';
 import { Outbox } from '../sharing/outbox.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
 import { tradeMessagesVersion } from '../sharing/trade/messages.ts';
+import { Approvals } from './authority/approvals.ts';
 import type { AuthorityContext } from './authority/context.ts';
 import { addInfo } from './authority/info.ts';
+import { Proposals } from './authority/proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from './authority/server.ts';
+import { Signatures } from './authority/signatures.ts';
 import { Judge } from './judge.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './pkg-enrolments.ts';
 import { PkgIdentityKeys } from './pkg-identity-keys.ts';
@@ -45,6 +48,11 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   addInfo(app, context, config.card);
   const tasks: BackgroundTask[] = [];
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: context.followed.text }));
+  const approvals = new Approvals(context);
+  const signatures = new Signatures(context, approvals);
+  const proposals = new Proposals(context, approvals, signatures);
+  for (const module of [approvals, signatures, proposals]) module.addRoutes(app);
+  tasks.push(proposals);
 
   new PkgEnrolments(context, config.limits).addRoutes(app);
   tasks.push(...(await addKeysAndJudge(app, context)));

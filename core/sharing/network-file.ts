@@ -3,7 +3,9 @@
  * It lists the chain, the contracts, the public parameters, the circuits, and the services with their pinned keys.
  * Invariant: a file is used only after its schema and signature are checked. Circuit files are fetched by their listed hashes.
  */
+
 import { ed25519 } from '@noble/curves/ed25519.js';
+import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -248,6 +250,11 @@ export function signNetworkFile(network: NetworkContent, secretKey: Uint8Array):
   const checked = contentSchema.parse(network);
   const signature = ed25519.sign(signedBytes(checked), secretKey);
   return `${JSON.stringify({ network: checked, signer: toHex(ed25519.getPublicKey(secretKey)), signature: toHex(signature) }, null, 2)}\n`;
+}
+
+/** Returns the SHA-256 by which the contract `Authorities` names a file. */
+export function networkFileHash(text: string): Hex {
+  return toHex(sha256(utf8(text)));
 }
 
 /** Parses a network file. @throws AppError if it is malformed, has an invalid signature, or has a newer version */

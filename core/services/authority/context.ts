@@ -27,8 +27,8 @@ export interface AuthorityBase {
   readonly keys: AuthorityKeys;
   readonly shares: Shares;
   readonly authentication: RequestAuthentication;
-  /** Throws unless this authority's operator signed the request. */
-  readonly requireOperator: (request: FastifyRequest) => Promise<void>;
+  /** Throws unless this authority's operator signed the request. With `bodyFollows`, the route checks the body later. */
+  readonly requireOperator: (request: FastifyRequest, bodyFollows?: boolean) => Promise<void>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;

@@ -39,6 +39,10 @@ export interface BackgroundTask {
 const signerRate: RateLimit = { burst: 60, perSecond: 5 };
 
 const statuses = {
+  APPROVAL_UNKNOWN: 404,
+  APPROVAL_FINAL: 409,
+  APPROVALS_FULL: 503,
+  CALL_REFUSED: 403,
   PKG_APPLICATION_UNKNOWN: 404,
   PKG_APPLICATION_EXISTS: 409,
   PKG_APPLICATIONS_FULL: 503,
@@ -88,15 +92,16 @@ export async function startAuthorityServer(
 async function openBase(config: ServerConfig, database: DatabaseSync, stopped: AbortSignal): Promise<AuthorityBase> {
   const { home, documents, engine, clock, random, log, operatorKey } = config;
   const authentication = new RequestAuthentication({ serviceName: say`PKG`, clock, replays: createReplayStore(database), signerRate });
-  const requireOperator = async (request: FastifyRequest): Promise<void> => {
-    await authentication.signer(request, (keyId) => {
+  const requireOperator = async (request: FastifyRequest, bodyFollows = false): Promise<void> => {
+    const keyOf = (keyId: Hex) => {
       if (keyId === operatorKey) return keyId;
       throw new AppError('PKG_NOT_OPERATOR', {
         what: "Only the PKG's operator may do this.",
         consequence: 'The request was refused and changed nothing.',
         remedy: "Sign with the operator's key.",
       });
-    });
+    };
+    await authentication.signer(request, keyOf, bodyFollows);
   };
   const keys = await openAuthorityKeys(documents, random);
   const shares = new Shares(documents, engine);

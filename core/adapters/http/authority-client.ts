@@ -1,0 +1,67 @@
+/** Connections to an authority: the general one, and the client of its operator (docs/formats.md, "Calls and approvals"). */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import {
+  type Approval,
+  approvalListSchema,
+  approvalSchema,
+  type CallProgress,
+  proposalAnswerSchema,
+} from '../../sharing/authorities/approvals.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import type { AuthorityCard, Network } from '../../sharing/network-file.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { systemRandom } from '../system/system-random.ts';
+import type { Destination } from './outgoing.ts';
+import type { RequestSigner } from './request-signature.ts';
+import { ServiceConnection } from './service-connection.ts';
+
+const POLL_MS = 500;
+const ports = { clock: systemClock, random: systemRandom };
+
+/** Connects to a company's authority. The card's certificate authority takes precedence over the network's. */
+export function authorityConnection(
+  { name, url, authority }: Pick<AuthorityCard, 'name' | 'url' | 'authority'>,
+  network?: Pick<Network, 'authority'>,
+): ServiceConnection {
+  return new ServiceConnection({ url, authority: authority ?? network?.authority, serviceName: say`authority of ${name}`, ...ports });
+}
+
+/** An operator's client for its own authority. */
+export class AuthorityOperatorClient {
+  readonly connection: ServiceConnection;
+  readonly signer: RequestSigner;
+
+  constructor({ url, authority }: Destination, signer: RequestSigner) {
+    this.connection = new ServiceConnection({ url, authority, serviceName: say`PKG`, ...ports });
+    this.signer = signer;
+  }
+
+  async approvals(): Promise<Approval[]> {
+    const request = { method: 'GET', path: '/v3/approvals', signer: this.signer, answerBytesMax: 32 << 20 };
+    return (await this.connection.requestJson(request, approvalListSchema)).approvals;
+  }
+
+  /**
+   * Decides a proposal and returns its new state. After the last approval of a call, it waits until the call is final.
+   * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
+   */
+  async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<Approval> {
+    const request = { method: 'POST', path: '/v3/approvals', signer: this.signer, value: { version: 3, id, outcome } };
+    const decided = await this.connection.requestJson(request, approvalSchema);
+    if (decided.state !== 'approved' || decided.call === undefined) return decided;
+    await this.propose(decided.call);
+    return (await this.approvals()).find((approval) => approval.id === id) ?? decided;
+  }
+
+  /** Approves a call and waits until it is final, or until all other authorities were asked. @throws AppError `CALL_REFUSED`, `CHAIN_*` */
+  async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {
+    const request = { method: 'POST', path: '/v3/proposals', signer: this.signer, value: { version: 3, call, support }, signal };
+    for (;;) {
+      const { progress } = await this.connection.requestJson(request, proposalAnswerSchema);
+      if (progress !== null) return progress;
+      await delay(POLL_MS);
+    }
+  }
+}

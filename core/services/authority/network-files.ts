@@ -1,0 +1,28 @@
+/** Stores network files by hash. An authority stores a file before it signs the hash, so it can serve the file once the call is final. */
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { type Hex, utf8 } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { networkFileHash } from '../../sharing/network-file.ts';
+
+/** Stores a file in the authority's home and returns its hash. */
+export async function storeNetworkFile(home: string, text: string): Promise<Hex> {
+  const hash = networkFileHash(text);
+  const path = pathOf(home, hash);
+  if (existsSync(path)) return hash;
+  await writing(path, () => mkdir(dirname(path), { recursive: true }));
+  await writeFileAtomically(path, utf8(text));
+  return hash;
+}
+
+export async function storedNetworkFile(home: string, hash: Hex): Promise<string | undefined> {
+  const path = pathOf(home, hash);
+  return existsSync(path) ? textFile(path, say`the network file in this home`) : undefined;
+}
+
+function pathOf(home: string, hash: Hex): string {
+  return join(home, 'network-files', `${hash.slice(2)}.json`);
+}

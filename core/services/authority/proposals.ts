@@ -1,0 +1,137 @@
+/**
+ * Carries out the calls that this authority's operator proposed or approved. It retries each call until the call is final or expires.
+ * The last approval therefore makes the call, even after a crash or while the proposing operator is away.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { type CallProgress, proposalSchema } from '../../sharing/authorities/approvals.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import type { AuthorityCard } from '../../sharing/network-file.ts';
+import { requireSignedBody } from '../request-authentication.ts';
+import { type Approvals, isOpen, type StoredApproval } from './approvals.ts';
+import type { AuthorityContext } from './context.ts';
+import { CALL_BODY_BYTES_MAX, callRefused, type Signatures } from './signatures.ts';
+
+const RETRY_MS = 15_000;
+/** The operator gets an answer after this time at the latest, and then asks again. */
+const ANSWER_MS = 3000;
+
+type ProposalsContext = Pick<AuthorityContext, 'keys' | 'requireOperator' | 'log' | 'stopped'> & {
+  readonly followed: Pick<AuthorityContext['followed'], 'network'>;
+};
+
+export class Proposals {
+  readonly #context: ProposalsContext;
+  readonly #approvals: Approvals;
+  readonly #signatures: Signatures;
+  readonly #attempts = new Map<Hex, Promise<CallProgress | null>>();
+  /** The attempts whose result the operator has not received yet. */
+  readonly #unreported = new Map<Hex, Promise<CallProgress | null>>();
+  #timer: NodeJS.Timeout | undefined;
+  #round: Promise<void> | undefined;
+
+  constructor(context: ProposalsContext, approvals: Approvals, signatures: Signatures) {
+    this.#context = context;
+    this.#approvals = approvals;
+    this.#signatures = signatures;
+    approvals.onApproved((approval) => void this.#retry(approval));
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    const onRequest = (request: FastifyRequest) => this.#context.requireOperator(request, true);
+    app.post('/v3/proposals', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
+      requireSignedBody(request);
+      const { call, support } = readJsonBody(bodyBytes(request), proposalSchema);
+      const proposer = this.#ownCard();
+      const id = this.#signatures.idOf(call);
+      const attempt = this.#unreported.get(id) ?? this.#propose(id, call, support, proposer);
+      this.#unreported.delete(id);
+      const progress = await Promise.race([attempt, delay(ANSWER_MS, undefined, { ref: false })]);
+      if (progress === undefined) this.#unreported.set(id, attempt);
+      return { version: 3, progress: progress ?? null };
+    });
+  }
+
+  start(): void {
+    const retryAll = async () => {
+      for (const approval of (await this.#approvals.list()).filter(isOpen)) await this.#retry(approval);
+    };
+    const begin = () => {
+      this.#round ??= retryAll()
+        .catch((error: unknown) => this.#context.log({ event: 'approvals-unreadable', data: { reason: String(error) } }))
+        .finally(() => {
+          this.#round = undefined;
+        });
+    };
+    this.#timer = setInterval(begin, RETRY_MS);
+    begin();
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    await Promise.allSettled([this.#round, ...this.#attempts.values(), ...this.#unreported.values()]);
+  }
+
+  #ownCard(): AuthorityCard {
+    const { followed, keys } = this.#context;
+    const card = followed.network.authorities?.members.find(({ account }) => account === keys.account.address);
+    if (card === undefined) throw callRefused(say`the sender is not an authority of this network`);
+    return card;
+  }
+
+  async #propose(id: Hex, call: AuthoritiesCall, given: string | undefined, proposer: AuthorityCard): Promise<CallProgress | null> {
+    const support = given ?? (await this.#approvals.find(id))?.support;
+    const state = await this.#stateOf(call, support, proposer);
+    if (state === 'checking') return null;
+    if (state === 'waiting' || state === 'refused') await this.#approvals.decide(id, 'approved');
+    return this.#attempt(id, call, support);
+  }
+
+  async #retry({ id, call, support }: StoredApproval): Promise<void> {
+    const { stopped, log } = this.#context;
+    if (call === undefined || stopped.aborted) return;
+    try {
+      await this.#attempt(id, call, support);
+    } catch (error) {
+      if (!stopped.aborted) log({ event: 'call-not-made', data: { call: id, reason: String(error) } });
+    }
+  }
+
+  /** Starts an attempt to make the call, or joins the running attempt. The result is null if this authority cannot sign yet. */
+  #attempt(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
+    const attempt = this.#attempts.get(id) ?? this.#advance(id, call, support).finally(() => this.#attempts.delete(id));
+    this.#attempts.set(id, attempt);
+    return attempt;
+  }
+
+  async #advance(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
+    const own = this.#ownCard();
+    const state = await this.#stateOf(call, support, own).catch(async (error: unknown) => {
+      if (isAppError(error, 'CALL_REFUSED')) await this.#approvals.drop(id);
+      throw error;
+    });
+    if (state !== 'approved' && state !== 'done') return null;
+    const { isMade, missing } = await this.#signatures.collect(call, support);
+    if (isMade) {
+      await this.#signatures.complete(call);
+      await this.#approvals.finish(id);
+    }
+    return { isMade, missing };
+  }
+
+  async #stateOf(call: AuthoritiesCall, support: string | undefined, proposer: AuthorityCard): ReturnType<Signatures['consider']> {
+    if (await this.#signatures.isMade(call)) return 'done';
+    try {
+      return await this.#signatures.consider(call, support, proposer, []);
+    } catch (error) {
+      // A policy may refuse a call because another authority has just made it.
+      if (isAppError(error, 'CALL_REFUSED') && (await this.#signatures.isMade(call))) return 'done';
+      throw error;
+    }
+  }
+}

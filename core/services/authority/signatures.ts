@@ -1,0 +1,221 @@
+/**
+ * Signs calls of the contract `Authorities` for other authorities, and collects their signatures (docs/authorities.md).
+ * Invariant: another authority gets a signature only if a policy accepts the call. Only that policy describes the call to the operator.
+ */
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { authorityConnection } from '../../adapters/http/authority-client.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { type Approval, type CallProgress, signatureAnswerSchema, signatureRequestSchema } from '../../sharing/authorities/approvals.ts';
+import {
+  type AuthoritiesCall,
+  type CallDomain,
+  callDigest,
+  orderedSignatures,
+  signCall,
+  signerOf,
+} from '../../sharing/authorities/calls.ts';
+import type { AuthoritiesReader, AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network-file.ts';
+import { requireSignedBody } from '../request-authentication.ts';
+import type { Approvals } from './approvals.ts';
+import type { AuthorityContext } from './context.ts';
+
+/** The size limit of a body with a call and its support. */
+export const CALL_BODY_BYTES_MAX = 2 * NETWORK_FILE_BYTES_MAX;
+
+/** A policy's decision about a call. */
+export type Ruling =
+  | { readonly kind: 'sign' }
+  /** A check is still running. The proposer asks again later. */
+  | { readonly kind: 'wait' }
+  /** The operator decides. `words` must state every effect of the call, in whole sentences. */
+  | { readonly kind: 'ask'; readonly words: Sentence }
+  /** `reason` is a clause without a full stop. */
+  | { readonly kind: 'refuse'; readonly reason: Sentence };
+
+/** Decides about one kind of call. */
+export interface CallPolicy {
+  /** Returns null for other kinds of call. It must check the call's target, value and data, and answer within a few seconds. */
+  rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling | null>;
+  /** Runs before the authority signs a call of any kind. */
+  beforeSigning?(call: AuthoritiesCall, support: string | undefined): Promise<void>;
+  /** Runs after an approved call of any kind is final. It must be safe to repeat. */
+  afterMade?(call: AuthoritiesCall): Promise<void>;
+}
+
+type SignaturesContext = Pick<AuthorityContext, 'authorities' | 'keys' | 'authentication' | 'outbox' | 'log' | 'stopped'> & {
+  readonly followed: Pick<AuthorityContext['followed'], 'network'>;
+};
+
+export class Signatures {
+  readonly #context: SignaturesContext;
+  readonly #approvals: Approvals;
+  readonly #policies: CallPolicy[] = [];
+
+  constructor(context: SignaturesContext, approvals: Approvals) {
+    this.#context = context;
+    this.#approvals = approvals;
+  }
+
+  addPolicy(policy: CallPolicy): void {
+    this.#policies.push(policy);
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    const senders = new WeakMap<FastifyRequest, AuthorityCard>();
+    const onRequest = async (request: FastifyRequest) => void senders.set(request, await this.#senderOf(request));
+    app.post('/v3/signatures', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
+      requireSignedBody(request);
+      const { call, support, signatures } = readJsonBody(bodyBytes(request), signatureRequestSchema);
+      const state = await this.consider(call, support, senders.get(request) as AuthorityCard, signatures);
+      if (state === 'refused') throw callRefused(say`its operator refused it`);
+      return { version: 3, signature: state === 'approved' ? await this.#sign(call, support) : null };
+    });
+  }
+
+  idOf(call: AuthoritiesCall): Hex {
+    return callDigest(this.#domain, call);
+  }
+
+  /** Applies the policies, and stores the call for the operator if a policy asks for approval. @throws AppError `CALL_REFUSED` */
+  async consider(
+    call: AuthoritiesCall,
+    support: string | undefined,
+    proposer: Pick<AuthorityCard, 'name'>,
+    signatures: readonly Hex[],
+  ): Promise<Approval['state'] | 'checking'> {
+    const state = await this.#reader.state();
+    const ruling = await this.#rule(call, support, state);
+    if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
+    if (ruling.kind !== 'ask') return ruling.kind === 'sign' ? 'approved' : 'checking';
+    const id = this.idOf(call);
+    const signers = signatures.map((signature) => signerOf(id, signature));
+    const signed = this.#namesOf(signers, state);
+    const terms = { needed: state.threshold, untilMs: call.until * 1000 };
+    return this.#approvals.ask({ id, words: ruling.words, proposer: proposer.name, signed, ...terms, call, support });
+  }
+
+  /**
+   * Signs a call without asking the policies, and asks the other authorities to sign. With a majority, it makes the call.
+   * Safe to repeat. @throws AppError `CHAIN_*`
+   */
+  async collect(call: AuthoritiesCall, support?: string): Promise<CallProgress> {
+    if (await this.isMade(call)) return { isMade: true, missing: [] };
+    const state = await this.#reader.state();
+    const id = this.idOf(call);
+    const own = await this.#sign(call, support);
+    const signed = new Map([[this.#context.keys.account.address, own]]);
+    const valid = () => orderedSignatures(id, [...signed.values()], state.accounts);
+    const unsigned = () => this.#members(state).filter(({ account }) => !signed.has(account));
+    const majority = Promise.withResolvers<void>();
+    const asked = unsigned().map(async (member) => {
+      const signature = await this.#ask(member, { call, support, signatures: [own] });
+      if (signature === null) return;
+      if (signerOf(id, signature) === member.account) signed.set(member.account, signature);
+      else this.#context.log({ event: 'signature-invalid', data: { authority: member.account, call: id } });
+      if (signed.size >= state.threshold && valid().length >= state.threshold) majority.resolve();
+    });
+    await Promise.race([majority.promise, Promise.all(asked)]);
+    const signatures = valid();
+    const approval = await this.#approvals.find(id);
+    if (approval !== undefined) await this.#approvals.ask({ ...approval, signed: this.#namesOf([...signed.keys()], state) });
+    if (signatures.length < state.threshold) {
+      // Another authority may have made the call in the meantime.
+      const isMade = await this.isMade(call);
+      return { isMade, missing: isMade ? [] : unsigned().map(({ name }) => name) };
+    }
+    await this.make(call, signatures.slice(0, state.threshold));
+    return { isMade: true, missing: [] };
+  }
+
+  /** Sends a call with ordered signatures and waits until it is final. Another authority may send it first. @throws AppError `CHAIN_*` */
+  async make(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void> {
+    const { outbox, keys, stopped } = this.#context;
+    const made = { contract: 'authorities' as const, address: this.#domain.contract, method: 'make', arguments: [call, signatures] };
+    try {
+      await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);
+    } catch (error) {
+      if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED') || !(await this.isMade(call))) throw error;
+    }
+  }
+
+  isMade(call: AuthoritiesCall): Promise<boolean> {
+    return this.#reader.isMade(call);
+  }
+
+  /** Runs the policies' steps that follow a final call. */
+  async complete(call: AuthoritiesCall): Promise<void> {
+    for (const policy of this.#policies) await policy.afterMade?.(call);
+  }
+
+  get #reader(): AuthoritiesReader {
+    if (this.#context.authorities === null) throw callRefused(say`this network has a single PKG`);
+    return this.#context.authorities;
+  }
+
+  get #domain(): CallDomain {
+    const { chain, authorities } = this.#context.followed.network;
+    assert(authorities !== undefined, 'a network with calls must have authorities');
+    return { chainId: BigInt(chain.chainId), contract: authorities.contract };
+  }
+
+  #members({ accounts }: AuthoritiesState): AuthorityCard[] {
+    return (this.#context.followed.network.authorities?.members ?? []).filter(({ account }) => accounts.includes(account));
+  }
+
+  #namesOf(signers: readonly (Hex | null)[], state: AuthoritiesState): string[] {
+    return this.#members(state).flatMap(({ account, name }) => (signers.includes(account) ? name : []));
+  }
+
+  async #senderOf(request: FastifyRequest): Promise<AuthorityCard> {
+    const { authentication, followed } = this.#context;
+    const among = (members: readonly AuthorityCard[], keyId: Hex): AuthorityCard => {
+      const member = members.find(({ requestKey }) => requestKey === keyId);
+      if (member === undefined) throw callRefused(say`the sender is not an authority of this network`);
+      return member;
+    };
+    const listed = followed.network.authorities?.members ?? [];
+    const keyId = await authentication.signer(request, (claimed) => among(listed, claimed).requestKey, true);
+    return among(this.#members(await this.#reader.state()), keyId);
+  }
+
+  async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling> {
+    if (call.until < state.blockSeconds) return { kind: 'refuse', reason: say`the proposal has expired` };
+    for (const policy of this.#policies) {
+      const ruling = await policy.rule(call, support, state);
+      if (ruling !== null) return ruling;
+    }
+    return { kind: 'refuse', reason: say`this program cannot describe its effect` };
+  }
+
+  async #sign(call: AuthoritiesCall, support: string | undefined): Promise<Hex> {
+    for (const policy of this.#policies) await policy.beforeSigning?.(call, support);
+    return signCall(this.#context.keys.account, this.#domain, call);
+  }
+
+  /** Returns an authority's signature, or null if the authority waits, refuses or does not answer. */
+  async #ask(member: AuthorityCard, body: object): Promise<Hex | null> {
+    const { followed, keys, log, stopped: signal } = this.#context;
+    const request = { method: 'POST', path: '/v3/signatures', value: { version: 3, ...body }, signer: keySigner(keys.requestKey), signal };
+    try {
+      return (await authorityConnection(member, followed.network).requestJson(request, signatureAnswerSchema)).signature;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      log({ event: 'signature-missing', data: { authority: member.account, reason: error.text.what } });
+      return null;
+    }
+  }
+}
+
+export function callRefused(reason: Sentence): AppError {
+  return new AppError('CALL_REFUSED', {
+    what: say`The authority does not sign this proposal: ${reason}.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Correct the cause given above, then repeat the step.',
+  });
+}

@@ -1,0 +1,67 @@
+/** HTTP bodies for approvals, proposals and signatures (docs/formats.md, "Calls and approvals"). */
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
+import { saidShape } from '../../base/said-shape.ts';
+import { say } from '../../base/sentence.ts';
+import { hexOfLength } from '../enrolment.ts';
+import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
+import { callSchema } from './calls.ts';
+
+/** Operators have this long to approve a proposal. */
+export const APPROVAL_SECONDS = 7 * 24 * 3600;
+
+const version = z.literal(3);
+const company = z.string().max(networkNameMax);
+const companies = z.array(company).max(2 * authoritiesMax);
+/** Evidence for a call, such as the network file whose hash the call contains. */
+export const supportSchema = z.string().max(NETWORK_FILE_BYTES_MAX).optional();
+
+export const approvalSchema = z.object({
+  /** A hash of everything that the operator approves. */
+  id: hexOfLength(32),
+  /** The description that the operator's own authority derived from the proposal. */
+  words: saidShape(z.string().max(20_000), 8),
+  proposer: company,
+  /** The companies that are known to have approved. */
+  signed: companies,
+  needed: z.int().positive(),
+  untilMs: z.int(),
+  state: z.enum(['waiting', 'approved', 'refused', 'done']),
+  /** Set if the proposal is a call of the contract `Authorities`. */
+  call: callSchema.optional(),
+});
+/** A proposal, and the decision of one operator about it. */
+export type Approval = z.infer<typeof approvalSchema>;
+
+/** `GET /v3/approvals`, for the operator. */
+export const approvalListSchema = z.object({ version, approvals: z.array(approvalSchema) });
+/** `POST /v3/approvals`, signed by the operator. */
+export const approvalDecisionSchema = z.strictObject({ version, id: hexOfLength(32), outcome: z.enum(['approved', 'refused']) });
+
+/** `POST /v3/proposals`, signed by the operator. */
+export const proposalSchema = z.strictObject({ version, call: callSchema, support: supportSchema });
+const progressSchema = z.object({ isMade: z.boolean(), missing: companies });
+/** Says whether a call is final. If not, `missing` names the companies that have not signed. */
+export type CallProgress = z.infer<typeof progressSchema>;
+/** `progress` is null while the authority checks the call, asks the others or waits for the chain. */
+export const proposalAnswerSchema = z.object({ version, progress: progressSchema.nullable() });
+
+/** `POST /v3/signatures`, signed by an authority. */
+export const signatureRequestSchema = proposalSchema.extend({ signatures: z.array(hexOfLength(65)).max(authoritiesMax) });
+/** `signature` is null while the authority waits for its operator or for a check. */
+export const signatureAnswerSchema = z.object({ version, signature: hexOfLength(65).nullable() });
+
+/** Returns the error for an action that lacks the approval of other companies. */
+export function approvalsMissing(names: readonly string[]): AppError {
+  const missing = names.join(', ');
+  return new AppError(
+    'AUTHORITIES_WAITING',
+    {
+      what: say`The proposal needs more approvals. These companies have not approved it: ${missing}.`,
+      consequence: 'The proposal is saved, but has no effect yet.',
+      remedy: 'Ask their operators to approve it, in the app or with `vouchsafe authorities approve`.',
+    },
+    { data: { missing } },
+  );
+}
