@@ -82,7 +82,7 @@ export class FirstDatasets implements FirstWorkshop {
       if (copied !== sha256) {
         await rm(path, { force: true });
         throw new AppError('RECEIVED_DATA_DAMAGED', {
-          what: say`The received file in ${folder.path} was changed since it was checked: its SHA-256 differs.`,
+          what: say`The received file in ${folder.path} has changed since it was checked: its SHA-256 differs.`,
           consequence: 'The copy was thrown away.',
           remedy: 'Restore the home from a backup, or check the disk.',
         });
