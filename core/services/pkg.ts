@@ -15,6 +15,7 @@ import { Outbox } from '../sharing/outbox.ts';
 import { type PkgInfo, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
 import { tradeMessagesVersion } from '../sharing/trade/messages.ts';
 import { Approvals } from './authority/approvals.ts';
+import { addMemberChanges } from './authority/changes.ts';
 import type { AuthorityContext } from './authority/context.ts';
 import { addInfo } from './authority/info.ts';
 import { Proposals } from './authority/proposals.ts';
@@ -53,6 +54,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const proposals = new Proposals(context, approvals, signatures);
   for (const module of [approvals, signatures, proposals]) module.addRoutes(app);
   tasks.push(proposals);
+  tasks.push(addMemberChanges(app, context, approvals, signatures));
 
   new PkgEnrolments(context, config.limits).addRoutes(app);
   tasks.push(...(await addKeysAndJudge(app, context)));

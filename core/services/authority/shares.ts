@@ -1,24 +1,39 @@
 /**
  * Stores an authority's shares of the network's secret: the current share, and the shares of changes that are not final yet.
- * Invariant: a share is deleted only after a final change has replaced it.
+ * Invariant: a share is deleted only after a final block shows that the share can never be used again.
  */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
+import { say } from '../../base/sentence.ts';
 import { decodeTwins } from '../../crypto/authority-encodings.ts';
 import { type KeyShare, wholeShareOf } from '../../crypto/key-parts.ts';
 import { type G2Element, g2Bytes, type PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodeMasterSecret } from '../../crypto/scheme-encodings.ts';
+import { changeInvalid, proposalSchema } from '../../sharing/authorities/change-document.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 import { accountDocument, accountSchema } from './keys.ts';
 
-const sharesDocument = 'authority-shares';
-const sharesSchema = z.strictObject({
-  version: z.literal(1),
-  shares: z.array(z.strictObject({ number: z.int().positive(), published: hexUpTo(4096), share: hexOfLength(g2Bytes) })),
+/** The limit applies per proposer, so one authority cannot block the changes of the others. */
+export const PENDING_SHARES_MAX = 16;
+
+const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
+/** Tells an authority without a network which chain decides about a share. */
+export type Invitation = z.infer<typeof invitationSchema>;
+
+const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: invitationSchema.optional() });
+const heldSchema = z.strictObject({
+  number: z.int().positive(),
+  published: hexUpTo(4096),
+  share: hexOfLength(g2Bytes),
+  pending: pendingSchema.optional(),
 });
+type Held = z.infer<typeof heldSchema>;
+
+const sharesDocument = 'authority-shares';
+const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(heldSchema) });
 
 export class Shares {
   readonly #documents: Documents;
@@ -30,36 +45,70 @@ export class Shares {
     this.#engine = engine;
   }
 
-  /** Stores the share of change `number`. The share becomes current once the contract holds `published`. */
-  add(number: number, published: Hex, share: G2Element): Promise<void> {
+  /** Stores the share of change `number`. The share becomes current once the contract holds `published`. @throws AppError `CHANGE_INVALID` */
+  add(number: number, published: Hex, share: G2Element, pending?: Held['pending']): Promise<void> {
     return this.#inTurn(async () => {
       const others = (await this.#load()).filter((held) => held.published !== published);
-      const shares = [...others, { number, published, share: toHex(this.#engine.encodeG2(share)) }];
-      await this.#documents.save(sharesDocument, sharesSchema, { version: 1, shares });
+      if (pending && others.filter((held) => held.pending?.proposer === pending.proposer).length >= PENDING_SHARES_MAX)
+        throw changeInvalid(say`The proposer has ${PENDING_SHARES_MAX} unfinished attempts. One of them must expire first.`);
+      await this.#save([...others, { number, published, share: toHex(this.#engine.encodeG2(share)), ...(pending && { pending }) }]);
     });
   }
 
   /**
-   * Deletes the replaced shares and returns the current share, or null if this authority has none.
+   * Deletes the replaced and expired secrets. Returns the current share, or null if this authority has none.
    * @param state Null if the network has no contract `Authorities`. The share is then derived from the master secret.
    */
   current(state: AuthoritiesState | null): Promise<KeyShare | null> {
     const engine = this.#engine;
     return this.#inTurn(async () => {
-      if (state === null || state.changes === 0) {
-        const secret = (await this.#documents.load(accountDocument, accountSchema))?.masterSecret;
-        return secret === undefined ? null : wholeShareOf(engine, decodeMasterSecret(fromHex(secret)));
+      const held = state === null ? undefined : await this.#prune(state);
+      const account = await this.#documents.load(accountDocument, accountSchema);
+      if (account?.masterSecret !== undefined) {
+        const { masterSecret, ...kept } = account;
+        if (state === null || state.changes === 0) return wholeShareOf(engine, decodeMasterSecret(fromHex(masterSecret)));
+        await this.#documents.save(accountDocument, accountSchema, kept);
       }
-      const all = await this.#load();
-      const shares = all.filter(({ number, published }) => number > state.changes || published === state.shares);
-      if (shares.length < all.length) await this.#documents.save(sharesDocument, sharesSchema, { version: 1, shares });
-      const held = shares.find(({ published }) => published === state.shares);
       if (held === undefined) return null;
-      return { twins: decodeTwins(engine, fromHex(state.shares).subarray(0, 2 * g2Bytes)), share: engine.decodeG2(fromHex(held.share)) };
+      return { twins: decodeTwins(engine, fromHex(held.published).subarray(0, 2 * g2Bytes)), share: engine.decodeG2(fromHex(held.share)) };
     });
   }
 
-  async #load(): Promise<z.infer<typeof sharesSchema>['shares']> {
+  /** Lists the shares that wait for their change, without the secrets. */
+  async pending(): Promise<{ published: Hex; invitation: Invitation | undefined }[]> {
+    return (await this.#load()).flatMap(({ published, pending }) => (pending ? { published, invitation: pending.invitation } : []));
+  }
+
+  /** Deletes one share if `state` rules it out. Keeps all others, because invitations can come from different networks. */
+  discardIfUnusable(published: Hex, state: AuthoritiesState): Promise<void> {
+    return this.#inTurn(async () => {
+      const all = await this.#load();
+      const kept = all.filter((held) => held.published !== published || isUsable(held, state));
+      if (kept.length < all.length) await this.#save(kept);
+    });
+  }
+
+  async #prune(state: AuthoritiesState): Promise<Held | undefined> {
+    const all = await this.#load();
+    const kept = all.filter((held) => isUsable(held, state));
+    const current = kept.find(({ published }) => published === state.shares);
+    if (kept.length < all.length || current?.pending) {
+      delete current?.pending;
+      await this.#save(kept);
+    }
+    return current;
+  }
+
+  async #load(): Promise<Held[]> {
     return (await this.#documents.load(sharesDocument, sharesSchema))?.shares ?? [];
   }
+
+  #save(shares: Held[]): Promise<void> {
+    return this.#documents.save(sharesDocument, sharesSchema, { version: 1, shares });
+  }
+}
+
+/** Uses the block's time. By the local clock, a share could expire although a block with its change is about to become final. */
+function isUsable({ number, published, pending }: Held, state: AuthoritiesState): boolean {
+  return published === state.shares || (number > state.changes && state.blockSeconds <= (pending?.until ?? Number.POSITIVE_INFINITY));
 }

@@ -51,13 +51,24 @@ const pieceSchema = z.strictObject({ author: hexOfLength(20), content: hexUpTo(4
 /** One authority's message in one round. */
 export type Piece = z.infer<typeof pieceSchema>;
 
-export const changeDocumentSchema = z.strictObject({
+const roundSchema = z.array(pieceSchema).max(2 * authoritiesMax);
+const changeDocumentSchema = z.strictObject({
   version: z.literal(3),
   attempt: attemptSchema,
   /** The pieces of each completed round. The document asks for a piece of the next round. */
-  pieces: z.array(z.array(pieceSchema).max(2 * authoritiesMax)).max(rounds.length - 1),
+  pieces: z.array(roundSchema).max(rounds.length - 1),
 });
 export type ChangeDocument = z.infer<typeof changeDocumentSchema>;
+
+/** `POST /v3/changes`. `consents` and `needed` only tell the operator how many approvals are missing. */
+export const changeRequestSchema = changeDocumentSchema.extend({
+  consents: roundSchema,
+  needed: z
+    .int()
+    .min(1)
+    .max(2 * authoritiesMax),
+});
+export type ChangeRequest = z.infer<typeof changeRequestSchema>;
 
 export const changeAnswerSchema = z.object({ version: z.literal(3), piece: pieceSchema.or(z.enum(['waiting', 'refused'])) });
 /** An authority's piece, or the state of its operator's approval. */

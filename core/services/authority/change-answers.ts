@@ -1,0 +1,96 @@
+/**
+ * Answers a proposer's documents, and asks the operator for approval.
+ * Invariant: an authority consents, deals and signs only after its operator has approved the list.
+ */
+import type { Hex } from '../../base/bytes.ts';
+import { APPROVAL_SECONDS } from '../../sharing/authorities/approvals.ts';
+import {
+  type ChangeAnswer,
+  type ChangeRequest,
+  type ChangeTerms,
+  documentId,
+  isSignedPiece,
+  termsId,
+  termsOf,
+} from '../../sharing/authorities/change-document.ts';
+import { changeWords, requireDistinct } from '../../sharing/authorities/change-list.ts';
+import { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
+import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import { type Approvals, isOpen } from './approvals.ts';
+import { ChangePieces } from './change-pieces.ts';
+import type { Seat } from './change-seats.ts';
+import type { AuthorityBase } from './context.ts';
+import { storeNetworkFile } from './network-files.ts';
+
+export class ChangeAnswers {
+  readonly #base: AuthorityBase;
+  readonly #seat: Seat;
+  readonly #approvals: Approvals;
+  readonly #pieces: ChangePieces;
+
+  constructor(base: AuthorityBase, seat: Seat, approvals: Approvals) {
+    this.#base = base;
+    this.#seat = seat;
+    this.#approvals = approvals;
+    this.#pieces = new ChangePieces(base);
+  }
+
+  /** The caller must have authenticated the attempt's proposer. @throws AppError `CHANGE_INVALID`, `APPROVALS_FULL`, `CHAIN_*` */
+  async answer(request: ChangeRequest): Promise<ChangeAnswer> {
+    const { engine, home } = this.#base;
+    const { proposal } = request.attempt;
+    const terms = termsOf(proposal);
+    requireDistinct(terms.next);
+    const state = await this.#seat.check(request.attempt, terms);
+    const checked = state === null ? null : new ChangeRounds(engine, state, request);
+    const decision = await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed);
+    // A member receives its new share without approval. The document proves that a majority has consented.
+    const onlyReceives = checked?.round === 'sealing-key' || checked?.round === 'part';
+    if (decision !== 'approved' && !onlyReceives) return decision === 'waiting' ? 'waiting' : 'refused';
+    const change = checked ?? new ChangeRounds(engine, await this.#seat.state(terms), request);
+    if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
+      await storeNetworkFile(home, proposal.file);
+    return this.#pieces.make(change, state === null);
+  }
+
+  /** Deletes the secrets and closes the approvals that the chain has settled. Returns whether a change is still open. */
+  async settle(): Promise<boolean> {
+    this.#pieces.forget();
+    const state = await this.#seat.follow();
+    this.#pieces.forget(state);
+    let hasOpen = false;
+    for (const { id, support } of (await this.#approvals.list()).filter(isOpen)) {
+      const number = /^change (\d+) /.exec(support ?? '')?.[1];
+      if (number === undefined) continue;
+      if (state === undefined || Number(number) > state.changes) hasOpen = true;
+      else await (support === outcomeOf(state) ? this.#approvals.finish(id) : this.#approvals.drop(id));
+    }
+    return hasOpen;
+  }
+
+  #askOperator({ attempt, pieces, consents }: ChangeRequest, terms: ChangeTerms, needed: number): ReturnType<Approvals['ask']> {
+    const present = this.#seat.present();
+    const document = documentId({ attempt, pieces: [] });
+    const cards = [...(present ?? []), ...terms.next];
+    const nameOf = (author: Hex) => cards.find(({ account }) => account === author)?.name ?? [];
+    const signed = (pieces[0] ?? consents).filter((piece) => isSignedPiece(piece, document)).flatMap(({ author }) => nameOf(author));
+    return this.#approvals.ask({
+      id: termsId(terms),
+      words: changeWords(attempt, present),
+      proposer: attempt.proposer.name,
+      signed: [...new Set(signed)],
+      needed,
+      untilMs: this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000,
+      support: expectedOutcome(terms),
+    });
+  }
+}
+
+/** Identifies a final change by its number and its accounts. */
+export function outcomeOf({ changes, accounts }: Pick<AuthoritiesState, 'changes' | 'accounts'>): string {
+  return `change ${changes} ${accounts.join()}`;
+}
+
+export function expectedOutcome({ number, next }: ChangeTerms): string {
+  return outcomeOf({ changes: number, accounts: next.map(({ account }) => account) });
+}

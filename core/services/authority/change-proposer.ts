@@ -1,0 +1,169 @@
+/**
+ * Carries out the change that this authority's operator proposed. The proposal is stored and retried until it is settled or expires.
+ * The last approval therefore completes a change, even after a crash or while the proposing operator is away.
+ */
+import { z } from 'zod';
+import { authorityConnection } from '../../adapters/http/authority-client.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { takeTurns } from '../../base/in-turn.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import {
+  type Attempt,
+  type ChangeAnswer,
+  type ChangeRequest,
+  type ChangeTerms,
+  changeAnswerSchema,
+  type Proposal,
+  proposalSchema,
+  termsId,
+  termsOf,
+} from '../../sharing/authorities/change-document.ts';
+import { driveAttempt, type Obstacle } from '../../sharing/authorities/change-driver.ts';
+import type { ChangeProgress } from '../../sharing/authorities/change-progress.ts';
+import { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
+import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import type { AuthorityCard } from '../../sharing/network-file.ts';
+import type { Approvals } from './approvals.ts';
+import { type ChangeAnswers, expectedOutcome, outcomeOf } from './change-answers.ts';
+import { ATTEMPT_SECONDS } from './change-pieces.ts';
+import { notProposer, type Seat } from './change-seats.ts';
+import type { AuthorityBase } from './context.ts';
+
+/** The pause after an attempt that got past the consents. It keeps the unfinished shares below their limit. */
+const RETRY_MS = 90_000;
+
+const proposalDocument = 'authority-change';
+const storedSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.nullable() });
+
+interface ProposerParts {
+  readonly seat: Seat;
+  readonly approvals: Approvals;
+  readonly answers: ChangeAnswers;
+}
+
+export class ChangeProposer {
+  readonly #parts: AuthorityBase & ProposerParts;
+  readonly #inTurn = takeTurns();
+  #pausedUntilMs = 0;
+  /** The companies that sent an invalid piece in the last signed attempt. */
+  #faulty: string[] = [];
+
+  constructor(base: AuthorityBase, parts: ProposerParts) {
+    this.#parts = { ...base, ...parts };
+  }
+
+  /** Approves a proposal and makes one attempt. The proposal replaces the operator's previous one. */
+  propose(proposal: Proposal): Promise<ChangeProgress> {
+    return this.#inTurn(() => this.#advance(proposal, true)).catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+      return { kind: 'failed', code: error.code, ...error.sentences };
+    });
+  }
+
+  /** Makes another attempt for the stored proposal, if there is one. */
+  retry(): Promise<void> {
+    const { documents, approvals, clock } = this.#parts;
+    return this.#inTurn(async () => {
+      const proposal = (await documents.load(proposalDocument, storedSchema))?.proposal;
+      if (!proposal || clock.nowMs() < this.#pausedUntilMs) return;
+      if ((await approvals.find(termsId(termsOf(proposal))))?.state === 'approved') await this.#advance(proposal, false);
+      else await documents.save(proposalDocument, storedSchema, { version: 1, proposal: null });
+    });
+  }
+
+  async #advance(proposal: Proposal, isByOperator: boolean): Promise<ChangeProgress> {
+    const { seat, answers, engine } = this.#parts;
+    const terms = termsOf(proposal);
+    let state = await seat.state(terms);
+    if (state.changes < terms.number) {
+      try {
+        const change = new ChangeRounds(engine, state, { attempt: this.#newAttempt(proposal, terms, state), pieces: [] });
+        if (isByOperator) await this.#approve(change);
+        const progress = await this.#drive(change);
+        if (progress.kind !== 'signed' || seat.make === undefined) return progress;
+        await seat.make(progress.call, progress.signatures);
+      } catch (error) {
+        // Another operator may have made the same change in the meantime.
+        if (!isAppError(error) || (await seat.state(terms)).changes < terms.number) throw error;
+      }
+      state = await seat.state(terms);
+    }
+    await answers.settle();
+    const parameters = outcomeOf(state) === expectedOutcome(terms) ? await seat.parameters(terms) : undefined;
+    if (parameters === undefined) throw changeOvertaken();
+    return { kind: 'final', parameters, faulty: this.#faulty };
+  }
+
+  #newAttempt(proposal: Proposal, terms: ChangeTerms, state: AuthoritiesState): Attempt {
+    const { seat, keys, clock, random } = this.#parts;
+    const proposer = (seat.present() ?? terms.next).find(({ account }) => account === keys.account.address);
+    if (proposer === undefined) throw notProposer();
+    const until = Math.max(Math.floor(clock.nowMs() / 1000), state.blockSeconds) + ATTEMPT_SECONDS;
+    return { proposal, proposer, nonce: toHex(random.bytes(16)), until };
+  }
+
+  async #approve({ document, attempt: { proposal }, terms, consentsNeeded }: ChangeRounds): Promise<void> {
+    const { answers, approvals, documents } = this.#parts;
+    await answers.answer({ ...document, consents: [], needed: consentsNeeded });
+    await approvals.decide(termsId(terms), 'approved');
+    if (proposal.kind === 'change') await documents.save(proposalDocument, storedSchema, { version: 1, proposal });
+  }
+
+  async #drive(change: ChangeRounds): Promise<ChangeProgress> {
+    const { seat, clock, log } = this.#parts;
+    const { terms, consentsNeeded: needed } = change;
+    const cards = [...terms.next, ...(seat.present() ?? [])];
+    const cardOf = (wanted: Hex) => cards.find(({ account }) => account === wanted) as AuthorityCard;
+    const outcome = await driveAttempt(change, (account, document) =>
+      this.#ask(cardOf(account), terms, { ...document, consents: [], needed }),
+    );
+    this.#pausedUntilMs = change.round === 'consent' ? 0 : clock.nowMs() + RETRY_MS;
+    if (outcome.kind === 'signed') {
+      this.#faulty = outcome.faulty.map((account) => cardOf(account).name);
+      for (const authority of outcome.faulty) log({ event: 'change-piece-invalid', data: { authority } });
+      return outcome;
+    }
+    const { obstacles } = outcome;
+    const waiting = obstacles.filter(({ reason }) => reason === 'waiting').map(({ account }) => account);
+    if (change.round === 'consent') {
+      const informed = [...waiting, ...change.pieces.map(({ author }) => author)];
+      // This request only shows the operators who has approved. The next attempt reports an authority that fails here.
+      await Promise.allSettled(
+        informed.map((account) => this.#ask(cardOf(account), terms, { ...change.document, consents: [...change.pieces], needed })),
+      );
+      if (change.missingAfter(waiting).length === 0)
+        return { kind: 'waiting', missing: obstacles.map(({ account }) => cardOf(account).name) };
+    }
+    throw new AppError('CHANGE_FAILED', {
+      what: listed(
+        obstacles.map(({ account, reason }) => obstacleWords(cardOf(account).name, reason)),
+        ' ',
+      ),
+      consequence: 'The list of authorities is unchanged. The proposal stays open.',
+      remedy: 'Ask these companies to correct the cause, then repeat the step. You can also propose a list without them.',
+    });
+  }
+
+  async #ask(card: AuthorityCard, { network }: ChangeTerms, value: ChangeRequest): Promise<ChangeAnswer> {
+    const { keys, answers, stopped: signal } = this.#parts;
+    if (card.account === keys.account.address) return answers.answer(value);
+    const request = { method: 'POST', path: '/v3/changes', value, signer: keySigner(keys.requestKey), signal };
+    return (await authorityConnection(card, network).requestJson(request, changeAnswerSchema)).piece;
+  }
+}
+
+function obstacleWords(name: string, reason: Obstacle['reason']): Sentence {
+  if (reason === 'waiting') return say`${name} has not approved the change.`;
+  if (reason === 'refused') return say`${name} refused the change.`;
+  return reason === 'invalid' ? say`The authority of ${name} sent an invalid piece of the change.` : reason.sentences.what;
+}
+
+export function changeOvertaken(): AppError {
+  return new AppError('CHANGE_OVERTAKEN', {
+    what: 'Another change of the authorities took effect first.',
+    consequence: 'Your proposal has no effect.',
+    remedy: 'Look at the list of authorities, then propose the change again.',
+  });
+}

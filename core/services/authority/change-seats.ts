@@ -1,0 +1,112 @@
+/** The two roles in a change: a member checks proposals against its network, and a newcomer has only its operator's approval. */
+import { isKnownCode } from '../../adapters/chain/code-check.ts';
+import { asking } from '../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import { type Attempt, type ChangeTerms, changeInvalid, termsId, termsOf } from '../../sharing/authorities/change-document.ts';
+import { hasCard, requireOnlyListChanged } from '../../sharing/authorities/change-list.ts';
+import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import { type AuthorityCard, networkFileHash } from '../../sharing/network-file.ts';
+import type { AuthorityBase, AuthorityContext } from './context.ts';
+import { publicKeysOf } from './keys.ts';
+import type { Invitation } from './shares.ts';
+import type { Signatures } from './signatures.ts';
+
+export interface Seat {
+  /** Returns the present authorities, or null for a newcomer. */
+  present(): readonly AuthorityCard[] | null;
+  /** Checks an attempt before the operator sees it. A newcomer returns null, because it reads only approved chains. */
+  check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
+  state(terms: ChangeTerms): Promise<AuthoritiesState>;
+  /** Returns the public parameters after a final change. */
+  parameters(terms: ChangeTerms): Promise<Hex | undefined>;
+  /** Applies the final changes. A member returns the state that it read. */
+  follow(): Promise<AuthoritiesState | undefined>;
+  /** Sends a signed call and waits until it is final. */
+  make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
+}
+
+export function memberSeat({ followed, authorities, shares }: AuthorityContext, signatures: Signatures): Seat {
+  const present = () => followed.network.authorities?.members ?? [];
+  const isBehind = ({ networkFile }: AuthoritiesState) => networkFile !== null && networkFile !== networkFileHash(followed.text);
+  const otherNetwork = () => changeInvalid(say`This authority already belongs to the network "${followed.network.name}".`);
+  const follow = async () => {
+    if (authorities === null) return undefined;
+    const now = await authorities.state();
+    await shares.current(now);
+    return now;
+  };
+  const state = async ({ contract }: ChangeTerms) => {
+    const now = contract === followed.network.authorities?.contract ? await follow() : undefined;
+    if (now === undefined) throw otherNetwork();
+    return now;
+  };
+  return {
+    present,
+    state,
+    follow,
+    async check({ proposal, proposer }, terms) {
+      if (proposal.kind === 'founding') throw otherNetwork();
+      const now = await state(terms);
+      if (isBehind(now)) throw changeInvalid(say`This authority cannot fetch the current network file.`);
+      if (!hasCard(present(), proposer)) throw notProposer();
+      requireOnlyListChanged(followed.text, proposal.file, terms.next);
+      return now;
+    },
+    parameters: async () => followed.network.pkg.parameters,
+    make: (call, ordered) => signatures.make(call, ordered),
+  };
+}
+
+export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => unknown): Seat {
+  return {
+    present: () => null,
+    async check(_, { next }) {
+      if (!next.some((card) => hasCard([card], { ...card, ...publicKeysOf(base.keys) })))
+        throw changeInvalid(say`The change does not involve this authority.`);
+      return null;
+    },
+    state: invitedState,
+    parameters: async (terms) =>
+      (await finalInvitations(base)).find(({ proposal }) => termsId(termsOf(proposal)) === termsId(terms))?.parameters,
+    async follow() {
+      const [file] = (await finalInvitations(base)).flatMap(({ proposal }) => (proposal.kind === 'change' ? proposal.file : []));
+      if (file !== undefined && !base.stopped.aborted) await onJoined(file);
+      return undefined;
+    },
+  };
+}
+
+/** Returns the invitations whose share is current on their chain. Deletes the shares that can never become current. */
+export async function finalInvitations({ shares }: AuthorityBase): Promise<Invitation[]> {
+  const checks = (await shares.pending()).map(async ({ published, invitation }) => {
+    if (invitation === undefined) return [];
+    const state = await invitedState(termsOf(invitation.proposal));
+    await shares.discardIfUnusable(published, state);
+    return state.shares === published ? [invitation] : [];
+  });
+  const results = await Promise.allSettled(checks);
+  const final = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  // The chain of an abandoned founding may be gone. Its error must not hide another invitation.
+  for (const result of results) if (result.status === 'rejected' && (final.length === 0 || !isAppError(result.reason))) throw result.reason;
+  return final;
+}
+
+async function invitedState({ network, contract }: ChangeTerms): Promise<AuthoritiesState> {
+  const provider = providerOf(network);
+  try {
+    if (!(await asking(isKnownCode)(provider, 'authorities', contract)))
+      throw changeInvalid(say`The invitation names a contract that this program does not know.`);
+    return await createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
+  } finally {
+    provider.destroy();
+  }
+}
+
+export function notProposer(): Error {
+  return changeInvalid(say`Only an authority of this network can propose a change.`);
+}

@@ -1,0 +1,112 @@
+/** Serves the routes that found a network and change its authorities, and watches the chain for final changes (docs/authorities.md). */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { changeRequestSchema, type Proposal } from '../../sharing/authorities/change-document.ts';
+import { type ChangeProgress, changeProposalSchema } from '../../sharing/authorities/change-progress.ts';
+import { FOLLOW_MS } from '../network-following.ts';
+import { requireSignedBody } from '../request-authentication.ts';
+import type { Approvals } from './approvals.ts';
+import { ChangeAnswers } from './change-answers.ts';
+import { ChangeProposer } from './change-proposer.ts';
+import { finalInvitations, memberSeat, newcomerSeat, notProposer, type Seat } from './change-seats.ts';
+import type { AuthorityBase, AuthorityContext } from './context.ts';
+import type { BackgroundTask } from './server.ts';
+import { CALL_BODY_BYTES_MAX, type Signatures } from './signatures.ts';
+
+/** The polling interval while a change is open. */
+const POLL_MS = 2000;
+/** The operator gets an answer after this time at the latest, and then asks again. */
+const ANSWER_MS = 3000;
+
+export interface NewcomerChanges extends Required<BackgroundTask> {
+  /** Returns the final foundings in which this authority holds a share, with the parameters that it computed. */
+  founded(): Promise<{ proposal: Extract<Proposal, { kind: 'founding' }>; parameters: Hex }[]>;
+}
+
+/** Adds the routes to an authority without a network. `onJoined` receives the network file once a change has added this authority. */
+export function addChanges(
+  app: FastifyInstance,
+  base: AuthorityBase,
+  options: { approvals: Approvals; onJoined(file: string): unknown },
+): NewcomerChanges {
+  return {
+    ...addRoutes(app, base, newcomerSeat(base, options.onJoined), options.approvals),
+    founded: async () =>
+      (await finalInvitations(base)).flatMap(({ proposal, parameters }) => (proposal.kind === 'founding' ? { proposal, parameters } : [])),
+  };
+}
+
+/** Adds the routes to an authority in a network. */
+export function addMemberChanges(
+  app: FastifyInstance,
+  context: AuthorityContext,
+  approvals: Approvals,
+  signatures: Signatures,
+): BackgroundTask {
+  const { keys, shares, authorities } = context;
+  app.get('/v3/share', async () => {
+    const share = await shares.current(authorities === null ? null : await authorities.state());
+    return { version: 3, account: keys.account.address, hasShare: share !== null };
+  });
+  return addRoutes(app, context, memberSeat(context, signatures), approvals);
+}
+
+function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approvals: Approvals): Required<BackgroundTask> {
+  const answers = new ChangeAnswers(base, seat, approvals);
+  const proposer = new ChangeProposer(base, { seat, approvals, answers });
+  const bodyLimit = CALL_BODY_BYTES_MAX;
+  let settleAtMs = 0;
+
+  const senders = new WeakMap<FastifyRequest, Hex>();
+  const knownKey = (keyId: Hex) => {
+    // A newcomer knows no keys, so its operator must confirm the proposer by the code.
+    if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
+    return keyId;
+  };
+  const authenticate = async (request: FastifyRequest) =>
+    void senders.set(request, await base.authentication.signer(request, knownKey, true));
+  app.post('/v3/changes', { onRequest: authenticate, bodyLimit }, async (request) => {
+    requireSignedBody(request);
+    const body = readJsonBody(bodyBytes(request), changeRequestSchema);
+    if (body.attempt.proposer.requestKey !== senders.get(request)) throw notProposer();
+    const piece = await answers.answer(body);
+    settleAtMs = 0;
+    return { version: 3, piece };
+  });
+
+  let latest: { run: Hex; progress: Promise<ChangeProgress> } | undefined;
+  app.post('/v3/change-proposals', { onRequest: (request) => base.requireOperator(request, true), bodyLimit }, async (request) => {
+    requireSignedBody(request);
+    const { run, proposal } = readJsonBody(bodyBytes(request), changeProposalSchema);
+    if (latest?.run !== run) latest = { run, progress: proposer.propose(proposal) };
+    return { version: 3, progress: await Promise.race([latest.progress, delay(ANSWER_MS, { kind: 'running' }, { ref: false })]) };
+  });
+
+  const settle = async () => {
+    if (performance.now() < settleAtMs) return;
+    settleAtMs = performance.now() + FOLLOW_MS;
+    if (await answers.settle()) settleAtMs = 0;
+  };
+  let loops: Promise<void>[] = [];
+  return {
+    start() {
+      loops = [repeat(base, 'change-not-followed', settle), repeat(base, 'change-not-made', () => proposer.retry())];
+    },
+    stop: async () => void (await Promise.allSettled([...loops, latest?.progress])),
+  };
+}
+
+/** Repeats a step until the service stops. A failure that repeats is logged once. */
+async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>): Promise<void> {
+  let logged = '';
+  while (!stopped.aborted) {
+    try {
+      await step().finally(() => delay(POLL_MS, undefined, { signal: stopped }));
+    } catch (error) {
+      if (!stopped.aborted && String(error) !== logged) log({ event, data: { reason: String(error) } });
+      logged = String(error);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+/** Computes, checks and describes the next list of authorities. */
+import canonicalize from 'canonicalize';
+import { assert } from '../../base/assert.ts';
+import { authoritiesMax } from '../../base/limits.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { majorityOf } from '../../crypto/key-parts.ts';
+import type { AuthorityCard, NetworkContent } from '../network-file.ts';
+import { type Attempt, changeInvalid, proposalCode, termsOf } from './change-document.ts';
+
+type Cards = readonly AuthorityCard[];
+
+/** Compares all fields, so an authority with a changed address or key counts as a different authority. */
+export function hasCard(cards: Cards, card: AuthorityCard): boolean {
+  return cards.some((other) => canonicalize(other) === canonicalize(card));
+}
+
+/** Applies additions and removals. A replacement may have the name of the authority that it replaces. @throws AppError `CHANGE_INVALID` */
+export function nextList(present: Cards, add: Cards, remove: readonly string[]): AuthorityCard[] {
+  const staying = present.filter((card) => !remove.includes(card.name) || hasCard(add, card));
+  const next = [...staying, ...add.filter((card) => !hasCard(staying, card))];
+  if (next.length < 1 || next.length > authoritiesMax) throw changeInvalid(say`A network must have 1 to ${authoritiesMax} authorities.`);
+  requireDistinct(next);
+  return next;
+}
+
+/** @throws AppError `CHANGE_INVALID` */
+export function requireDistinct(cards: Cards): void {
+  const seen = new Set<string>();
+  for (const { name, url, account, requestKey, messageKey } of cards) {
+    const marks = [`name ${name.normalize('NFKC').trim().toLowerCase()}`, new URL(url).href, account, requestKey, messageKey];
+    if (marks.some((mark) => seen.has(mark))) throw changeInvalid(say`${name} has the name, the address or a key of another authority.`);
+    for (const mark of marks) seen.add(mark);
+  }
+}
+
+/** Returns the content that follows the network file `text` when the list changes. */
+export function contentWithList(text: string, next: Cards): NetworkContent {
+  const content = contentOf(text);
+  const [first] = next;
+  assert(content.version === 2 && content.authorities !== undefined && first !== undefined, 'both files must list authorities');
+  const { serial, pkg, authorities } = content;
+  return { ...content, serial: serial + 1, pkg: { ...pkg, url: first.url }, authorities: { ...authorities, members: [...next] } };
+}
+
+/** Operators approve only the list, so the proposed file must change nothing else. @throws AppError `CHANGE_INVALID` */
+export function requireOnlyListChanged(known: string, proposed: string, next: Cards): void {
+  if (canonicalize(contentOf(proposed)) !== canonicalize(contentWithList(known, next)))
+    throw changeInvalid(say`The proposed network file is outdated, or changes more than the list of authorities.`);
+}
+
+/** Describes a proposal to an operator. `present` is null for an authority without a network. */
+export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
+  const { next, network } = termsOf(proposal);
+  const invitation =
+    proposal.kind === 'founding'
+      ? say`${proposer.name} wants to found the network "${network.name}" with these authorities: ${named(next)}.`
+      : say`${proposer.name} invites you to the network "${network.name}" with these authorities: ${named(next)}.`;
+  return listed(
+    [
+      present === null ? invitation : differenceWords(proposer.name, present, next),
+      say`The majority will be ${majorityOf(next.length)} of ${next.length}.`,
+      say`Before you approve, ask ${proposer.name} to confirm the code ${proposalCode(proposal)}.`,
+    ],
+    ' ',
+  );
+}
+
+function differenceWords(proposer: string, present: Cards, next: Cards): Sentence {
+  const added = named(next.filter((card) => !hasCard(present, card)));
+  const removed = named(present.filter((card) => !hasCard(next, card)));
+  if (added && removed) return say`${proposer} wants to replace ${removed} with ${added} in the list of authorities.`;
+  if (added) return say`${proposer} wants to add ${added} to the authorities.`;
+  if (removed) return say`${proposer} wants to remove ${removed} from the authorities.`;
+  return say`${proposer} wants to renew the shares of all authorities.`;
+}
+
+function named(cards: Cards): string {
+  return cards.map(({ name, url }) => `${name} (${new URL(url).host})`).join(', ');
+}
+
+function contentOf(text: string): NetworkContent {
+  return (JSON.parse(text) as { network: NetworkContent }).network;
+}

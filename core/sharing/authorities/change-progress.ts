@@ -1,0 +1,28 @@
+/** The HTTP bodies through which an operator proposes a change to its own authority and reads the result. */
+import { z } from 'zod';
+import { authoritiesMax } from '../../base/limits.ts';
+import { saidShape } from '../../base/said-shape.ts';
+import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { callSchema } from './calls.ts';
+import { proposalSchema } from './change-document.ts';
+
+const version = z.literal(3);
+const names = z.array(z.string()).max(2 * authoritiesMax);
+const said = saidShape(z.string(), 8);
+
+const progressSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('running') }),
+  z.object({ kind: z.literal('waiting'), missing: names }),
+  z.object({ kind: z.literal('failed'), code: z.string(), what: said, consequence: said, remedy: said }),
+  // A founder's authority has no coins yet, so its operator sends the call.
+  z.object({ kind: z.literal('signed'), call: callSchema, signatures: z.array(hexOfLength(65)) }),
+  z.object({ kind: z.literal('final'), parameters: hexUpTo(1024), faulty: names }),
+]);
+export type ChangeProgress = z.infer<typeof progressSchema>;
+
+/** `POST /v3/change-proposals`. A request with a new `run` starts an attempt. Requests with the same `run` poll that attempt. */
+export const changeProposalSchema = z.strictObject({ version, run: hexOfLength(16), proposal: proposalSchema });
+export const changeProgressSchema = z.object({ version, progress: progressSchema });
+
+/** `GET /v3/share`. */
+export const shareStatusSchema = z.object({ version, account: hexOfLength(20), hasShare: z.boolean() });
