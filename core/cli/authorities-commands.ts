@@ -10,6 +10,22 @@ export function authoritiesCommand(): Command {
       .requiredOption('--home <folder>', 'folder of your company or network, with the operator’s keys')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
 
+  operator('init', 'create the authority of your company, and print its address')
+    .requiredOption('--name <name>', 'name of your company')
+    .requiredOption('--port <number>', 'the port to which members and other authorities connect; 0 picks a free port')
+    .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
+    .option('--certificate <file>', 'certificate chain for --host (PEM); by default Vouchsafe creates a certificate')
+    .option('--private-key <file>', 'private key of the certificate (PEM)')
+    .action(async (options) => (await import('./company-actions.ts')).init(options));
+
+  authorities
+    .command('node')
+    .description('show or set the only chain node that your authority trusts')
+    .argument('[url]', 'JSON-RPC address of a node that your company runs')
+    .requiredOption('--home <folder>', 'folder of your company or network')
+    .option('--reset', 'trust the nodes in the network file')
+    .action(async (url, options) => (await import('./company-actions.ts')).node(url, options));
+
   operator('approve', 'list the proposals of the companies, or approve one')
     .argument('[proposal]', 'id of the proposal; without it the command lists the proposals')
     .option('--refuse', 'refuse the proposal')

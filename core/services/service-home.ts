@@ -28,7 +28,7 @@ import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
-import { authorityCard } from '../sharing/network-file.ts';
+import { authorityCard, serviceUrl } from '../sharing/network-file.ts';
 import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
 import { FollowedNetwork } from './network-following.ts';
@@ -65,6 +65,8 @@ const serviceSchema = z.discriminatedUnion('service', [
     operatorKey: hexOfLength(32),
     /** Set if the authority was created without a network. */
     card: authorityCard.optional(),
+    /** The only chain node that the authority reads. The default is the nodes in the network file. */
+    rpcUrl: serviceUrl.optional(),
   }),
   z.strictObject({ version: z.literal(1), service: z.literal('proxy'), listen, artifactsFolder: z.string().max(4096) }),
 ]);
@@ -234,10 +236,11 @@ async function startPkgOrProxy(
 /** Calls `restart` when a split gives the network a new registry, because the chain readers are bound to one registry. */
 async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: ServiceLog, restart: () => void): Promise<Running> {
   const home = store.folder;
+  const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
   const followed = new FollowedNetwork(home, await networkIn(home));
   const { network } = followed;
   const { chainId, confirmations } = network.chain;
-  const provider = providerOf(network);
+  const provider = providerOf(network, rpcUrl);
   const engine = await createMclEngine();
   const hasMarket = network.markets.length > 0;
   const trade = createEthersMarkets(provider, followed);
@@ -274,6 +277,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
       authorities: null,
       operatorKey: description.operatorKey,
       card: description.card,
+      rpcUrl,
     });
     followed.start('pkg', followLog);
     return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };

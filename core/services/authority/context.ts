@@ -20,6 +20,8 @@ import type { Shares } from './shares.ts';
 /** The dependencies that are available before the authority joins a network. */
 export interface AuthorityBase {
   readonly home: string;
+  /** The company's own chain node. If it is set, the authority must read no other node. */
+  readonly rpcUrl?: string | undefined;
   readonly documents: Documents;
   /** Holds the used nonces and the log of issued keys. */
   readonly database: DatabaseSync;

@@ -21,7 +21,7 @@ import type { AuthorityBase } from './context.ts';
 import { openAuthorityKeys } from './keys.ts';
 import { Shares } from './shares.ts';
 
-export interface ServerConfig extends Pick<AuthorityBase, 'home' | 'documents' | 'engine' | 'clock' | 'random' | 'log'> {
+export interface ServerConfig extends Pick<AuthorityBase, 'home' | 'rpcUrl' | 'documents' | 'engine' | 'clock' | 'random' | 'log'> {
   readonly listen: ListenAddress;
   /** The Ed25519 public key of the authority's operator. */
   readonly operatorKey: Hex;
@@ -90,7 +90,7 @@ export async function startAuthorityServer(
 }
 
 async function openBase(config: ServerConfig, database: DatabaseSync, stopped: AbortSignal): Promise<AuthorityBase> {
-  const { home, documents, engine, clock, random, log, operatorKey } = config;
+  const { home, rpcUrl, documents, engine, clock, random, log, operatorKey } = config;
   const authentication = new RequestAuthentication({ serviceName: say`PKG`, clock, replays: createReplayStore(database), signerRate });
   const requireOperator = async (request: FastifyRequest, bodyFollows = false): Promise<void> => {
     const keyOf = (keyId: Hex) => {
@@ -105,5 +105,5 @@ async function openBase(config: ServerConfig, database: DatabaseSync, stopped: A
   };
   const keys = await openAuthorityKeys(documents, random);
   const shares = new Shares(documents, engine);
-  return { home, documents, database, engine, keys, shares, authentication, requireOperator, clock, random, log, stopped };
+  return { home, rpcUrl, documents, database, engine, keys, shares, authentication, requireOperator, clock, random, log, stopped };
 }

@@ -1,0 +1,41 @@
+/** Sets the chain node that a company's authority reads. A lying node could obtain key parts by inventing a sale. */
+import { join } from 'node:path';
+import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { serviceUrl } from '../../sharing/network-file.ts';
+import { networkIn } from '../network-renewal.ts';
+import { readServiceDescription, writeServiceDescription } from '../service-home.ts';
+import { hasJoined } from './home.ts';
+
+/** Returns null if the authority reads the nodes in the network file. */
+export async function ownNodeOf(home: string): Promise<string | null> {
+  return (await authorityDescription(home)).rpcUrl ?? null;
+}
+
+/**
+ * Stores the node, which the authority uses after its next start. Null selects the nodes in the network file.
+ * @throws AppError `AUTHORITY_NODE_INVALID`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE`
+ */
+export async function setOwnNode(home: string, url: string | null): Promise<void> {
+  const description = await authorityDescription(home);
+  if (url !== null && !serviceUrl.safeParse(url).success)
+    throw nodeInvalid(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
+  if (url !== null && hasJoined(home)) {
+    const { network } = await networkIn(home);
+    const provider = providerOf(network, url);
+    await checkNetworkOnChain(provider, network).finally(() => provider.destroy());
+  }
+  await writeServiceDescription(join(home, 'pkg'), { ...description, rpcUrl: url ?? undefined });
+}
+
+async function authorityDescription(home: string) {
+  const description = await readServiceDescription(join(home, 'pkg'));
+  if (description.service !== 'pkg') throw nodeInvalid(say`${home} holds no authority.`);
+  return description;
+}
+
+function nodeInvalid(what: Sentence): AppError {
+  return new AppError('AUTHORITY_NODE_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}

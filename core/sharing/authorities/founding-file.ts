@@ -1,0 +1,33 @@
+/** Defines `POST /v3/founding`, and the rules for the first network file of several founders (docs/authorities.md). */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { z } from 'zod';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { noContract } from '../chain.ts';
+import { hexOfLength } from '../enrolment.ts';
+import type { Network } from '../network-file.ts';
+import { type Proposal, termsId, termsOf } from './change-document.ts';
+
+export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;
+
+/** A first file has one market, so it is much smaller than the largest network file. */
+export const FOUNDING_BODY_BYTES_MAX = 256 * 1024;
+export const foundingRequestSchema = z.strictObject({ version: z.literal(3), file: z.string(), until: z.int().positive() });
+export const foundingAnswerSchema = z.object({ version: z.literal(3), signature: hexOfLength(65) });
+
+/** Whether `network` is the new network that the operators approved, with the parameters that the founders generated. */
+export function matchesFounding(network: Network, proposal: Proposal, parameters: Hex): boolean {
+  const { authorities, pkg, contracts, markets } = network;
+  if (authorities === undefined) return false;
+  const { name, chain, authority, firstBlock } = network;
+  const approved = termsOf(proposal);
+  const stated = {
+    ...approved,
+    network: { name, chain, authority, firstBlock },
+    contract: authorities.contract,
+    next: authorities.members,
+  };
+  const hasFoundedKeys = pkg.parameters === parameters && pkg.parametersHash === toHex(sha256(fromHex(parameters)));
+  const hasFoundersAsPkg = pkg.enrolmentAddress === approved.contract && pkg.url === approved.next[0]?.url;
+  const isNew = network.serial === 1 && markets.length === 1 && network.earlier === undefined && contracts.sharingMarket === noContract;
+  return termsId(stated) === termsId(approved) && hasFoundedKeys && hasFoundersAsPkg && isNew && network.development;
+}
