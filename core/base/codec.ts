@@ -127,7 +127,11 @@ export class Decoder {
     return this.#offset - length;
   }
 
+  get isAtEnd(): boolean {
+    return this.#offset === this.#input.length;
+  }
+
   finish(): void {
-    if (this.#offset !== this.#input.length) throw new DecodeError('bytes after the end');
+    if (!this.isAtEnd) throw new DecodeError('bytes after the end');
   }
 }

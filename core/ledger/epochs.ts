@@ -29,8 +29,8 @@ export class Epochs implements SystemState {
   readonly genesisHash: Hex;
   readonly operator: Hex | null;
   readonly verify: Verify;
+  readonly evm: Evm;
   readonly #store: StoreView;
-  readonly #evm: Evm;
   /** A cache of recently used committees. */
   readonly #committees = new Map<number, Committee>();
   #epoch: LedgerEpoch;
@@ -41,7 +41,7 @@ export class Epochs implements SystemState {
     this.operator = operator;
     this.verify = verify;
     this.#store = store;
-    this.#evm = evm;
+    this.evm = evm;
     // If the last block changed the validators, the following epoch is already in the store and is the current one.
     const epoch = this.at(headEpoch + 1) ?? this.at(headEpoch);
     if (epoch === undefined) throw corruptStore(say`The members of epoch ${headEpoch} are missing.`);
@@ -75,7 +75,7 @@ export class Epochs implements SystemState {
     return committee;
   };
 
-  readonly isRecorded = (id: Hex): boolean => this.#evm.storage(misbehaviourAddress, recordSlotOf(id)).some((byte) => byte !== 0);
+  readonly isRecorded = (id: Hex): boolean => this.evm.storage(misbehaviourAddress, recordSlotOf(id)).some((byte) => byte !== 0);
 
   /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null {

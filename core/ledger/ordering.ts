@@ -88,7 +88,7 @@ export interface Ordering {
   /** Whether the ledger is fetching lost blocks. It must not serve clients meanwhile. */
   readonly isRefilling?: boolean;
   /** Returns a JSON status for operators. */
-  status(): unknown;
+  status(): object;
   /** Stops after the current block. */
   stop(): Promise<void>;
 }

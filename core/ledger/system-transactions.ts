@@ -3,14 +3,17 @@
  * The ledger checks these transactions when it builds or verifies a block. Calls from contracts never count as system transactions.
  * A membership change carries the complete new validator list and ends the epoch (docs/formats.md, "Changes of the members").
  */
+
 import { RLP } from '@ethereumjs/rlp';
+import { keccak_256 } from '@noble/hashes/sha3.js';
 import { decodeAs, encodeAs, type Format, fields, hash, uint } from '../base/binary-format.ts';
-import { type Hex, toHex } from '../base/bytes.ts';
+import { equalBytes, fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
 import { english, type Sentence, say } from '../base/sentence.ts';
 import type { Committee } from '../consensus/committee.ts';
 import type { Verify } from '../consensus/signing.ts';
 import type { Block } from './block.ts';
+import type { Evm } from './evm.ts';
 import { decodeRecordCall, misbehaviourAddress, recordGasMin, recordIdOf } from './misbehaviour.ts';
 import type { SignedTransaction } from './transaction.ts';
 import { type ValidatorList, validatorChangeFault, validatorListFormat } from './validators.ts';
@@ -24,37 +27,64 @@ export interface LedgerEpoch {
   /** The height of the last block before the epoch. */
   readonly startHeight: number;
   readonly validators: ValidatorList;
+  /** The contract that approves changes. If it is absent, the operator of the genesis document sends them. */
+  readonly authorities?: Hex;
 }
 
-export const ledgerEpochFormat = fields<LedgerEpoch>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat });
+/** Extends a format by an optional address at the very end, so values without the address keep their encoding. */
+function withAuthorities<T extends object>(format: Format<T>): Format<T & { readonly authorities?: Hex }> {
+  return {
+    write: (encoder, value) => {
+      format.write(encoder, value);
+      if (value.authorities !== undefined) encoder.fixed(fromHex(value.authorities), 20);
+    },
+    read: (decoder) => {
+      const value = format.read(decoder);
+      return decoder.isAtEnd ? value : { ...value, authorities: toHex(decoder.fixed(20)) };
+    },
+  };
+}
 
-/** The operator's instruction to change the validators. */
+export const ledgerEpochFormat: Format<LedgerEpoch> = withAuthorities(
+  fields<Omit<LedgerEpoch, 'authorities'>>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat }),
+);
+
+/** An instruction to change the validators. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
   /** The epoch that the change ends. The change is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
+  /** The contract that approves all later orders. The first order that names it is the hand-over. */
+  readonly authorities?: Hex;
 }
 
-const version = 1;
-const membershipOrderFormat = fields<MembershipOrder & { readonly version: number }>({
-  version: uint(2, version),
-  genesisHash: hash,
-  epoch: uint(8),
-  validators: validatorListFormat,
-});
+/** An order has version 2 if it names a contract, and version 1 otherwise. */
+export const orderVersionMax = 2;
+const versionOf = ({ authorities }: MembershipOrder): number => (authorities === undefined ? 1 : orderVersionMax);
+const membershipOrderFormat = withAuthorities(
+  fields<Omit<MembershipOrder, 'authorities'> & { readonly version: number }>({
+    version: uint(2, orderVersionMax),
+    genesisHash: hash,
+    epoch: uint(8),
+    validators: validatorListFormat,
+  }),
+);
+
+/** The storage slot in which contracts/Authorities.sol holds the hash of the latest approved order. */
+const approvedOrderSlot = keccak_256(utf8('vouchsafe.validators.order'));
 
 /** Encodes a membership change as transaction data. */
 export function encodeMembershipOrder(order: MembershipOrder): Uint8Array {
-  return encodeAs(membershipOrderFormat, { version, ...order });
+  return encodeAs(membershipOrderFormat, { version: versionOf(order), ...order });
 }
 
 /** Decodes a membership change. Returns null if the data is malformed or has another format version. */
 export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null {
-  const order = decodedOrNull(membershipOrderFormat, data);
-  if (order?.version !== version) return null;
-  const { genesisHash, epoch, validators } = order;
-  return { genesisHash, epoch, validators };
+  const decoded = decodedOrNull(membershipOrderFormat, data);
+  if (decoded === null) return null;
+  const { version, ...order } = decoded;
+  return version === versionOf(order) ? order : null;
 }
 
 /** Returns the membership change in a block, or null. Only the block's last transaction can contain a change. */
@@ -67,7 +97,9 @@ export function membershipOrderIn(transactions: readonly Uint8Array[]): Membersh
 /** Returns the epoch that starts after a final block, or null if the epoch continues. */
 export function epochAfter({ header, transactions }: Block): LedgerEpoch | null {
   const order = membershipOrderIn(transactions);
-  return order === null ? null : { number: header.epoch + 1, startHeight: header.height, validators: order.validators };
+  if (order === null) return null;
+  const { validators, authorities } = order;
+  return { number: header.epoch + 1, startHeight: header.height, validators, ...(authorities && { authorities }) };
 }
 
 export function isSystemTransaction({ to }: SignedTransaction): boolean {
@@ -82,7 +114,7 @@ export function endsEpoch({ to }: SignedTransaction): boolean {
 /** The ledger state that system transactions are checked against. */
 export interface SystemState {
   readonly genesisHash: Hex;
-  /** The account that may change the validators, or null if they cannot be changed. */
+  /** The account that may change the validators until the hand-over, or null if they cannot be changed. */
   readonly operator: Hex | null;
   /** The epoch of the next block. */
   readonly epoch: LedgerEpoch;
@@ -91,6 +123,8 @@ export interface SystemState {
   readonly committeeOf: (epoch: number) => Committee | undefined;
   /** Whether misbehaviour is recorded in the state after the last block. */
   readonly isRecorded: (id: Hex) => boolean;
+  /** The contracts' state after the last block. */
+  readonly evm: Pick<Evm, 'code' | 'storage'>;
 }
 
 /** The reason for refusing a transaction, or the misbehaviour that it records. */
@@ -120,14 +154,29 @@ function checkRecord({ value, data, gasLimit }: SignedTransaction, { verify, com
   return isRecorded(recordId) ? refused('it is recorded already') : { ok: true, recordId };
 }
 
-function membershipFaultOf({ sender, value, data }: SignedTransaction, { genesisHash, operator, epoch }: SystemState): Sentence | null {
-  if (sender !== operator) return say`account ${sender} is not the operator account of the genesis document`;
+function membershipFaultOf(
+  { sender, value, data }: SignedTransaction,
+  { genesisHash, operator, epoch, evm }: SystemState,
+): Sentence | null {
+  if (epoch.authorities === undefined && sender !== operator)
+    return say`account ${sender} is not the operator account of the genesis document`;
   if (value !== 0n) return say`it sends coins, which nobody could get back`;
   const order = decodeMembershipOrder(data);
   if (order === null) return say`its data is not a list of validators`;
+  if (epoch.authorities !== undefined && !equalBytes(evm.storage(epoch.authorities, approvedOrderSlot), keccak_256(data)))
+    return say`a majority of the authorities has not approved it`;
+  if (order.authorities !== undefined && evm.code(order.authorities).length === 0) return say`there is no contract at ${order.authorities}`;
+  return orderFault(order, genesisHash, epoch);
+}
+
+/** Returns why an order cannot end `epoch`, or null if it can. The caller checks who approved the order. */
+export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: LedgerEpoch): Sentence | null {
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
   if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, and this is epoch ${epoch.number}`;
-  return validatorChangeFault(epoch.validators, order.validators);
+  if (order.authorities === epoch.authorities) return validatorChangeFault(epoch.validators, order.validators);
+  if (epoch.authorities !== undefined) return say`it does not name the contract of the authorities`;
+  const isSameList = equalBytes(encodeAs(validatorListFormat, order.validators), encodeAs(validatorListFormat, epoch.validators));
+  return isSameList ? null : say`a hand-over must keep all validators`;
 }
 
 function decodedOrNull<T>(format: Format<T>, data: Uint8Array): T | null {

@@ -1,7 +1,7 @@
 /** Keeps the network file of a running PKG or proxy current, so that it serves a new market without a restart. */
 import type { ServiceLog } from '../adapters/http/http-service.ts';
 import type { Network } from '../sharing/network-file.ts';
-import { type HeldNetwork, mayReplace, networkIn, renewNetworkFile } from './network-renewal.ts';
+import { type HeldNetwork, networkIn, renewNetworkFile } from './network-renewal.ts';
 
 /** Polling interval for a newer file. */
 export const FOLLOW_MS = 10_000;
@@ -12,6 +12,7 @@ export class FollowedNetwork {
   #held: HeldNetwork;
   #timer: NodeJS.Timeout | undefined;
   #looking: Promise<void> | undefined;
+  #startLook: (() => void) | undefined;
 
   constructor(home: string, held: HeldNetwork) {
     this.#home = home;
@@ -37,7 +38,16 @@ export class FollowedNetwork {
         });
     };
     this.#timer = setInterval(look, FOLLOW_MS);
+    this.#startLook = look;
     look();
+  }
+
+  /** Looks for a newer file now. Failures go to the log. */
+  async refresh(): Promise<void> {
+    // A running lookup may have read the chain before the change.
+    await this.#looking;
+    if (!this.#stopped.signal.aborted) this.#startLook?.();
+    await this.#looking;
   }
 
   async stop(): Promise<void> {
@@ -47,12 +57,10 @@ export class FollowedNetwork {
   }
 
   async #look(service: 'pkg' | 'proxy', log: ServiceLog): Promise<void> {
-    // The operator may have put a newer file into the home.
-    let stored = await networkIn(this.#home);
-    const asking = { isPkg: service === 'pkg', signal: this.#stopped.signal };
-    if (!mayReplace(this.#held, stored) && (await renewNetworkFile(this.#home, this.#held, asking))) stored = await networkIn(this.#home);
-    if (!mayReplace(this.#held, stored)) return;
-    this.#held = stored;
-    log({ event: 'network-file-renewed', data: { serial: stored.network.serial } });
+    const asking = { isPkg: service === 'pkg', signal: this.#stopped.signal, stored: await networkIn(this.#home) };
+    const next = await renewNetworkFile(this.#home, this.#held, asking);
+    if (next === undefined) return;
+    this.#held = next;
+    log({ event: 'network-file-renewed', data: { serial: next.network.serial } });
   }
 }

@@ -7,37 +7,37 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { Contract, type TransactionRequest, Wallet } from 'ethers';
 import { z } from 'zod';
-import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
 import { asking } from '../adapters/chain/contract-events.ts';
 import { askValidators } from '../adapters/chain/epoch-reader.ts';
 import { ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
-import { chainFailure, EthersTransactionSender, sendAndWait, signWith } from '../adapters/chain/ethers-transaction-sender.ts';
+import { chainFailure, EthersTransactionSender, signWith } from '../adapters/chain/ethers-transaction-sender.ts';
+import { changeRefused } from '../adapters/chain/membership-orders.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../adapters/chain/misbehaviour-client.ts';
 import { paymentReader } from '../adapters/chain/trade-payments.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
-import type { AuthorityOperatorClient } from '../adapters/http/authority-client.ts';
+import { AuthorityOperatorClient } from '../adapters/http/authority-client.ts';
+import type { Destination } from '../adapters/http/outgoing.ts';
 import { PkgClient } from '../adapters/http/pkg-client.ts';
 import { keySigner, type RequestSigner } from '../adapters/http/request-signature.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
-import { type InTurn, takeTurns } from '../base/in-turn.ts';
-import { saidShape } from '../base/said-shape.ts';
-import { type Sentence, say, sentenceOf } from '../base/sentence.ts';
+import { say } from '../base/sentence.ts';
 import { resilienceOf } from '../consensus/resilience.ts';
 import { requestKeyFrom } from '../crypto/request-key.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import { encodeMembershipOrder, type LedgerEpoch, membershipAddress } from '../ledger/system-transactions.ts';
+import type { LedgerEpoch } from '../ledger/system-transactions.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../ledger/validators.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import type { Network } from '../sharing/network-file.ts';
 import type { ApplicationList } from '../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../sharing/trade/messages.ts';
+import { ownDestination } from './authority/cards.ts';
 import { surveyNetwork } from './network-survey.ts';
+import { OperatorPowers } from './operator-powers.ts';
 import { ownAuthority } from './own-authority.ts';
 import { Settlement } from './settlement.ts';
 import { StartingCoins } from './starting-coins.ts';
@@ -53,8 +53,6 @@ const operatorSchema = z.strictObject({
   /** The secp256k1 key of the treasury account, which also deploys the contracts. */
   treasuryKey: hexOfLength(32),
 });
-/** The error data that a validator returns for a refused change (core/ledger/ethereum-methods.ts). */
-const refusalShape = z.object({ membershipFault: saidShape(z.string().max(1000), 4) });
 type OperatorKeys = z.infer<typeof operatorSchema>;
 
 /** One application as the PKG's operator sees it. */
@@ -80,7 +78,10 @@ export type ValidatorChange =
   /** The replacement `by` may have the same key. In that case only the connection details change. */
   | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
 
+/** After the hand-over, `fund`, `changeValidators` and a revocation throw `AUTHORITIES_WAITING` until a majority approves. */
 export interface NetworkOperator {
+  /** The company's own authority, which holds the proposals. */
+  readonly authority: AuthorityOperatorClient;
   readonly startingCoins: StartingCoins;
   readonly settlement: Settlement;
   members(): Promise<Member[]>;
@@ -133,49 +134,29 @@ export async function openOwnAuthority(home: string, lock: DocumentLock): Promis
 export async function openNetworkOperator(home: string, network: Network, lock: DocumentLock): Promise<NetworkOperator> {
   const store = await HomeStore.open(join(home, 'operator'), lock);
   try {
-    return operate(store, await openOperatorKeys(store), network);
+    return operate(store, await openOperatorKeys(store), network, await ownDestination(home));
   } catch (error) {
     await store.close();
     throw error;
   }
 }
 
-function pkgOf({ chain, contracts, pkg, authority }: Network): PkgClient {
+function pkgOf({ chain, contracts, pkg }: Network, own: Destination): PkgClient {
   const pinned = { chainId: BigInt(chain.chainId), entityRegistry: contracts.entityRegistry, enrolmentAddress: pkg.enrolmentAddress };
-  return new PkgClient({ url: pkg.url, authority, network: pinned, clock: systemClock, random: systemRandom });
+  return new PkgClient({ ...own, network: pinned, clock: systemClock, random: systemRandom });
 }
 
-function operate(store: HomeStore, keys: OperatorKeys, network: Network): NetworkOperator {
-  const { chainId, confirmations, rpcUrls } = network.chain;
+function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination): NetworkOperator {
+  const { chainId, rpcUrls } = network.chain;
   const provider = providerOf(network);
   // Blocks never change, so their queries can be batched.
   const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true, authority: network.authority });
-  const wallet = new Wallet(keys.treasuryKey, provider);
-  const registryInterface = loadContractArtifact('entityRegistry').abi;
-  const registry = new Contract(network.contracts.entityRegistry, registryInterface, provider);
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
-  const pkg = pkgOf(network);
+  const pkg = pkgOf(network, own);
 
-  // Send the treasury's transactions one at a time, because concurrent transactions would get the same nonce.
-  const inTurn = takeTurns();
-  const send = (request: TransactionRequest): Promise<unknown> => inTurn(() => sendAndWait(provider, wallet, request, confirmations));
+  const authority = new AuthorityOperatorClient(own, signer);
+  const powers = new OperatorPowers({ provider, network, treasuryKey: keys.treasuryKey, authority, pkg });
   const members = () => membersAt(pkg, signer);
-
-  const isRevoked = async (pseudonym: Hex): Promise<boolean> => {
-    try {
-      return ((await registry.getFunction('entity')(pseudonym)) as { revoked: boolean }).revoked;
-    } catch (error) {
-      throw chainFailure(error);
-    }
-  };
-
-  const submitRevocations = async (): Promise<void> => {
-    for (const { pseudonym, signature } of await pkg.revocations(signer)) {
-      if (await isRevoked(pseudonym)) continue;
-      const data = registryInterface.encodeFunctionData('revoke(address,bytes)', [pseudonym, signature]);
-      await send({ to: network.contracts.entityRegistry, data });
-    }
-  };
 
   const applicationOf = async (applicationId: Hex): Promise<OperatedApplication> => {
     const application = (await pkg.applications(signer)).find((entry) => entry.applicationId === applicationId);
@@ -188,27 +169,26 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network): Networ
   };
 
   return {
-    ...booksOf(store, network, { provider, wallet, inTurn, members }),
+    ...booksOf(store, network, { provider, powers, members }),
+    authority,
     members,
     applications: () => pkg.applications(signer),
     async decide(applicationId, outcome, reason) {
       const asked = await applicationOf(applicationId);
       const roles = outcome === 'approve' ? asked.roles : 0;
       await pkg.decide(signer, applicationId, { outcome, roles, reason });
-      if (outcome === 'revoke') await submitRevocations();
+      if (outcome === 'revoke') await powers.revoke(applicationId);
       return applicationOf(applicationId);
     },
     judge: (offerId, decide) => answered(() => pkg.judgement(signer, offerId, decide)),
     compare: (datasets) => answered(() => pkg.comparison(signer, datasets)),
-    async fund(account, wei) {
-      await send({ to: account, value: wei });
-    },
+    fund: (account, wei) => powers.pay(account, wei),
     validators: () => askValidators(provider, network),
-    changeValidators: (change) => changeValidators(provider, network, send, change),
+    changeValidators: (change) => changeValidators(provider, network, powers, change),
     misbehaviour: () => recordedMisbehaviour(provider),
     blocks: (before, count) => blocksBelow(blockProvider, before, count),
     async close() {
-      await inTurn(async () => undefined);
+      await powers.inTurn(async () => undefined);
       provider.destroy();
       blockProvider.destroy();
       await store.close();
@@ -225,16 +205,17 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
 function booksOf(
   store: HomeStore,
   network: Network,
-  parts: { provider: ChainProvider; wallet: Wallet; inTurn: InTurn; members(): Promise<Member[]> },
+  parts: { provider: ChainProvider; powers: OperatorPowers; members(): Promise<Member[]> },
 ) {
-  const { provider, wallet, inTurn, members } = parts;
+  const { provider, powers, members } = parts;
+  const { wallet, inTurn, majority } = powers;
   const { genesisHash, confirmations } = network.chain;
   const documents = homeDocuments(store);
   const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
   const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
   const payments = paymentReader(provider, network);
   return {
-    startingCoins: new StartingCoins({ documents, inTurn, members, sign, deliver: sender.deliver.bind(sender) }),
+    startingCoins: new StartingCoins({ documents, inTurn, majority, members, sign, deliver: sender.deliver.bind(sender) }),
     settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),
   };
 }
@@ -242,25 +223,20 @@ function booksOf(
 async function changeValidators(
   provider: ChainProvider,
   network: Network,
-  send: (request: TransactionRequest) => Promise<unknown>,
+  powers: OperatorPowers,
   change: ValidatorChange,
 ): Promise<LedgerEpoch> {
+  // Completing an interrupted hand-over ends the epoch, so do that before reading the epoch.
+  await powers.inTurn(powers.majority);
   const now = await askValidators(provider, network);
-  const { number: epoch, validators: present } = now;
+  const { number: epoch, validators: present, authorities } = now;
   if (isDone(present, change)) return now;
   const validators = changedList(present, change);
   if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
   const fault = validatorChangeFault(present, validators);
   if (fault !== null) throw changeRefused(fault);
   await requireBlocksAfter(network, present, validators, change);
-  const data = toHex(encodeMembershipOrder({ genesisHash: network.chain.genesisHash as Hex, epoch, validators }));
-  try {
-    await send({ to: membershipAddress, data });
-  } catch (error) {
-    const answer = (error as { cause?: { error?: { data?: unknown } } }).cause?.error?.data;
-    const refusal = refusalShape.safeParse(answer).data;
-    throw refusal === undefined ? error : changeRefused(sentenceOf(refusal.membershipFault));
-  }
+  await powers.order({ genesisHash: network.chain.genesisHash as Hex, epoch, validators, ...(authorities && { authorities }) });
   return askValidators(provider, network);
 }
 
@@ -328,14 +304,6 @@ function changedList(present: ValidatorList, change: ValidatorChange): Validator
       return change.kind === 'replace' ? [change.by] : [];
     }),
   );
-}
-
-function changeRefused(fault: Sentence): AppError {
-  return new AppError('MEMBERSHIP_CHANGE_REFUSED', {
-    what: say`This change of the validators is not possible: ${fault}.`,
-    consequence: 'Nothing was sent; the validators are as before.',
-    remedy: 'Look at the list of validators. If a group has its minimum size, replace a validator instead of removing it.',
-  });
 }
 
 /** Polls until the answer is not null. */

@@ -1,10 +1,13 @@
 /**
  * Fetches a newer network file from the network's services.
- * Invariant: signer, chain, registry, records, existing markets and public parameters never change. A new market must have bytecode
- * that this program knows. A thief with the operator's key can therefore replace the proxies, but cannot redirect money.
+ * Invariant: once the contract `Authorities` names a file, no other file is accepted. Until then the pinned signer must sign the file.
+ * New contracts must have bytecode that this program knows.
  */
+
+import { addAbortListener } from 'node:events';
 import { join } from 'node:path';
 import { isKnownCode } from '../adapters/chain/code-check.ts';
+import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
 import type { Destination } from '../adapters/http/outgoing.ts';
@@ -13,31 +16,15 @@ import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { textFile } from '../adapters/system/text-file.ts';
-import { AppError } from '../base/app-error.ts';
-import { utf8 } from '../base/bytes.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
+import { type Hex, utf8 } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
-import { type Network, readNetworkFile, type SignedNetwork } from '../sharing/network-file.ts';
+import type { ContractName } from '../sharing/chain.ts';
+import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } from '../sharing/network-file.ts';
+import { keepsContracts, mayReplace } from '../sharing/network-succession.ts';
 import { networkAnswerSchema } from '../sharing/trade/messages.ts';
+import { storedNetworkFile } from './authority/network-files.ts';
 import { networkFileName } from './person-home.ts';
-
-/** Whether `next` may replace `known`, judging by the two files alone. */
-export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
-  const fixed = ({ network: { chain, contracts, pkg, development }, signer }: SignedNetwork) =>
-    JSON.stringify([
-      signer,
-      development,
-      chain.chainId,
-      chain.genesisHash,
-      contracts.entityRegistry,
-      contracts.dataRecords,
-      contracts.sharingMarket,
-      contracts.groth16Verifier,
-      pkg.parameters,
-      pkg.enrolmentAddress,
-    ]);
-  const keepsMarkets = known.network.markets.every(({ address }, position) => next.network.markets[position]?.address === address);
-  return next.network.serial > known.network.serial && fixed(next) === fixed(known) && keepsMarkets;
-}
 
 /** A network with the text of its file. */
 export interface HeldNetwork extends SignedNetwork {
@@ -51,35 +38,109 @@ export async function networkIn(home: string): Promise<HeldNetwork> {
 
 interface Asking {
   readonly rpcUrl?: string | undefined;
-  /** Set if the caller is the PKG, which then asks only the proxies. */
+  /** Set if the caller is an authority. It must not rely on the answer of a sole PKG, which may be the caller itself. */
   readonly isPkg?: boolean;
   /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
+  /** A further candidate: a file that the operator has put into the home of a running service. */
+  readonly stored?: HeldNetwork;
+  /** Runs before the new file is written. */
+  readonly onAccepted?: (next: HeldNetwork) => Promise<void>;
 }
 
-/** Looks for a newer file, stores it in the home and returns its network. Unreachable services are ignored. */
-export async function renewNetworkFile(home: string, known: SignedNetwork, asking: Asking = {}): Promise<Network | undefined> {
-  const next = await newerFile(known, asking);
-  if (next === undefined) return undefined;
-  await requireKnownContracts(next.network, known.network, asking.rpcUrl);
-  await writeFileAtomically(join(home, networkFileName), utf8(next.text));
-  return next.network;
+/** Updates the network file in `home` if possible, and returns it. */
+export async function renewedNetwork(home: string): Promise<HeldNetwork> {
+  const known = await networkIn(home);
+  return (await renewNetworkFile(home, known)) ?? known;
 }
 
 /**
- * Returns the newest acceptable network file. The PKG's file is preferred, because a new market is unusable until the PKG knows it. The
- * proxies are asked only if the PKG supplies no file.
+ * Looks for a newer file, stores it in the home and returns it. Unreachable services are ignored.
+ * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `NETWORK_FILE_NOT_APPROVED`
  */
-async function newerFile(known: SignedNetwork, { isPkg, signal }: Asking): Promise<HeldNetwork | undefined> {
+export async function renewNetworkFile(home: string, known: HeldNetwork, asking: Asking = {}): Promise<HeldNetwork | undefined> {
+  const next = await newerFile(home, known, asking);
+  if (next === undefined) return undefined;
+  await requireKnownContracts(next.network, known.network, asking.rpcUrl);
+  await asking.onAccepted?.(next);
+  await writeFileAtomically(join(home, networkFileName), utf8(next.text));
+  return next;
+}
+
+async function newerFile(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
-  const ofPkg = isPkg ? null : await networkAt(network.pkg, network, signal);
+  const { stored = known } = asking;
+  let named = network.authorities && (asking.isPkg || network.authorities.members.length > 1) ? await namedHash(network, asking) : null;
+  let files = [stored];
+  if (named === null) {
+    if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, asking)));
+    files = files.filter((file) => file.network.serial > network.serial && keepsContracts(known, file.network));
+    if (files.length === 0) return undefined;
+    files.sort((left, right) => right.network.serial - left.network.serial);
+    // Only the contract's address comes from the unverified file. `keepsContracts` has checked that address.
+    named = await namedHash({ ...network, authorities: files.find((file) => file.network.authorities)?.network.authorities }, asking);
+    if (named === null) return files.find((file) => mayReplace(known, file));
+  }
+  if (named === undefined || named === networkFileHash(known.text)) return undefined;
+  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? (await storedNetworkFile(home, named));
+  const services = [...(network.authorities?.members ?? []), ...network.proxies];
+  const next = text === undefined ? await fileNamed(named, services, network, asking.signal) : { ...readNetworkFile(text), text };
+  if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
+  throw new AppError('NETWORK_FILE_NOT_APPROVED', {
+    what: 'The authorities have approved a network file that cannot follow the file in this home.',
+    consequence: 'The file in this home was kept. It may list markets that the authorities have not approved.',
+    remedy: 'Try again in a minute. If this repeats, start no trade and ask two of the companies for their network file.',
+  });
+}
+
+/** Asks the PKG, because a new market is unusable until the PKG knows it. Asks the proxies only if the PKG supplies no file. */
+async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise<HeldNetwork[]> {
+  const ofPkg = isPkg ? null : await networkAt(network.authorities?.members[0] ?? network.pkg, network, signal);
   const files = ofPkg === null ? await Promise.all(network.proxies.map((proxy) => networkAt(proxy, network, signal))) : [ofPkg];
-  const newer = files.filter((file) => file !== null).filter((file) => mayReplace(known, file));
-  return newer.sort((left, right) => right.network.serial - left.network.serial)[0];
+  return files.filter((file) => file !== null);
+}
+
+/** Returns the hash that the authorities have named, null if they have named none, or undefined if the chain does not answer. */
+async function namedHash(network: Network, { rpcUrl, signal }: Asking): Promise<Hex | null | undefined> {
+  if (network.authorities === undefined) return null;
+  const provider = providerOf(network, rpcUrl);
+  const aborted = Promise.withResolvers<undefined>();
+  const listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
+  try {
+    const reader = createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations);
+    return (await Promise.race([reader.state(), aborted.promise]))?.networkFile;
+  } catch (error) {
+    if (isAppError(error, 'CHAIN_UNREACHABLE')) return undefined;
+    throw error;
+  } finally {
+    listener?.[Symbol.dispose]();
+    provider.destroy();
+  }
+}
+
+/** Asks all services at once and returns the first file with this hash, or undefined if no service has it. */
+export async function fileNamed(
+  hash: Hex,
+  services: readonly Destination[],
+  network: Pick<Network, 'authority'>,
+  signal?: AbortSignal,
+): Promise<HeldNetwork | undefined> {
+  const found = new AbortController();
+  const asked = services.map(async (service) => {
+    const file = await networkAt(service, network, AbortSignal.any([found.signal, ...(signal ? [signal] : [])]));
+    if (file === null || networkFileHash(file.text) !== hash) return undefined;
+    found.abort();
+    return file;
+  });
+  return (await Promise.all(asked)).find((file) => file !== undefined);
 }
 
 /** Fetches a service's network file. Returns null if the service is offline, runs version 1, or sends a file without a valid signature. */
-export async function networkAt(service: Destination, network: Network, signal?: AbortSignal): Promise<HeldNetwork | null> {
+export async function networkAt(
+  service: Destination,
+  network: Pick<Network, 'authority'>,
+  signal?: AbortSignal,
+): Promise<HeldNetwork | null> {
   const { url, authority = network.authority } = service;
   const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });
   try {
@@ -96,8 +157,8 @@ async function requireKnownContracts(network: Network, known: Network, rpcUrl: s
   const provider = providerOf(network, rpcUrl);
   try {
     await checkNetworkOnChain(provider, network);
-    for (const { address, verifier } of network.markets.slice(known.markets.length)) {
-      if ((await isKnownCode(provider, 'tradeMarket', address)) && (await isKnownCode(provider, 'groth16Verifier', verifier))) continue;
+    for (const [name, address] of addedContracts(network, known)) {
+      if (await isKnownCode(provider, name, address)) continue;
       throw new AppError('NETWORK_CODE_UNKNOWN', {
         what: 'The operator has signed a network file with a contract that this program does not know.',
         consequence: 'It was not used: your money could have gone to a contract with other rules.',
@@ -107,4 +168,15 @@ async function requireKnownContracts(network: Network, known: Network, rpcUrl: s
   } finally {
     provider.destroy();
   }
+}
+
+function* addedContracts({ markets, contracts, authorities }: Network, known: Network): Generator<[ContractName, Hex]> {
+  for (const { address, verifier } of markets.slice(known.markets.length)) {
+    yield ['tradeMarket', address];
+    yield ['groth16Verifier', verifier];
+  }
+  if (authorities === undefined || known.authorities !== undefined) return;
+  yield ['authorities', authorities.contract];
+  yield ['entityRegistry', contracts.entityRegistry];
+  yield ['dataRecords', contracts.dataRecords];
 }

@@ -1,4 +1,5 @@
 /** Our extensions to Ethereum's JSON-RPC: genesis document, consensus status, block timings, validator lists and block certificates. */
+
 import { z } from 'zod';
 import { toHex } from '../base/bytes.ts';
 import { encodeBlock } from '../ledger/block.ts';
@@ -6,6 +7,7 @@ import type { GenesisDocument } from '../ledger/genesis.ts';
 import { RpcError, type RpcMethod, rpcErrorCodes } from '../ledger/json-rpc.ts';
 import type { OrderedLedger, Ordering } from '../ledger/ordering.ts';
 import type { PaceHistory } from '../ledger/pace.ts';
+import { orderVersionMax } from '../ledger/system-transactions.ts';
 
 const epochOrNone = z.union([z.tuple([]), z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)])]);
 const oneHeight = z.tuple([z.int().min(1).max(Number.MAX_SAFE_INTEGER)]);
@@ -22,7 +24,7 @@ export interface OrderedChain {
 export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChain): ReadonlyMap<string, RpcMethod> {
   return new Map<string, RpcMethod>([
     ['vouchsafe_genesis', () => genesis],
-    ['vouchsafe_status', () => ordering.status()],
+    ['vouchsafe_status', () => ({ ...ordering.status(), orderVersion: orderVersionMax })],
     [
       'vouchsafe_pace',
       (params) => {

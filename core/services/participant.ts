@@ -54,7 +54,7 @@ import type { FirstWorkshop } from '../version-1/dataset-work.ts';
 import { createEthersMarket } from '../version-1/ethers-market.ts';
 import type { MarketReader } from '../version-1/market.ts';
 import { renewNetworkFile } from './network-renewal.ts';
-import { type Identity, identityDocument, identitySchema, recordsIn } from './person-home.ts';
+import { type Identity, identityDocument, identitySchema, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 import { proxyClients } from './proxy-clients.ts';
 
 export interface ParticipantConfig {
@@ -203,9 +203,12 @@ export class Participant {
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
-    const known = { network: this.network, signer: this.#identity.networkSigner };
+    const { documents, identity, network, text } = await readHome(this.#store);
+    const known = { network, text, signer: identity.networkSigner };
+    const onAccepted = (next: { text: string }) => pinNetworkFiles(documents, [text, next.text]);
     const signal = isNeeded ? undefined : AbortSignal.timeout(RENEWAL_MS);
-    return (await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal })) !== undefined;
+    const next = await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal, onAccepted });
+    return next !== undefined || network.serial > this.network.serial;
   }
 
   /** Checks that the chain matches the network file. A successful check is cached. @throws AppError `NETWORK_CHAIN_MISMATCH` */

@@ -11,7 +11,7 @@ import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
-import { type Network, readNetworkFile } from '../sharing/network-file.ts';
+import { type Network, networkFileHash, readNetworkFile } from '../sharing/network-file.ts';
 
 export const networkFileName = 'network.json';
 export const identityDocument = 'identity';
@@ -19,7 +19,7 @@ export const identityDocument = 'identity';
 export const identitySchema = z.strictObject({
   version: z.literal(1),
   phrase: z.string(),
-  /** The Ed25519 key that had signed the network file when the user joined. Files signed by any other key are refused. */
+  /** The Ed25519 key that had signed the network file when the user joined. A file with another signer must be pinned by its hash. */
   networkSigner: hexOfLength(32),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
@@ -28,10 +28,18 @@ export const identitySchema = z.strictObject({
 });
 export type Identity = z.infer<typeof identitySchema>;
 
+const pinsDocument = 'network-pins';
+const pinsSchema = z.strictObject({ version: z.literal(1), hashes: z.array(hexOfLength(32)) });
+
+/** Pins network files by hash. Pin the present file together with the next one, because a crash may leave either file in the home. */
+export function pinNetworkFiles(documents: Documents, texts: readonly string[]): Promise<void> {
+  return documents.save(pinsDocument, pinsSchema, { version: 1, hashes: texts.map(networkFileHash) });
+}
+
 /** @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
 export async function readHome(
   store: HomeStore,
-): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network }> {
+): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
   const documents = homeDocuments(store);
   // Joining a network writes the identity document last. If it is missing, either joining was interrupted or the home belongs to a
   // service.
@@ -42,14 +50,15 @@ export async function readHome(
       consequence: 'Nothing was changed.',
       remedy: 'Name the home of a person, or join again in an empty folder.',
     });
-  const { network, signer } = readNetworkFile(await textFile(join(store.folder, networkFileName), say`the network file in this home`));
-  if (signer !== identity.networkSigner)
+  const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
+  const { network, signer } = readNetworkFile(text);
+  if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))
     throw new AppError('NETWORK_FILE_OTHER_SIGNER', {
       what: "The home's network file is not signed by the operator of the network that you joined.",
       consequence: 'It was not used: keys and money would go to places that you did not agree to.',
       remedy: 'Restore the old network file, or join the new network in a home of its own.',
     });
-  return { documents, identity, network };
+  return { documents, identity, network, text };
 }
 
 /** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */

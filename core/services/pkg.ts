@@ -18,6 +18,8 @@ import { Approvals } from './authority/approvals.ts';
 import { addMemberChanges } from './authority/changes.ts';
 import type { AuthorityContext } from './authority/context.ts';
 import { addInfo } from './authority/info.ts';
+import { networkFilePolicy } from './authority/network-file-policy.ts';
+import { paymentPolicy, revocationPolicy, validatorPolicy } from './authority/operator-policies.ts';
 import { Proposals } from './authority/proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from './authority/server.ts';
 import { Signatures } from './authority/signatures.ts';
@@ -53,6 +55,8 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const signatures = new Signatures(context, approvals);
   const proposals = new Proposals(context, approvals, signatures);
   for (const module of [approvals, signatures, proposals]) module.addRoutes(app);
+  for (const policy of [paymentPolicy, revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
+  signatures.addPolicy(networkFilePolicy(context));
   tasks.push(proposals);
   tasks.push(addMemberChanges(app, context, approvals, signatures));
 

@@ -1,36 +1,25 @@
 /**
  * Changes the proxies of a network (docs/storage-nodes.md). A deployed market's proxies cannot change, so this deploys an additional
  * market.
- * Invariant: the operator stores the new network file before any service sees it. A retry therefore never publishes two different files
- * with the same serial.
  */
-import { existsSync } from 'node:fs';
+
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { deployMarket } from '../adapters/chain/contract-deployment.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
 import { loopbackHosts } from '../adapters/http/http-service.ts';
-import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
-import { fromHex, utf8 } from '../base/bytes.ts';
+import { fromHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import {
-  MARKETS_MAX,
-  type Network,
-  type NetworkContent,
-  readNetworkFile,
-  type SignedNetwork,
-  signNetworkFile,
-  type TradeMarket,
-} from '../sharing/network-file.ts';
-import { firstProxies, proxiesOfAll } from '../sharing/network-proxies.ts';
-import { networkFolders } from './network-folders.ts';
+import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../sharing/network-file.ts';
+import { proxiesOfAll } from '../sharing/network-proxies.ts';
 import { FOLLOW_MS } from './network-following.ts';
 import { openOperatorKeys } from './network-operator.ts';
-import { type HeldNetwork, networkAt, networkIn, renewNetworkFile } from './network-renewal.ts';
+import { distributeNetworkFile, publishNetworkFile } from './network-publishing.ts';
+import { networkAt, renewedNetwork } from './network-renewal.ts';
 import { proxyClients } from './proxy-clients.ts';
 import type { ProxyFile } from './proxy-creation.ts';
 import { requireUpgraded } from './trade-tools.ts';
@@ -46,38 +35,44 @@ type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
 
 /**
  * Applies the change and distributes the new network file. Safe to repeat. @throws AppError `NETWORK_PLAN_INVALID`,
- * `NETWORK_NOT_UPGRADED`, `CHAIN_*`, `SERVICE_*`
+ * `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
  */
 export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   try {
     // Update the network file first, because a folder restored from a backup may have an older file than the services.
-    await renewNetworkFile(home, await networkIn(home));
-    const known = await networkIn(home);
+    const known = await renewedNetwork(home);
     requireUpgraded(known);
     const group = nextProxies(known, change);
-    if (group !== null) await requireAnswering(known.network, group, change);
-    const text = group === null ? known.text : await addMarket(known, group, operator);
-    const { network } = readNetworkFile(text);
-    const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
-    for (const folder of [home, ...proxies, pkg].filter(existsSync)) await writeFileAtomically(join(folder, 'network.json'), utf8(text));
-    return { network, isNew: group !== null };
+    if (group === null) return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    await requireAnswering(known.network, group, change);
+    const network = await publishNetworkFile({
+      home,
+      operator,
+      known,
+      intent: JSON.stringify(group),
+      build: async (content) => {
+        const markets = [...content.contracts.markets, await addMarket(known.network, group, operator)];
+        return { ...content, contracts: { ...content.contracts, markets } };
+      },
+    });
+    return { network, isNew: true };
   } finally {
     await operator.close();
   }
 }
 
 /** Returns the proxies and threshold of the next market, or null if nothing changes. @throws AppError `NETWORK_PLAN_INVALID` */
-export function nextProxies({ network, signer }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
+export function nextProxies({ network }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
   const { retire, threshold = network.threshold } = change;
   const known: ProxyFile['proxy'][] = proxiesOfAll(network.markets);
   for (const url of retire) if (!known.some((proxy) => proxy.url === url)) refuse(say`The network has no storage node at ${url}.`);
   const isJoining = (key: string) => change.join.some(({ proxy }) => proxy.signingKey === key);
   const staying = known.slice(0, network.proxies.length).filter(({ url, signingKey }) => !retire.includes(url) || isJoining(signingKey));
   const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
-  for (const { networkSigner, proxy } of change.join) {
+  for (const { parametersHash, proxy } of change.join) {
     const { url, signingKey, messageKey, account } = proxy;
-    if (networkSigner !== signer) refuse(say`The storage node at ${url} was made for another network.`);
+    if (parametersHash !== network.pkg.parametersHash) refuse(say`The storage node at ${url} was made for another network.`);
     if (isLocal(url) && !isLocal(network.pkg.url)) refuse(say`Other machines cannot reach the storage node at ${url}.`);
     const isSame = (other: typeof proxy) =>
       other.url === url && other.signingKey === signingKey && other.messageKey === messageKey && other.account === account;
@@ -107,15 +102,11 @@ async function requireAnswering(network: Network, { proxies }: ProxyGroup, chang
   }
 }
 
-/**
- * Deploys a market and returns the new signed network file. The verifier and circuits are reused, so owners' stored proofs of readings
- * stay valid.
- */
-async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, operator: HomeStore): Promise<string> {
-  const content = (JSON.parse(text) as { network: NetworkContent }).network;
+/** Deploys a market and returns its entry. The verifier and circuits are reused, so owners' stored proofs of readings stay valid. */
+async function addMarket(network: Network, group: ProxyGroup, operator: HomeStore): Promise<TradeMarket> {
   const newest = network.markets.at(-1);
-  assert(content.version === 2 && newest !== undefined, 'the network must have a version 2 market');
-  const { treasuryKey, networkKey } = await openOperatorKeys(operator);
+  assert(newest !== undefined, 'the network must have a version 2 market');
+  const { treasuryKey } = await openOperatorKeys(operator);
   const provider = providerOf(network);
   try {
     const deployer = { provider, deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
@@ -123,8 +114,7 @@ async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, oper
       { ...deployer, proxies: group.proxies.map(({ account }) => account), threshold: group.threshold },
       { ...network.contracts, groth16Verifier: newest.verifier },
     );
-    const contracts = { ...content.contracts, markets: [...network.markets, { ...newest, ...group, address }] };
-    return signNetworkFile({ ...content, serial: content.serial + 1, contracts }, fromHex(networkKey));
+    return { ...newest, ...group, address };
   } finally {
     provider.destroy();
   }
@@ -136,7 +126,7 @@ async function addMarket({ network, text }: HeldNetwork, group: ProxyGroup, oper
  */
 export async function servicesBehind(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);
-  const behind = [network.pkg, ...network.proxies].map(async (service) => {
+  const behind = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies].map(async (service) => {
     for (;;) {
       const served = await networkAt(service, network, signal);
       if (served === null) return [service.url];

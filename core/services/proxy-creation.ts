@@ -15,7 +15,7 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { marketProxy, readNetworkFile } from '../sharing/network-file.ts';
 import { certifyServices } from './network-certificates.ts';
-import { renewNetworkFile } from './network-renewal.ts';
+import { renewedNetwork } from './network-renewal.ts';
 import { proxyClients } from './proxy-clients.ts';
 import { openProxyKeys } from './proxy-state.ts';
 import { writeServiceDescription } from './service-home.ts';
@@ -26,6 +26,8 @@ import { requireUpgraded } from './trade-tools.ts';
 export const proxyFileSchema = z.object({
   version: z.literal(1),
   networkSigner: hexOfLength(32),
+  /** Identifies the network. The signer cannot, because any operator may sign a file that the authorities approve. */
+  parametersHash: hexOfLength(32),
   proxy: marketProxy.omit({ index: true }),
 });
 export type ProxyFile = z.infer<typeof proxyFileSchema>;
@@ -49,7 +51,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   const store = await HomeStore.openOrCreate(home, lock);
   try {
     await writeFileAtomically(join(home, 'network.json'), utf8(networkFile));
-    const network = (await renewNetworkFile(home, known)) ?? known.network;
+    const { network } = await renewedNetwork(home);
     requireUpgraded({ network });
     // Download the proving keys, because members expect every proxy to serve them.
     const artifacts = new ArtifactStore(join(home, 'artifacts'), network, proxyClients(network, network.proxies));
@@ -58,7 +60,12 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     const url = addressFor(listen);
     const trusted = listen.tls === 'sealed' ? { authority: await certifyServices([store], new URL(url).hostname) } : {};
     const keys = { signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address };
-    const file: ProxyFile = { version: 1, networkSigner: known.signer, proxy: { url, ...keys, ...trusted } };
+    const file: ProxyFile = {
+      version: 1,
+      networkSigner: known.signer,
+      parametersHash: network.pkg.parametersHash,
+      proxy: { url, ...keys, ...trusted },
+    };
     await writeFileAtomically(join(home, 'proxy.json'), utf8(`${JSON.stringify(file, null, 2)}\n`));
     // Write `service.json` last, because it marks the home as complete.
     await writeServiceDescription(home, { version: 1, service: 'proxy', listen, artifactsFolder: 'artifacts' });

@@ -3,19 +3,25 @@
  * be days later.
  * Invariant: a transfer is stored before it is sent, so a crash never causes a double payment.
  */
+
 import { z } from 'zod';
+import { paymentEffect } from '../adapters/chain/call-effects.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { InTurn } from '../base/in-turn.ts';
+import { callSchema } from '../sharing/authorities/calls.ts';
 import type { SignedTransaction, TransactionSender } from '../sharing/chain.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../sharing/enrolment.ts';
 import type { ApplicationState } from '../sharing/pkg-messages.ts';
+import type { Majority } from './majority.ts';
 
 const prefix = 'starting-coins-';
 const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
   transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0) }).nullable(),
+  /** Replaces `transfer` after the hand-over. */
+  call: callSchema.optional(),
   isSent: z.boolean(),
 });
 
@@ -25,6 +31,8 @@ interface StartingCoinsPorts {
   readonly inTurn: InTurn;
   readonly deliver: TransactionSender['deliver'];
   sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
+  /** Returns null while the operator's account is the treasury. */
+  majority(): Promise<Pick<Majority, 'callFor' | 'approve'> | null>;
   members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
 }
 
@@ -39,7 +47,8 @@ export class StartingCoins {
   async promise(applicationId: Hex, wei: bigint): Promise<void> {
     const { documents } = this.#ports;
     const name = documentOf(applicationId);
-    if ((await documents.load(name, promiseSchema))?.transfer) return;
+    const known = await documents.load(name, promiseSchema);
+    if (known?.transfer || known?.call) return;
     await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
   }
 
@@ -61,6 +70,15 @@ export class StartingCoins {
     const { documents, sign, deliver } = this.#ports;
     const promised = await documents.load(name, promiseSchema);
     if (promised === undefined || promised.isSent) return false;
+    const majority = promised.transfer === null ? await this.#ports.majority() : null;
+    if (majority !== null) {
+      // Operators who promise the same amount approve the same call, so the member is paid once.
+      const call = promised.call ?? (await majority.callFor(paymentEffect(address, BigInt(promised.wei))));
+      await documents.save(name, promiseSchema, { ...promised, call });
+      const isSent = await majority.approve(call, signal);
+      await documents.save(name, promiseSchema, { ...promised, call, isSent });
+      return isSent;
+    }
     const transfer = promised.transfer ?? (await sign(address, BigInt(promised.wei)));
     await documents.save(name, promiseSchema, { ...promised, transfer });
     const isSent = (await deliver(transfer, signal)).kind === 'final';

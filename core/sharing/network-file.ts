@@ -146,6 +146,8 @@ const earlier = z.object({
   enrolmentAddress: hexOf(20),
   /** The number of markets that use these contracts, counted from the oldest market. */
   markets: z.int().min(0).max(MARKETS_MAX),
+  /** The first operator's signature over the old and new contracts (network-succession.ts). */
+  signature: hexOf(64).optional(),
 });
 
 /** A market of version 2, with the circuits and proxies that belong to it. */
@@ -153,6 +155,8 @@ const market = z.object({
   version: z.literal(2),
   address: hexOf(20),
   verifier: hexOf(20),
+  /** The hashes of the transactions that deployed this market and the contracts that came with it. */
+  creations: z.array(hexOf(32)).max(16).optional(),
   circuits,
   threshold,
   proxies: proxiesOf(marketProxy),

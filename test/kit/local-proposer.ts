@@ -36,7 +36,7 @@ export class LocalProposer implements Ordering {
     if (ledger.hasExecutable()) wake();
   }
 
-  status(): unknown {
+  status(): object {
     return { stopped: this.#stopped };
   }
 

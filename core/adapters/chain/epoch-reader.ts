@@ -1,9 +1,11 @@
 /** Fetches the current validator list from a node. */
+
 import { makeError } from 'ethers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
@@ -12,6 +14,7 @@ const epochSchema: z.ZodType<LedgerEpoch> = z.object({
   number: z.int().min(0),
   startHeight: z.int().min(0),
   validators: z.array(z.array(listedValidatorSchema)),
+  authorities: hexOfLength(20).exactOptional(),
 });
 
 /** Refuses a network on an external chain. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */

@@ -56,6 +56,8 @@ const statusSchema = z.object({
     .max(groupsMax * groupMembersMax),
   strangers: z.object({ refused: count, fault: fault.nullable() }),
   nowMs: z.int(),
+  /** The newest version of membership orders that the validator accepts. It is absent if that version is 1. */
+  orderVersion: count.optional(),
 });
 /** A validator's reported status, the wire form of {@link import('../validator/rbft-ordering.ts').OrderingStatus}. */
 export type ValidatorStatus = z.infer<typeof statusSchema>;

@@ -48,7 +48,7 @@ export interface CallPolicy {
   afterMade?(call: AuthoritiesCall): Promise<void>;
 }
 
-type SignaturesContext = Pick<AuthorityContext, 'authorities' | 'keys' | 'authentication' | 'outbox' | 'log' | 'stopped'> & {
+type SignaturesContext = Pick<AuthorityContext, 'authorities' | 'keys' | 'authentication' | 'outbox' | 'clock' | 'log' | 'stopped'> & {
   readonly followed: Pick<AuthorityContext['followed'], 'network'>;
 };
 
@@ -185,7 +185,8 @@ export class Signatures {
   }
 
   async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling> {
-    if (call.until < state.blockSeconds) return { kind: 'refuse', reason: say`the proposal has expired` };
+    if (call.until <= Math.max(state.blockSeconds, this.#context.clock.nowMs() / 1000))
+      return { kind: 'refuse', reason: say`the proposal has expired` };
     for (const policy of this.#policies) {
       const ruling = await policy.rule(call, support, state);
       if (ruling !== null) return ruling;

@@ -8,8 +8,14 @@ import { hexOfLength } from '../enrolment.ts';
 import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
 import { callSchema } from './calls.ts';
 
-/** Operators have this long to approve a proposal. */
-export const APPROVAL_SECONDS = 7 * 24 * 3600;
+const DAY_SECONDS = 24 * 3600;
+/** A proposal waits for approvals for at most this long. */
+export const APPROVAL_SECONDS = 7 * DAY_SECONDS;
+
+/** Returns the deadline for a new call. It is a midnight in UTC, so equal proposals of one day are the same call. */
+export function deadlineAfter(nowSeconds: number): number {
+  return Math.floor(nowSeconds / DAY_SECONDS) * DAY_SECONDS + APPROVAL_SECONDS;
+}
 
 const version = z.literal(3);
 const company = z.string().max(networkNameMax);

@@ -1,13 +1,16 @@
-/** Tests which network file may replace another. A stolen operator key must not be able to redirect money. */
+/** Tests which network file may replace another. */
+
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
-import { mayReplace, renewNetworkFile } from '../../../../core/services/network-renewal.ts';
-import type { Network, SignedNetwork } from '../../../../core/sharing/network-file.ts';
-import { paperNetwork, repeated } from '../../../kit/network-file.ts';
+import { renewNetworkFile } from '../../../../core/services/network-renewal.ts';
+import { type Network, readNetworkFile, type SignedNetwork, signNetworkFile } from '../../../../core/sharing/network-file.ts';
+import { keepsContracts, mayReplace, signSplit } from '../../../../core/sharing/network-succession.ts';
+import { operatorKey, paperNetwork, repeated } from '../../../kit/network-file.ts';
 
-const signer = repeated('0a', 32);
+const text = signNetworkFile(paperNetwork, operatorKey);
+const { signer } = readNetworkFile(text);
 const known: SignedNetwork = { network: { ...paperNetwork, firstBlock: 0, serial: 4, markets: [] }, signer };
 const next = (change: Partial<Network>, by: Hex = signer): SignedNetwork => ({
   network: { ...known.network, serial: 5, ...change },
@@ -38,6 +41,45 @@ describe('a network file', () => {
   });
 });
 
+describe('the file after a split', () => {
+  const earlier = {
+    entityRegistry: contracts.entityRegistry,
+    dataRecords: contracts.dataRecords,
+    enrolmentAddress: pkg.enrolmentAddress,
+    markets: 0,
+  };
+  const unsigned = next({
+    earlier,
+    authorities: { contract: repeated('a1', 20), members: [] },
+    pkg: { ...pkg, enrolmentAddress: repeated('a1', 20) },
+    contracts: { ...contracts, entityRegistry: repeated('a2', 20), dataRecords: repeated('a3', 20) },
+  }).network;
+  const signed = (change: Partial<typeof earlier> = {}, key: Uint8Array = operatorKey): Network => {
+    const network = { ...unsigned, earlier: { ...earlier, ...change } };
+    return { ...network, earlier: { ...network.earlier, signature: signSplit(network, key) } };
+  };
+
+  test("follows the PKG's file if the operator signed the new contracts", () => {
+    expect(keepsContracts(known, signed())).toBe(true);
+  });
+
+  test.each<[string, Network]>([
+    ['no signature', unsigned],
+    ["a stranger's signature", signed({}, new Uint8Array(32).fill(99))],
+    ['another earlier registry', signed({ entityRegistry: other })],
+    ['other earlier records', signed({ dataRecords: other })],
+    ['another earlier enrolment account', signed({ enrolmentAddress: other })],
+    ['other authorities than the signed ones', { ...signed(), authorities: { contract: other, members: [] } }],
+    ['another registry than the signed one', { ...signed(), contracts: { ...unsigned.contracts, entityRegistry: other } }],
+  ])('is refused with %s', (_, file) => {
+    expect(keepsContracts(known, file)).toBe(false);
+  });
+
+  test.each([undefined, { contract: other, members: [] }])('never gives way to a file with the authorities %j', (authorities) => {
+    expect(keepsContracts({ network: signed(), signer }, { ...signed(), authorities })).toBe(false);
+  });
+});
+
 const server = createServer((_, response) => {
   response.end(JSON.stringify({ version: 2, file: '{"network":{"format":"vouchsafe-network","version":99}}' }));
 });
@@ -46,6 +88,6 @@ afterEach(() => server.close());
 test('a service that returns an unsigned file is skipped', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const asked = { ...known, network: { ...known.network, pkg: { ...pkg, url }, proxies: [] } };
+  const asked = { ...known, text, network: { ...known.network, pkg: { ...pkg, url }, proxies: [] } };
   expect(await renewNetworkFile('/nowhere', asked)).toBeUndefined();
 });

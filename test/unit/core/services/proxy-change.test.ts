@@ -1,9 +1,9 @@
 /** Tests which proxies the next market gets, and which changes are refused before deployment. */
 import { expect, test } from 'vitest';
-import { mayReplace } from '../../../../core/services/network-renewal.ts';
 import { nextProxies, type ProxyChange } from '../../../../core/services/proxy-change.ts';
 import type { SignedNetwork } from '../../../../core/sharing/network-file.ts';
 import { firstProxies, retiredProxies } from '../../../../core/sharing/network-proxies.ts';
+import { mayReplace } from '../../../../core/sharing/network-succession.ts';
 import { paperNetwork, repeated } from '../../../kit/network-file.ts';
 
 const signer = repeated('0a', 32);
@@ -14,7 +14,12 @@ const proxy = (name: number) => ({
   messageKey: repeated(`2${name}`, 32),
   account: repeated(`3${name}`, 20),
 });
-const file = (name: number, change = {}) => ({ version: 1 as const, networkSigner: signer, proxy: { ...proxy(name), ...change } });
+const file = (name: number, change = {}) => ({
+  version: 1 as const,
+  networkSigner: signer,
+  parametersHash: paperNetwork.pkg.parametersHash,
+  proxy: { ...proxy(name), ...change },
+});
 const listed = (names: number[]) => names.map((name, position) => ({ ...proxy(name), index: position + 1 }));
 const market = (digits: string, names: number[]) => {
   const address = repeated(digits, 20);
@@ -49,7 +54,7 @@ test.each<[Partial<ProxyChange>, string]>([
   [{ retire: [url(9)] }, 'no storage node at'],
   [{ retire: [url(2)] }, 'at least 3 storage nodes'],
   [{ threshold: 0 }, 'between 1 and'],
-  [{ join: [{ ...file(5), networkSigner: repeated('0b', 32) }] }, 'another network'],
+  [{ join: [{ ...file(5), parametersHash: repeated('0b', 32) }] }, 'another network'],
   [{ join: [file(5, { url: 'http://127.0.0.1:1' })] }, 'cannot reach'],
   [{ join: [file(5, { url: url(2) })] }, 'of another storage node'],
   [{ join: [file(5, { account: proxy(2).account })] }, 'of another storage node'],

@@ -18,7 +18,14 @@ async function memberOwed(wei: bigint | null) {
     kind: 'final',
     transaction: { hash, blockNumber: 1, gasUsed: 0n },
   }));
-  const coins = new StartingCoins({ documents: new MemoryDocuments(), inTurn: takeTurns(), sign, deliver, members: async () => [member] });
+  const coins = new StartingCoins({
+    documents: new MemoryDocuments(),
+    inTurn: takeTurns(),
+    majority: async () => null,
+    sign,
+    deliver,
+    members: async () => [member],
+  });
   if (wei !== null) await coins.promise(member.applicationId, wei);
   return { coins, member, sign, deliver, nonces: () => deliver.mock.calls.map(([transfer]) => transfer.nonce) };
 }

@@ -1,0 +1,48 @@
+/** Encodes and recognises the calls that operators propose to the contract `Authorities`. */
+import { ZeroHash } from 'ethers';
+import type { Hex } from '../../base/bytes.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import type { ContractName } from '../../sharing/chain.ts';
+import { loadContractArtifact } from './contract-artifacts.ts';
+
+/** A call without its deadline. */
+export type CallEffect = Omit<AuthoritiesCall, 'until'>;
+
+export function paymentEffect(target: Hex, wei: bigint): CallEffect {
+  return { target, value: String(wei), data: '0x' };
+}
+
+export function nameEffect(contract: Hex, previousFile: Hex | null, file: Hex): CallEffect {
+  return effectOf('authorities', contract, 'name', [previousFile ?? ZeroHash, file]);
+}
+
+export function orderEffect(contract: Hex, order: Hex): CallEffect {
+  return effectOf('authorities', contract, 'order', [order]);
+}
+
+export function revocationEffect(registry: Hex, pseudonym: Hex): CallEffect {
+  return effectOf('entityRegistry', registry, 'revoke(address)', [pseudonym]);
+}
+
+export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
+  return left.target === right.target && left.value === right.value && left.data === right.data;
+}
+
+/**
+ * Returns the hexadecimal arguments if `call` invokes `method` at `target`, and null otherwise.
+ * A call with coins or extra bytes does not match, because a description of the arguments would hide them.
+ */
+export function argumentsOf(call: CallEffect, contract: ContractName, target: Hex | undefined, method: string): Hex[] | null {
+  if (call.target !== target) return null;
+  const { abi } = loadContractArtifact(contract);
+  try {
+    const values = [...abi.decodeFunctionData(method, call.data)].map((value) => String(value).toLowerCase() as Hex);
+    return isSameEffect(call, effectOf(contract, target, method, values)) ? values : null;
+  } catch {
+    return null; // ethers throws for another method or malformed arguments
+  }
+}
+
+function effectOf(contract: ContractName, target: Hex, method: string, values: readonly string[]): CallEffect {
+  return { target, value: '0', data: loadContractArtifact(contract).abi.encodeFunctionData(method, values) as Hex };
+}

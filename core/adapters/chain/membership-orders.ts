@@ -1,0 +1,32 @@
+/** Sends orders that change the validators, or that pass this power to the contract `Authorities`. */
+import { Wallet } from 'ethers';
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { saidShape } from '../../base/said-shape.ts';
+import { type Sentence, say, sentenceOf } from '../../base/sentence.ts';
+import { membershipAddress } from '../../ledger/system-transactions.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+import { sendAndWait } from './ethers-transaction-sender.ts';
+
+/** The error data that a validator returns for a refused change (core/ledger/ethereum-methods.ts). */
+const refusalShape = z.object({ membershipFault: saidShape(z.string().max(1000), 4) });
+
+/** Sends an encoded order and waits until it is final. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
+export async function sendOrder(provider: ChainProvider, senderKey: Hex, order: Uint8Array): Promise<void> {
+  try {
+    await sendAndWait(provider, new Wallet(senderKey, provider), { to: membershipAddress, data: toHex(order) }, 0);
+  } catch (error) {
+    const answer = (error as { cause?: { error?: { data?: unknown } } }).cause?.error?.data;
+    const refusal = refusalShape.safeParse(answer).data;
+    throw refusal === undefined ? error : changeRefused(sentenceOf(refusal.membershipFault));
+  }
+}
+
+export function changeRefused(fault: Sentence): AppError {
+  return new AppError('MEMBERSHIP_CHANGE_REFUSED', {
+    what: say`This change of the validators is not possible: ${fault}.`,
+    consequence: 'Nothing was sent; the validators are as before.',
+    remedy: 'Look at the list of validators. If a group has its minimum size, replace a validator instead of removing it.',
+  });
+}

@@ -1,0 +1,75 @@
+/**
+ * Checks a proposed network file before the operator sees the proposal.
+ * Invariant: an accepted file equals the present file, except for its serial number, its signer and one additional market.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { argumentsOf, isSameEffect, nameEffect } from '../../adapters/chain/call-effects.ts';
+import { isKnownCreation } from '../../adapters/chain/code-check.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { marketWords } from '../../sharing/authorities/call-words.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import { type Network, type NetworkContent, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import type { AuthorityContext } from './context.ts';
+import { storeNetworkFile } from './network-files.ts';
+import type { CallPolicy, Ruling } from './signatures.ts';
+
+/** Checks and describes the proving keys of the newest market in `next`. */
+type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
+
+const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
+
+export function networkFilePolicy(context: AuthorityContext, checkKeys?: KeysCheck): CallPolicy {
+  const { followed, home } = context;
+  const isNaming = (call: AuthoritiesCall) => argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
+  return {
+    async rule(call, text, { networkFile }) {
+      if (!isNaming(call)) return null;
+      if (text === undefined || !isSameEffect(call, nameEffect(call.target, networkFile, networkFileHash(text))))
+        return refuse(say`its network file is missing or is not based on the present file`);
+      const isCurrent = () => networkFileHash(followed.text) === (networkFile ?? networkFileHash(text));
+      if (!isCurrent()) await followed.refresh();
+      if (!isCurrent()) return refuse(say`its network file is missing or is not based on the present file`);
+      if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
+      return ruleOnMarket(context, text, checkKeys);
+    },
+    async beforeSigning(call, text) {
+      if (isNaming(call) && text !== undefined) await storeNetworkFile(home, text);
+    },
+    async afterMade(call) {
+      if (isNaming(call)) await followed.refresh();
+    },
+  };
+}
+
+async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck | undefined): Promise<Ruling> {
+  const known = followed.network;
+  const { network: next } = readNetworkFile(text);
+  if (!addsOnlyMarket(followed.text, text)) return refuse(say`its network file must differ only by one new market`);
+  const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
+  const { address, verifier, creations = [] } = market;
+  const isGenuine =
+    known.markets.every((other) => other.address !== address) &&
+    (await isKnownCreation(provider, 'tradeMarket', address, creations)) &&
+    (verifier === present.verifier || (await isKnownCreation(provider, 'groth16Verifier', verifier, creations)));
+  if (!isGenuine) return refuse(say`its market was not deployed from code that this program knows`);
+  await checkNetworkOnChain(provider, next);
+  const words = marketWords(present, market);
+  if (isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) return { kind: 'ask', words };
+  const keys = (await checkKeys?.(known, next)) ?? refuse(say`this program cannot describe its effect`);
+  if (keys.kind === 'refuse' || keys.kind === 'wait') return keys;
+  return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
+}
+
+/** Compares the raw contents, because the parser drops fields that only later programs know. */
+function addsOnlyMarket(presentText: string, nextText: string): boolean {
+  const [present, next] = [presentText, nextText].map((text) => (JSON.parse(text) as { network: NetworkContent }).network);
+  if (present?.version !== 2) return false;
+  const markets = [...present.contracts.markets, readNetworkFile(nextText).network.markets.at(-1)];
+  return isDeepStrictEqual(next, { ...present, serial: present.serial + 1, contracts: { ...present.contracts, markets } });
+}
+
+/** Returns all fields that {@link marketWords} does not cover. */
+function provingKeysOf(market: TradeMarket) {
+  return { ...market, address: null, creations: null, proxies: null, threshold: null };
+}

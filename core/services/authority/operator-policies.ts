@@ -1,0 +1,100 @@
+/** Checks and describes proposed payments, revocations and changes of the validators. */
+
+import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
+import { asking } from '../../adapters/chain/contract-events.ts';
+import { askValidators } from '../../adapters/chain/epoch-reader.ts';
+import { sendOrder } from '../../adapters/chain/membership-orders.ts';
+import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { formatCoins } from '../../base/coins.ts';
+import { say } from '../../base/sentence.ts';
+import { decodeMembershipOrder, encodeMembershipOrder, orderFault } from '../../ledger/system-transactions.ts';
+import { validatorChangeWords } from '../../sharing/authorities/call-words.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import { addressOf } from '../../sharing/chain.ts';
+import type { AuthorityContext } from './context.ts';
+import type { CallPolicy, Signatures } from './signatures.ts';
+
+export function paymentPolicy({ followed, provider, applications }: AuthorityContext): CallPolicy {
+  const treasuryWei = asking(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
+  const recipient = (account: Hex) => {
+    const company = followed.network.authorities?.members.find((member) => member.account === account);
+    if (company !== undefined) return say`the authority of ${company.name} (${account})`;
+    const member = applications.byPseudonym(account);
+    return member === undefined ? say`the unknown account ${account}` : say`the member ${member.name} (${account})`;
+  };
+  return {
+    async rule({ target, value, data }) {
+      if (data !== '0x') return null;
+      if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };
+      return { kind: 'ask', words: say`Pay ${formatCoins(BigInt(value))} coins from the treasury to ${recipient(target)}.` };
+    },
+  };
+}
+
+/** One approval revokes a member with all its pseudonyms. The authority then signs the other revocations by itself. */
+export function revocationPolicy({ followed, provider, applications }: AuthorityContext, signatures: Signatures): CallPolicy {
+  const pseudonymIn = (call: AuthoritiesCall) =>
+    argumentsOf(call, 'entityRegistry', followed.network.contracts.entityRegistry, 'revoke(address)')?.[0];
+  const memberIn = (call: AuthoritiesCall) => {
+    const pseudonym = pseudonymIn(call);
+    return pseudonym && applications.byPseudonym(pseudonym);
+  };
+  const isRevoked = (pseudonym: Hex) => isRevokedIn(provider, followed.network.contracts.entityRegistry, pseudonym);
+  const revokeMember = (call: AuthoritiesCall) =>
+    applications.exclusively(async () => {
+      const member = memberIn(call);
+      if (member !== undefined && member.state !== 'revoked') await applications.save({ ...member, state: 'revoked' });
+    });
+  return {
+    async rule(call) {
+      const pseudonym = pseudonymIn(call);
+      if (pseudonym === undefined) return null;
+      if (await isRevoked(pseudonym)) return { kind: 'refuse', reason: say`the pseudonym is already revoked` };
+      const member = memberIn(call);
+      if (member === undefined) return { kind: 'ask', words: say`Revoke the pseudonym ${pseudonym} of an unknown member.` };
+      if (member.state === 'revoked') return { kind: 'sign' };
+      return { kind: 'ask', words: say`Revoke the membership of ${member.name} (${pseudonym}), with all its pseudonyms.` };
+    },
+    beforeSigning: revokeMember,
+    async afterMade(call) {
+      // The majority's decision also binds an authority that did not sign.
+      await revokeMember(call);
+      for (const { enrolment } of memberIn(call)?.enrolments ?? [])
+        if (!(await isRevoked(enrolment.pseudonym)))
+          await signatures.collect({ ...call, ...revocationEffect(call.target, enrolment.pseudonym) });
+    },
+  };
+}
+
+export function validatorPolicy({ followed, provider, random }: AuthorityContext): CallPolicy {
+  const orderIn = (call: AuthoritiesCall) => {
+    const [data] = argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'order') ?? [];
+    return data === undefined ? null : decodeMembershipOrder(fromHex(data));
+  };
+  return {
+    async rule(call) {
+      const order = orderIn(call);
+      const { genesisHash } = followed.network.chain;
+      if (order === null || genesisHash === null) return null;
+      const epoch = await askValidators(provider, followed.network);
+      if (epoch.authorities !== call.target) return { kind: 'refuse', reason: say`the first operator has not handed over the validators` };
+      const reason = orderFault(order, genesisHash, epoch);
+      return reason === null
+        ? { kind: 'ask', words: validatorChangeWords(epoch.validators, order.validators) }
+        : { kind: 'refuse', reason };
+    },
+    async afterMade(call) {
+      const order = orderIn(call);
+      if (order === null) return;
+      const isPending = async () => (await askValidators(provider, followed.network)).number === order.epoch;
+      try {
+        // Any account may send an approved order, without fees. A fresh account cannot collide with the outbox's nonces.
+        if (await isPending()) await sendOrder(provider, toHex(random.bytes(32)), encodeMembershipOrder(order));
+      } catch (error) {
+        // Another authority may have sent the order first.
+        if (await isPending()) throw error;
+      }
+    },
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * Publishes the next network file. Before the hand-over the operator's signature is enough. Afterwards a majority must name the file.
+ * Invariant: the operator stores a draft before any service sees it. A retry therefore publishes the same file and deploys nothing.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { nameEffect } from '../adapters/chain/call-effects.ts';
+import { creationsSince } from '../adapters/chain/code-check.ts';
+import { asking } from '../adapters/chain/contract-events.ts';
+import { type ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
+import { homeDocuments } from '../adapters/home/home-documents.ts';
+import type { HomeStore } from '../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
+import { AppError } from '../base/app-error.ts';
+import { assert } from '../base/assert.ts';
+import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
+import { say } from '../base/sentence.ts';
+import { addressOfPrivateKey } from '../crypto/key-derivation.ts';
+import { fundedWeiMin } from '../ledger/limits.ts';
+import { hexOfLength } from '../sharing/enrolment.ts';
+import { type Network, type NetworkContent, networkFileHash, readNetworkFile, signNetworkFile } from '../sharing/network-file.ts';
+import { firstProxies } from '../sharing/network-proxies.ts';
+import { signSplit } from '../sharing/network-succession.ts';
+import { majorityOf } from './majority.ts';
+import { networkFolders } from './network-folders.ts';
+import { openOperatorKeys } from './network-operator.ts';
+import type { HeldNetwork } from './network-renewal.ts';
+import { ownAuthority } from './own-authority.ts';
+
+const draftDocument = 'network-draft';
+const draftSchema = z.strictObject({ version: z.literal(1), previous: hexOfLength(32), intent: z.string(), text: z.string() });
+
+type Content = Extract<NetworkContent, { version: 2 }>;
+
+interface Publication {
+  /** The folder of the network or company. */
+  readonly home: string;
+  readonly operator: HomeStore;
+  /** The current file, from `renewedNetwork`. */
+  readonly known: HeldNetwork;
+  /** Identifies the change. A repeated call with the same intent reuses the stored draft. */
+  readonly intent: string;
+  /** Deploys the new contracts with the operator's account, and returns the changed content. */
+  build(content: Content): Promise<Content>;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Puts the next file into force and returns its network. Safe to repeat. @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*` */
+export async function publishNetworkFile(publication: Publication): Promise<Network> {
+  const { home, operator, known, intent, signal } = publication;
+  const keys = await openOperatorKeys(operator);
+  const documents = homeDocuments(operator);
+  const provider = providerOf(known.network);
+  try {
+    const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
+    const previous = networkFileHash(known.text);
+    let draft = await documents.load(draftDocument, draftSchema);
+    if (draft?.previous !== previous || draft.intent !== intent) {
+      const deployer = addressOfPrivateKey(fromHex(keys.treasuryKey));
+      if (majority !== null) await requireFees(provider, deployer);
+      draft = { version: 1, previous, intent, text: await buildFile(publication, provider, deployer, fromHex(keys.networkKey)) };
+      await documents.save(draftDocument, draftSchema, draft);
+    }
+    await majority?.make(nameEffect(majority.contract, previous, networkFileHash(draft.text)), draft.text, signal);
+    return await distributeNetworkFile(home, draft.text);
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** Writes a file that is in force to `home`, and to the homes of the services inside that folder. */
+export async function distributeNetworkFile(home: string, text: string): Promise<Network> {
+  const { network } = readNetworkFile(text);
+  const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
+  for (const folder of [home, ...proxies, pkg].filter(existsSync)) await writeFileAtomically(join(folder, 'network.json'), utf8(text));
+  return network;
+}
+
+async function buildFile({ known, build }: Publication, provider: ChainProvider, deployer: Hex, networkKey: Uint8Array): Promise<string> {
+  const present = (JSON.parse(known.text) as { network: NetworkContent }).network;
+  assert(present.version === 2, 'the network file must have version 2');
+  const height = await asking(() => provider.getBlockNumber())();
+  const built = await build(present);
+  const creations = await creationsSince(provider, height, deployer);
+  const markets = built.contracts.markets.map((market, position) =>
+    position < known.network.markets.length ? market : { ...market, creations },
+  );
+  const next = { ...built, serial: present.serial + 1, contracts: { ...built.contracts, markets } };
+  if (next.earlier !== undefined && present.earlier === undefined)
+    next.earlier = { ...next.earlier, signature: signSplit(next, networkKey) };
+  return signNetworkFile(next, networkKey);
+}
+
+async function requireFees(provider: ChainProvider, account: Hex): Promise<void> {
+  if ((await asking(() => provider.getBalance(account))()) >= fundedWeiMin) return;
+  throw new AppError(
+    'CHAIN_INSUFFICIENT_FUNDS',
+    {
+      what: say`Your operator account ${account} needs coins to deploy contracts.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Send one coin to this account, for example with `vouchsafe network fund`. Then repeat the step.',
+    },
+    { data: { account } },
+  );
+}

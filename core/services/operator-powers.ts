@@ -1,0 +1,91 @@
+/**
+ * Sends an operator's payments, revocations and validator orders. Before the hand-over the operator's account sends them.
+ * Afterwards they are proposals to the authorities, and throw `AUTHORITIES_WAITING` while approvals are missing.
+ */
+import { type TransactionRequest, Wallet } from 'ethers';
+import { orderEffect, paymentEffect, revocationEffect } from '../adapters/chain/call-effects.ts';
+import { loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
+import type { ChainProvider } from '../adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../adapters/chain/ethers-transaction-sender.ts';
+import { sendOrder } from '../adapters/chain/membership-orders.ts';
+import { isRevokedIn } from '../adapters/chain/revocation-check.ts';
+import type { AuthorityOperatorClient } from '../adapters/http/authority-client.ts';
+import type { PkgClient } from '../adapters/http/pkg-client.ts';
+import { type Hex, toHex } from '../base/bytes.ts';
+import { takeTurns } from '../base/in-turn.ts';
+import { encodeMembershipOrder, type MembershipOrder } from '../ledger/system-transactions.ts';
+import type { Network } from '../sharing/network-file.ts';
+import { passPowers } from './hand-over.ts';
+import { type Majority, majorityOf } from './majority.ts';
+
+interface PowersParts {
+  readonly provider: ChainProvider;
+  readonly network: Network;
+  readonly treasuryKey: Hex;
+  readonly authority: AuthorityOperatorClient;
+  readonly pkg: PkgClient;
+}
+
+export class OperatorPowers {
+  readonly wallet: Wallet;
+  /** Orders the transactions of the operator's account, because concurrent transactions would get the same nonce. */
+  readonly inTurn = takeTurns();
+  readonly #parts: PowersParts;
+
+  constructor(parts: PowersParts) {
+    this.#parts = parts;
+    this.wallet = new Wallet(parts.treasuryKey, parts.provider);
+  }
+
+  /** Returns null before the hand-over. Completes an interrupted hand-over, so call it inside {@link inTurn}. */
+  readonly majority = async (): Promise<Majority | null> => {
+    const { provider, network, treasuryKey, authority } = this.#parts;
+    const majority = await majorityOf(provider, network, authority);
+    if (majority !== null) await passPowers(provider, treasuryKey, network);
+    return majority;
+  };
+
+  pay(account: Hex, wei: bigint): Promise<void> {
+    return this.inTurn(async () => {
+      const majority = await this.majority();
+      await (majority === null ? this.#send({ to: account, value: wei }) : majority.make(paymentEffect(account, wei)));
+    });
+  }
+
+  order(order: MembershipOrder): Promise<void> {
+    return this.inTurn(async () => {
+      const majority = await this.majority();
+      const data = encodeMembershipOrder(order);
+      if (majority === null) await sendOrder(this.#parts.provider, this.#parts.treasuryKey, data);
+      else await majority.make(orderEffect(majority.contract, toHex(data)));
+    });
+  }
+
+  /** Revokes on the chain the pseudonyms of a member that the operator has revoked at its authority. */
+  async revoke(applicationId: Hex): Promise<void> {
+    const { provider, network, authority, pkg } = this.#parts;
+    const registry = network.contracts.entityRegistry;
+    const isRevoked = (pseudonym: Hex) => isRevokedIn(provider, registry, pseudonym);
+    const majority = await majorityOf(provider, network, authority);
+    if (majority === null) {
+      const { abi } = loadContractArtifact('entityRegistry');
+      for (const { pseudonym, signature } of await pkg.revocations(authority.signer)) {
+        const data = abi.encodeFunctionData('revoke(address,bytes)', [pseudonym, signature]);
+        if (!(await isRevoked(pseudonym))) await this.inTurn(() => this.#send({ to: registry, data }));
+      }
+      return;
+    }
+    for (const pseudonym of (await pkg.pseudonyms(authority.signer))[applicationId] ?? []) {
+      try {
+        if (!(await isRevoked(pseudonym))) await majority.make(revocationEffect(registry, pseudonym));
+      } catch (error) {
+        // Another authority may have revoked the pseudonym first.
+        if (!(await isRevoked(pseudonym))) throw error;
+      }
+    }
+  }
+
+  #send(request: TransactionRequest): Promise<unknown> {
+    return sendAndWait(this.#parts.provider, this.wallet, request, this.#parts.network.chain.confirmations);
+  }
+}

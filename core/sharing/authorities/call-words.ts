@@ -1,0 +1,38 @@
+/** Describes proposed changes to an operator. Each description comes from comparing the present state with the proposed state. */
+import canonicalize from 'canonicalize';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
+import type { TradeMarket } from '../network-file.ts';
+
+export function validatorChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
+  const placed = (list: ValidatorList) => list.flatMap((group, index) => group.map((validator) => ({ ...validator, group: index + 1 })));
+  const address = ({ host, port }: ListedValidator) => `${host}:${port}`;
+  const removed = missingFrom(placed(next), placed(present)).map(
+    (gone) => say`Remove the validator at ${address(gone)} (key ${gone.key}) from group ${gone.group}.`,
+  );
+  const added = missingFrom(placed(present), placed(next)).map(
+    (come) => say`Add the validator at ${address(come)} (key ${come.key}, transport key ${come.transportKey}) to group ${come.group}.`,
+  );
+  return listed([...removed, ...added], ' ');
+}
+
+/** A storage node with any changed field counts as removed and added. */
+export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
+  const nodes = ({ proxies }: TradeMarket) => proxies.map(({ index: _, ...proxy }) => proxy);
+  // A normalised URL has no spaces, so it cannot imitate a sentence.
+  const address = (url: string) => visibleLine(new URL(url).href);
+  const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${address(url)}.`);
+  const added = missingFrom(nodes(present), nodes(next)).map(
+    ({ url, signingKey }) => say`Add the storage node at ${address(url)} (key ${signingKey}).`,
+  );
+  const market = say`Open a new market, in which a delivery needs ${next.threshold} of ${next.proxies.length} storage nodes.`;
+  const before = next.threshold === present.threshold ? [] : [say`The present market needs ${present.threshold}.`];
+  return listed([market, ...before, ...removed, ...added], ' ');
+}
+
+/** Returns the items that `list` does not contain. */
+function missingFrom<Item>(list: readonly Item[], items: readonly Item[]): Item[] {
+  const contained = new Set(list.map((item) => canonicalize(item)));
+  return items.filter((item) => !contained.has(canonicalize(item)));
+}

@@ -1,0 +1,48 @@
+/**
+ * Decides which network file may follow another, judging by the two files alone.
+ * Invariant: chain, public parameters and existing markets never change. Registry and records change only once, when the PKG is split.
+ */
+import { ed25519 } from '@noble/curves/ed25519.js';
+import { fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
+import type { Network, SignedNetwork } from './network-file.ts';
+
+/** Whether `next` may replace `known` while the operator's signature decides. */
+export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
+  return next.signer === known.signer && next.network.serial > known.network.serial && keepsContracts(known, next.network);
+}
+
+/** Whether `next` keeps all contracts of `known`. The signer of `next` does not matter. */
+export function keepsContracts({ network: known, signer }: SignedNetwork, next: Network): boolean {
+  const fixed = ({ chain, contracts, pkg, development }: Network) =>
+    [development, chain.chainId, chain.genesisHash, contracts.sharingMarket, contracts.groth16Verifier, pkg.parameters].join();
+  const keepsMarkets = known.markets.every(({ address }, position) => next.markets[position]?.address === address);
+  if (fixed(next) !== fixed(known) || !keepsMarkets) return false;
+  if (known.authorities !== undefined || next.authorities === undefined) return registersOf(next) === registersOf(known);
+  const { earlier } = next;
+  return (
+    earlier?.signature !== undefined &&
+    earlier.entityRegistry === known.contracts.entityRegistry &&
+    earlier.dataRecords === known.contracts.dataRecords &&
+    earlier.enrolmentAddress === known.pkg.enrolmentAddress &&
+    earlier.markets >= known.markets.length &&
+    ed25519.verify(fromHex(earlier.signature), splitStatement(next), fromHex(signer), { zip215: false })
+  );
+}
+
+type Registers = Pick<Network, 'chain' | 'pkg' | 'authorities' | 'earlier'> & {
+  readonly contracts: Pick<Network['contracts'], 'entityRegistry' | 'dataRecords'>;
+};
+
+/** Signs the contracts of a split with the operator's key. All later files carry this signature, so members can skip the split's file. */
+export function signSplit(network: Registers, networkKey: Uint8Array): Hex {
+  return toHex(ed25519.sign(splitStatement(network), networkKey));
+}
+
+function splitStatement(network: Registers): Uint8Array {
+  return utf8(`vouchsafe:split:3\n${network.chain.chainId},${registersOf(network)}`);
+}
+
+function registersOf({ contracts, pkg, authorities, earlier }: Registers): string {
+  const replaced = [earlier?.entityRegistry, earlier?.dataRecords, earlier?.enrolmentAddress, earlier?.markets];
+  return [authorities?.contract, contracts.entityRegistry, contracts.dataRecords, pkg.enrolmentAddress, ...replaced].join();
+}
