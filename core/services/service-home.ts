@@ -223,7 +223,10 @@ async function startPkgOrProxy(
   log: ServiceLog,
   onFailure: (error: unknown) => void,
 ): Promise<Running> {
-  const service = await startRestartable((restart) => startInNetwork(description, store, log, restart), onFailure);
+  const service = await startRestartable(
+    async (restart) => (await startWithoutNetwork(description, store, log, restart)) ?? startInNetwork(description, store, log, restart),
+    onFailure,
+  );
   const { name, url, storage } = await service.current();
   return {
     name,
@@ -231,6 +234,21 @@ async function startPkgOrProxy(
     ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
     stop: () => service.stop().finally(() => store.close()),
   };
+}
+
+/** Starts an authority that has not joined a network. Returns null for any other service. */
+async function startWithoutNetwork(
+  description: PkgOrProxy,
+  store: HomeStore,
+  log: ServiceLog,
+  restart: () => void,
+): Promise<Running | null> {
+  const home = store.folder;
+  if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
+  const { startNewcomer } = await import('./authority/newcomer.ts');
+  const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: systemClock, random: systemRandom, log };
+  const config = { ...description, ...ports, home, listen: await listenAddress(description.listen, store) };
+  return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 
 /** Calls `restart` when a split gives the network a new registry, because the chain readers are bound to one registry. */

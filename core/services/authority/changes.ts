@@ -99,7 +99,7 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
 }
 
 /** Repeats a step until the service stops. A failure that repeats is logged once. */
-async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>): Promise<void> {
+export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>): Promise<void> {
   let logged = '';
   while (!stopped.aborted) {
     try {

@@ -1,7 +1,10 @@
 /** Defines `POST /v3/founding`, and the rules for the first network file of several founders (docs/authorities.md). */
-import { sha256 } from '@noble/hashes/sha2.js';
+
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
+import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
 import { noContract } from '../chain.ts';
 import { hexOfLength } from '../enrolment.ts';
 import type { Network } from '../network-file.ts';
@@ -14,8 +17,14 @@ export const FOUNDING_BODY_BYTES_MAX = 256 * 1024;
 export const foundingRequestSchema = z.strictObject({ version: z.literal(3), file: z.string(), until: z.int().positive() });
 export const foundingAnswerSchema = z.object({ version: z.literal(3), signature: hexOfLength(65) });
 
+export type FoundedParameters = Pick<Network['pkg'], 'parameters' | 'parametersHash'>;
+
+export function withHash(engine: PairingEngine, parameters: Hex): FoundedParameters {
+  return { parameters, parametersHash: toHex(publicParametersHash(engine, decodePublicParameters(engine, fromHex(parameters)))) };
+}
+
 /** Whether `network` is the new network that the operators approved, with the parameters that the founders generated. */
-export function matchesFounding(network: Network, proposal: Proposal, parameters: Hex): boolean {
+export function matchesFounding(network: Network, proposal: Proposal, founded: FoundedParameters): boolean {
   const { authorities, pkg, contracts, markets } = network;
   if (authorities === undefined) return false;
   const { name, chain, authority, firstBlock } = network;
@@ -26,7 +35,7 @@ export function matchesFounding(network: Network, proposal: Proposal, parameters
     contract: authorities.contract,
     next: authorities.members,
   };
-  const hasFoundedKeys = pkg.parameters === parameters && pkg.parametersHash === toHex(sha256(fromHex(parameters)));
+  const hasFoundedKeys = pkg.parameters === founded.parameters && pkg.parametersHash === founded.parametersHash;
   const hasFoundersAsPkg = pkg.enrolmentAddress === approved.contract && pkg.url === approved.next[0]?.url;
   const isNew = network.serial === 1 && markets.length === 1 && network.earlier === undefined && contracts.sharingMarket === noContract;
   return termsId(stated) === termsId(approved) && hasFoundedKeys && hasFoundersAsPkg && isNew && network.development;

@@ -1,0 +1,87 @@
+/**
+ * A founder's last step: it checks the first network file, signs the file's hash, and waits until the chain has recorded it.
+ * Invariant: a founder signs only if the file has the approved terms, the founded parameters and contracts with known code.
+ */
+
+import { ZeroHash } from 'ethers';
+import type { FastifyInstance } from 'fastify';
+import { z } from 'zod';
+import { isKnownCode } from '../../adapters/chain/code-check.ts';
+import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import { asking } from '../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { type AuthoritiesCall, signCall } from '../../sharing/authorities/calls.ts';
+import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
+import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import type { NewcomerChanges } from './changes.ts';
+import type { AuthorityBase } from './context.ts';
+import { storedNetworkFile, storeNetworkFile } from './network-files.ts';
+
+const signedDocument = 'authority-first-file';
+const signedSchema = z.strictObject({ version: z.literal(1), file: z.string() });
+
+/** Returns the call that records the first file of a network. */
+export function firstFileCall(contract: Hex, file: string, until: number): AuthoritiesCall {
+  const data = loadContractArtifact('authorities').abi.encodeFunctionData('name', [ZeroHash, networkFileHash(file)]) as Hex;
+  return { target: contract, value: '0', data, until };
+}
+
+export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes: Pick<NewcomerChanges, 'founded'>): void {
+  app.post('/v3/founding', { bodyLimit: FOUNDING_BODY_BYTES_MAX }, async (request) => {
+    const sender = await base.authentication.signer(request, (keyId) => keyId);
+    const { file, until } = readJsonBody(bodyBytes(request), foundingRequestSchema);
+    const { network } = readNetworkFile(file);
+    // The file's author chooses the storage nodes and the proving keys, so only the first founder may send it.
+    const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
+    if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
+    if (!foundings.some(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters))))
+      throw fileRefused(say`The network file differs from the founding that the operator approved.`);
+    await requireKnownContracts(network, base.rpcUrl);
+    await storeNetworkFile(base.home, file);
+    await base.documents.save(signedDocument, signedSchema, { version: 1, file });
+    const domain = { chainId: BigInt(network.chain.chainId), contract: network.pkg.enrolmentAddress };
+    return { version: 3, signature: signCall(base.keys.account, domain, firstFileCall(domain.contract, file, until)) };
+  });
+}
+
+/** Returns the first file once the founding is complete. */
+export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBase): Promise<string | undefined> {
+  const signed = await documents.load(signedDocument, signedSchema);
+  if (signed === undefined) return undefined;
+  const { network } = readNetworkFile(signed.file);
+  const provider = providerOf(network, rpcUrl);
+  const reader = createAuthoritiesReader(provider, network.pkg.enrolmentAddress, network.chain.confirmations);
+  const { networkFile } = await reader.state().finally(() => provider.destroy());
+  if (networkFile === null) return undefined;
+  // An unknown hash belongs to a later file. The authority fetches that file after it has joined.
+  return (await storedNetworkFile(home, networkFile)) ?? signed.file;
+}
+
+async function requireKnownContracts(network: Network, rpcUrl: string | undefined): Promise<void> {
+  const { entityRegistry, dataRecords } = network.contracts;
+  const { address: tradeMarket, verifier: groth16Verifier } = network.markets[0] as TradeMarket;
+  const addresses = { entityRegistry, dataRecords, groth16Verifier, tradeMarket };
+  const provider = providerOf(network, rpcUrl);
+  try {
+    for (const name of Object.keys(addresses) as (keyof typeof addresses)[])
+      if (!(await asking(isKnownCode)(provider, name, addresses[name])))
+        throw fileRefused(say`This program does not know the contract at ${addresses[name]}.`);
+    await checkNetworkOnChain(provider, network);
+  } finally {
+    provider.destroy();
+  }
+}
+
+function fileRefused(what: Sentence): AppError {
+  return new AppError('FOUNDING_FILE_REFUSED', {
+    what,
+    consequence: 'The network is not founded yet.',
+    remedy: 'Check that all founders run the same version of Vouchsafe, then repeat the step.',
+  });
+}

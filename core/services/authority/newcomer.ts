@@ -1,0 +1,42 @@
+/** The service of an authority without a network. It accepts invitations, and stores the network file once it has joined. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunningService } from '../../adapters/http/http-service.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { utf8 } from '../../base/bytes.ts';
+import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
+import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
+import { Approvals } from './approvals.ts';
+import { addChanges, repeat } from './changes.ts';
+import { addFirstFile, recordedFirstFile } from './first-file.ts';
+import { type ServerConfig, startAuthorityServer } from './server.ts';
+
+/** Starts the service. After `onJoined`, the caller must replace it with the service of an authority in a network. */
+export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoined: () => void): Promise<RunningService> {
+  return startAuthorityServer(config, async (app, base) => {
+    const joinNetwork = async (file: string): Promise<void> => {
+      const { name, serial, pkg } = readNetworkFile(file).network;
+      const company = join(base.home, '..');
+      // `createNetwork` writes the first founder's copy, because that copy marks the founding as complete.
+      const isFirstFounder = serial === 1 && pkg.url === card.url;
+      if (!isFirstFounder && existsSync(join(company, 'operator'))) await writeFileAtomically(join(company, 'network.json'), utf8(file));
+      await writeFileAtomically(join(base.home, 'network.json'), utf8(file));
+      base.log({ event: 'network-joined', data: { name } });
+      onJoined();
+    };
+    const approvals = new Approvals(base);
+    approvals.addRoutes(app);
+    const changes = addChanges(app, base, { approvals, onJoined: joinNetwork });
+    addFirstFile(app, base, changes);
+    app.get('/v3/info', async (): Promise<AuthorityInfo> => ({ version: 3, card, network: null }));
+
+    let watching: Promise<void> | undefined;
+    const watchFounding = () => {
+      watching = repeat(base, 'founding-not-followed', async () => {
+        const file = await recordedFirstFile(base);
+        if (file !== undefined) await joinNetwork(file);
+      });
+    };
+    return [changes, { start: watchFounding, stop: () => watching }];
+  });
+}
