@@ -8,13 +8,16 @@ export const FOLLOW_MS = 10_000;
 
 export class FollowedNetwork {
   readonly #home: string;
+  readonly #rpcUrl: string | undefined;
   readonly #stopped = new AbortController();
   #held: HeldNetwork;
   #timer: NodeJS.Timeout | undefined;
   #looking: Promise<void> | undefined;
   #startLook: (() => void) | undefined;
 
-  constructor(home: string, held: HeldNetwork) {
+  /** @param rpcUrl Replaces the nodes in the network file. */
+  constructor(home: string, held: HeldNetwork, rpcUrl?: string) {
+    this.#rpcUrl = rpcUrl;
     this.#home = home;
     this.#held = held;
   }
@@ -57,7 +60,7 @@ export class FollowedNetwork {
   }
 
   async #look(service: 'pkg' | 'proxy', log: ServiceLog): Promise<void> {
-    const asking = { isPkg: service === 'pkg', signal: this.#stopped.signal, stored: await networkIn(this.#home) };
+    const asking = { isPkg: service === 'pkg', rpcUrl: this.#rpcUrl, signal: this.#stopped.signal, stored: await networkIn(this.#home) };
     const next = await renewNetworkFile(this.#home, this.#held, asking);
     if (next === undefined) return;
     this.#held = next;

@@ -255,7 +255,7 @@ async function startWithoutNetwork(
 async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: ServiceLog, restart: () => void): Promise<Running> {
   const home = store.folder;
   const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
-  const followed = new FollowedNetwork(home, await networkIn(home));
+  const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
   const { network } = followed;
   const { chainId, confirmations } = network.chain;
   const provider = providerOf(network, rpcUrl);

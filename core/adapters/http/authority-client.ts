@@ -1,4 +1,4 @@
-/** Connections to an authority: the general one, and the client of its operator (docs/formats.md, "Calls and approvals"). */
+/** Connections to an authority: the general one, and the client of its operator (docs/formats.md, "Version 3"). */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';

@@ -19,7 +19,7 @@ import {
 } from '../../sharing/authorities/approvals.ts';
 import type { AuthorityBase } from './context.ts';
 
-/** Limits for the open proposals of one company. They keep one company from crowding out the others. */
+/** Limits for the proposals of one company. They keep one company from crowding out the others. */
 const PROPOSER_OPEN_MAX = 64;
 const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;
@@ -62,7 +62,7 @@ export class Approvals {
       if (known !== undefined) return { ...known, needed: proposal.needed, signed: [...new Set([...known.signed, ...proposal.signed])] };
       const untilMs = Math.min(proposal.untilMs, this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000);
       const added = { ...proposal, untilMs, state: 'waiting' as const };
-      requireRoom([...all.filter(isOpen), added], added.proposer);
+      requireRoom([...all, added], added.proposer);
       this.#base.log({ event: 'approval-needed', data: { id: added.id } });
       return added;
     });
@@ -133,9 +133,10 @@ export class Approvals {
   }
 }
 
-function requireRoom(open: readonly StoredApproval[], proposer: string): void {
-  const own = open.filter((approval) => approval.proposer === proposer);
-  if (open.length <= OPEN_MAX && own.length <= PROPOSER_OPEN_MAX && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;
+function requireRoom(all: readonly StoredApproval[], proposer: string): void {
+  const own = all.filter((approval) => approval.proposer === proposer);
+  const isFew = all.filter(isOpen).length <= OPEN_MAX && own.filter(isOpen).length <= PROPOSER_OPEN_MAX;
+  if (isFew && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;
   throw new AppError('APPROVALS_FULL', {
     what: 'Too many proposals are waiting for approval.',
     consequence: 'The new proposal was not saved.',

@@ -2,6 +2,7 @@
  * Signs calls of the contract `Authorities` for other authorities, and collects their signatures (docs/authorities.md).
  * Invariant: another authority gets a signature only if a policy accepts the call. Only that policy describes the call to the operator.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { authorityConnection } from '../../adapters/http/authority-client.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
@@ -27,6 +28,8 @@ import type { AuthorityContext } from './context.ts';
 
 /** The size limit of a body with a call and its support. */
 export const CALL_BODY_BYTES_MAX = 2 * NETWORK_FILE_BYTES_MAX;
+
+const CONFIRMATION_POLL_MS = 1000;
 
 /** A policy's decision about a call. */
 export type Ruling =
@@ -137,10 +140,16 @@ export class Signatures {
   async make(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void> {
     const { outbox, keys, stopped } = this.#context;
     const made = { contract: 'authorities' as const, address: this.#domain.contract, method: 'make', arguments: [call, signatures] };
-    try {
-      await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);
-    } catch (error) {
-      if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED') || !(await this.isMade(call))) throw error;
+    for (;;) {
+      try {
+        return void (await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped));
+      } catch (error) {
+        if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
+        if (await this.isMade(call)) return;
+        if (!String(error.data.reason).startsWith('AlreadyMade')) throw error;
+      }
+      // Another authority's transaction is in a block, but still lacks confirmations.
+      await delay(CONFIRMATION_POLL_MS, undefined, { signal: stopped });
     }
   }
 

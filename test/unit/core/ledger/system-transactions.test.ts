@@ -1,6 +1,8 @@
 /** Tests system transactions (membership changes and proofs of misbehaviour): admission, block validation and effects. */
-import { Interface } from 'ethers';
+
+import { getCreateAddress, Interface } from 'ethers';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { orderEffect } from '../../../../core/adapters/chain/call-effects.ts';
 import { loadContractArtifact } from '../../../../core/adapters/chain/contract-artifacts.ts';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto.ts';
@@ -22,6 +24,7 @@ import {
 } from '../../../../core/ledger/system-transactions.ts';
 import { ledgerCommon, transactionDecoder } from '../../../../core/ledger/transaction.ts';
 import { type ListedValidator, membersOf, type ValidatorList } from '../../../../core/ledger/validators.ts';
+import { signCall } from '../../../../core/sharing/authorities/calls.ts';
 import { certificate as certificateOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
 import { compileContract, memoryStore, testWallet } from '../../../kit/ledger-network.ts';
 import { listed, validators } from '../../../kit/listed-validators.ts';
@@ -265,6 +268,72 @@ describe('a transaction that changes the validators', () => {
     for (let length = 0; length < encoded.length; length++) expect(decodeMembershipOrder(encoded.slice(0, length))).toBeNull();
     const noName = encodeMembershipOrder({ ...order, validators: [[{ ...listed(0), host: 'a b' }]] });
     expect(decodeMembershipOrder(noName)).toBeNull();
+  });
+});
+
+describe('validators under the authorities', () => {
+  const authorities = getCreateAddress({ from: testWallet(1).address, nonce: 0 }).toLowerCase() as Hex;
+  const account = { address: testWallet(1).address.toLowerCase() as Hex, privateKey: fromHex(testWallet(1).privateKey) };
+  const { abi, bytecode } = loadContractArtifact('authorities');
+  const change = { epoch: 1, validators: replaced(4, listed(20)) };
+  const order = ({ genesisHash }: Ledger, fields: Omit<MembershipOrder, 'genesisHash'>) => ({
+    to: membershipAddress,
+    data: encodeMembershipOrder({ genesisHash, ...fields }),
+  });
+
+  async function include(ledger: Ledger, transaction: Uint8Array): Promise<void> {
+    await ledger.submit(transaction);
+    expect((await next(ledger)).receipts).toMatchObject([{ succeeded: true }]);
+  }
+
+  async function deployed(store = memoryStore()): Promise<Ledger> {
+    const ledger = await openLedger({ store });
+    const data = fromHex(`${bytecode}${abi.encodeDeploy([[account.address]]).slice(2)}`);
+    await include(ledger, await signed(1, { data, gasLimit: 5_000_000n }));
+    return ledger;
+  }
+
+  async function handedOver(store = memoryStore()): Promise<Ledger> {
+    const ledger = await deployed(store);
+    await include(ledger, await signed(0, order(ledger, { epoch: 0, validators, authorities })));
+    return ledger;
+  }
+
+  function approval({ data }: { data: Uint8Array }): Promise<Uint8Array> {
+    const call = { ...orderEffect(authorities, toHex(data)), until: 1_900_000_000 };
+    const signature = signCall(account, { chainId: BigInt(chainId), contract: authorities }, call);
+    return signed(1, { to: authorities, data: fromHex(abi.encodeFunctionData('make', [call, [signature]])), nonce: 1 });
+  }
+
+  test('are handed over only by the operator, unchanged, and to a contract', async () => {
+    const ledger = await deployed();
+    const refused = async (wallet: number, fields: Partial<MembershipOrder>) =>
+      refusal(ledger, await signed(wallet, order(ledger, { epoch: 0, validators, authorities, ...fields })));
+    expect(await refused(2, {})).toContain('is not the operator account');
+    expect(await refused(0, { validators: change.validators })).toContain('must keep all validators');
+    expect(await refused(0, { authorities: account.address })).toContain('there is no contract');
+  });
+
+  test('change once after an approval in an earlier block, with any sender, also after a restart', async () => {
+    const store = memoryStore();
+    await handedOver(store);
+    const ledger = await openLedger({ store });
+    const approved = order(ledger, { ...change, authorities });
+    for (const unapproved of [approved, order(ledger, change)])
+      expect(await refusal(ledger, await signed(0, { ...unapproved, nonce: 1 }))).toContain('has not approved it');
+    expect(await refusal(ledger, await approval(approved), await signed(9, approved))).toContain('has not approved it');
+    await include(ledger, await approval(approved));
+    const other = order(ledger, { epoch: 1, validators: replaced(4, listed(21)), authorities });
+    expect(await refusal(ledger, await signed(9, other))).toContain('has not approved it');
+    await include(ledger, await signed(9, approved));
+    expect((await openLedger({ store })).epoch).toEqual({ number: 2, startHeight: 4, validators: change.validators, authorities });
+    expect(await refusal(ledger, await signed(8, approved))).toContain('it is for epoch 1');
+  });
+
+  test('never return to the operator', async () => {
+    const ledger = await handedOver();
+    await include(ledger, await approval(order(ledger, change)));
+    expect(await refusal(ledger, await signed(0, { ...order(ledger, change), nonce: 1 }))).toContain('does not name the contract');
   });
 });
 

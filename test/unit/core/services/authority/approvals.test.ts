@@ -1,0 +1,62 @@
+/** Tests the stored proposals of an authority: decisions, limits and expiry. */
+import { toBeHex } from 'ethers';
+import { expect, test, vi } from 'vitest';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { Approvals, type StoredApproval } from '../../../../../core/services/authority/approvals.ts';
+import { APPROVAL_SECONDS } from '../../../../../core/sharing/authorities/approvals.ts';
+import { codeOf, MemoryDocuments } from '../../../../kit/services-scene.ts';
+
+const id = (number: number) => toBeHex(number, 32) as Hex;
+
+function scene() {
+  const nowMs = vi.fn(() => 0);
+  const base = { documents: new MemoryDocuments(), clock: { nowMs }, log: () => undefined, requireOperator: async () => undefined };
+  const approvals = new Approvals(base);
+  const ask = (number: number, change: Partial<StoredApproval> = {}) =>
+    approvals.ask({ id: id(number), words: 'Pay.', proposer: 'A', signed: ['A'], needed: 3, untilMs: 2 ** 50, ...change });
+  return { approvals, ask, nowMs, restarted: new Approvals(base) };
+}
+
+test('a repeated proposal adds signers, but keeps its words and its proposer', async () => {
+  const { ask, restarted } = scene();
+  await ask(1);
+  expect(await ask(1, { words: 'Do nothing.', proposer: 'B', signed: ['B'] })).toBe('waiting');
+  expect(await restarted.list()).toMatchObject([{ words: 'Pay.', proposer: 'A', signed: ['A', 'B'] }]);
+});
+
+test('a refusal can be reversed, but an approval cannot', async () => {
+  const { approvals, ask } = scene();
+  const onApproved = vi.fn();
+  approvals.onApproved(onApproved);
+  await ask(1);
+  await approvals.decide(id(1), 'refused');
+  expect(await ask(1)).toBe('refused');
+  await Promise.all([approvals.decide(id(1), 'approved'), approvals.decide(id(1), 'approved')]);
+  expect(await codeOf(approvals.decide(id(1), 'refused'))).toBe('APPROVAL_FINAL');
+  expect(await ask(1)).toBe('approved');
+  expect(onApproved).toHaveBeenCalledTimes(1);
+});
+
+test('a proposal expires after a week, even if it asks for more time', async () => {
+  const { approvals, ask, nowMs } = scene();
+  await ask(1);
+  nowMs.mockReturnValue(APPROVAL_SECONDS * 1000);
+  expect(await codeOf(approvals.decide(id(1), 'approved'))).toBe('APPROVAL_UNKNOWN');
+});
+
+test("one company's proposals leave room for the other companies", async () => {
+  const { approvals, ask } = scene();
+  for (let number = 0; number < 64; number++) await ask(number);
+  expect(await codeOf(ask(64))).toBe('APPROVALS_FULL');
+  expect(await ask(65, { proposer: 'B' })).toBe('waiting');
+  await approvals.decide(id(0), 'refused');
+  expect(await ask(64)).toBe('waiting');
+});
+
+test("refused proposals count towards their company's size limit", async () => {
+  const { approvals, ask } = scene();
+  const support = 'x'.repeat(600_000);
+  await ask(1, { support });
+  await approvals.decide(id(1), 'refused');
+  expect(await codeOf(ask(2, { support }))).toBe('APPROVALS_FULL');
+});
