@@ -26,6 +26,19 @@ export function authoritiesCommand(): Command {
     .option('--reset', 'trust the nodes in the network file')
     .action(async (url, options) => (await import('./company-actions.ts')).node(url, options));
 
+  authorities
+    .command('list')
+    .description('show which authorities work, and how many may fail')
+    .requiredOption('--home <folder>', 'folder of your company or network')
+    .action(async (options) => (await import('./authorities-actions.ts')).list(options));
+
+  operator('change', 'propose to add, remove or replace authorities')
+    .option('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
+    .option('--remove <names...>', 'names of the leaving authorities')
+    .option('--name <name>', 'new name of your own authority')
+    .option('--renew', 'give all authorities new shares, even if the list stays the same')
+    .action(async (options) => (await import('./authorities-actions.ts')).change(options));
+
   operator('approve', 'list the proposals of the companies, or approve one')
     .argument('[proposal]', 'id of the proposal; without it the command lists the proposals')
     .option('--refuse', 'refuse the proposal')

@@ -55,7 +55,7 @@ export const passPowers = asking(async (provider: ChainProvider, treasuryKey: He
   if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, confirmations);
 });
 
-async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolean> {
+export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolean> {
   const nonces = Array.from({ length: await wallet.getNonce('latest') }, (_, nonce) => nonce);
   return nonces.some((nonce) => getCreateAddress({ from: wallet.address, nonce }).toLowerCase() === contract);
 }

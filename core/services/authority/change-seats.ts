@@ -38,6 +38,7 @@ export function memberSeat({ followed, authorities, shares }: AuthorityContext, 
     if (authorities === null) return undefined;
     const now = await authorities.state();
     await shares.current(now);
+    if (isBehind(now)) await followed.refresh();
     return now;
   };
   const state = async ({ contract }: ChangeTerms) => {
@@ -63,6 +64,7 @@ export function memberSeat({ followed, authorities, shares }: AuthorityContext, 
 }
 
 export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => unknown): Seat {
+  let checked: Hex | undefined;
   return {
     present: () => null,
     async check(_, { next }) {
@@ -70,7 +72,11 @@ export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => un
         throw changeInvalid(say`The change does not involve this authority.`);
       return null;
     },
-    state: invitedState,
+    async state(terms) {
+      if (checked !== termsId(terms)) await requireKnownContract(terms, base);
+      checked = termsId(terms);
+      return invitedState(terms, base);
+    },
     parameters: async (terms) =>
       (await finalInvitations(base)).find(({ proposal }) => termsId(termsOf(proposal)) === termsId(terms))?.parameters,
     async follow() {
@@ -82,10 +88,11 @@ export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => un
 }
 
 /** Returns the invitations whose share is current on their chain. Deletes the shares that can never become current. */
-export async function finalInvitations({ shares }: AuthorityBase): Promise<Invitation[]> {
+export async function finalInvitations(base: AuthorityBase): Promise<Invitation[]> {
+  const { shares } = base;
   const checks = (await shares.pending()).map(async ({ published, invitation }) => {
     if (invitation === undefined) return [];
-    const state = await invitedState(termsOf(invitation.proposal));
+    const state = await invitedState(termsOf(invitation.proposal), base);
     await shares.discardIfUnusable(published, state);
     return state.shares === published ? [invitation] : [];
   });
@@ -96,15 +103,16 @@ export async function finalInvitations({ shares }: AuthorityBase): Promise<Invit
   return final;
 }
 
-async function invitedState({ network, contract }: ChangeTerms): Promise<AuthoritiesState> {
-  const provider = providerOf(network);
-  try {
-    if (!(await asking(isKnownCode)(provider, 'authorities', contract)))
-      throw changeInvalid(say`The invitation names a contract that this program does not know.`);
-    return await createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
-  } finally {
-    provider.destroy();
-  }
+function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityBase): Promise<AuthoritiesState> {
+  const provider = providerOf(network, rpcUrl);
+  const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);
+  return reader.state().finally(() => provider.destroy());
+}
+
+async function requireKnownContract({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityBase): Promise<void> {
+  const provider = providerOf(network, rpcUrl);
+  const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
+  if (!isKnown) throw changeInvalid(say`The invitation names a contract that this program does not know.`);
 }
 
 export function notProposer(): Error {

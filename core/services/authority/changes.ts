@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { changeRequestSchema, type Proposal } from '../../sharing/authorities/change-document.ts';
+import { changeRequestSchema, type Proposal, rounds } from '../../sharing/authorities/change-document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../sharing/authorities/change-progress.ts';
 import { FOLLOW_MS } from '../network-following.ts';
 import { requireSignedBody } from '../request-authentication.ts';
@@ -17,6 +17,8 @@ import { CALL_BODY_BYTES_MAX, type Signatures } from './signatures.ts';
 
 /** The polling interval while a change is open. */
 const POLL_MS = 2000;
+/** The polling interval right after a share has arrived. The next list may have no majority until its newcomers have joined. */
+const EAGER_POLL_MS = 250;
 /** The operator gets an answer after this time at the latest, and then asks again. */
 const ANSWER_MS = 3000;
 
@@ -57,7 +59,7 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   const answers = new ChangeAnswers(base, seat, approvals);
   const proposer = new ChangeProposer(base, { seat, approvals, answers });
   const bodyLimit = CALL_BODY_BYTES_MAX;
-  let settleAtMs = 0;
+  let [settleAtMs, eagerUntilMs] = [0, 0];
 
   const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
@@ -73,6 +75,7 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
     if (body.attempt.proposer.requestKey !== senders.get(request)) throw notProposer();
     const piece = await answers.answer(body);
     settleAtMs = 0;
+    if (rounds[body.pieces.length] === 'part') eagerUntilMs = performance.now() + FOLLOW_MS;
     return { version: 3, piece };
   });
 
@@ -87,23 +90,23 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   const settle = async () => {
     if (performance.now() < settleAtMs) return;
     settleAtMs = performance.now() + FOLLOW_MS;
-    if (await answers.settle()) settleAtMs = 0;
+    if (await answers.settle()) settleAtMs = performance.now() < eagerUntilMs ? 0 : performance.now() + POLL_MS;
   };
   let loops: Promise<void>[] = [];
   return {
     start() {
-      loops = [repeat(base, 'change-not-followed', settle), repeat(base, 'change-not-made', () => proposer.retry())];
+      loops = [repeat(base, 'change-not-followed', settle, EAGER_POLL_MS), repeat(base, 'change-not-made', () => proposer.retry())];
     },
     stop: async () => void (await Promise.allSettled([...loops, latest?.progress])),
   };
 }
 
 /** Repeats a step until the service stops. A failure that repeats is logged once. */
-export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>): Promise<void> {
+export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>, pauseMs = POLL_MS): Promise<void> {
   let logged = '';
   while (!stopped.aborted) {
     try {
-      await step().finally(() => delay(POLL_MS, undefined, { signal: stopped }));
+      await step().finally(() => delay(pauseMs, undefined, { signal: stopped }));
     } catch (error) {
       if (!stopped.aborted && String(error) !== logged) log({ event, data: { reason: String(error) } });
       logged = String(error);

@@ -1,0 +1,41 @@
+/** Implements `vouchsafe authorities list` and `vouchsafe authorities change`. */
+import { type AuthoritiesChange, changeAuthorities } from '../services/authorities-change.ts';
+import { type SurveyedAuthority, surveyAuthorities } from '../services/authorities-survey.ts';
+import { argumentInvalid } from './arguments.ts';
+import { addResult, print, warn } from './output.ts';
+import { type HomeOptions, lockOf } from './unlock.ts';
+
+export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
+  const survey = await surveyAuthorities(home);
+  const { members, threshold, mayFail } = survey;
+  addResult(survey);
+  const width = Math.max(...members.map(({ name }) => name.length));
+  for (const member of members)
+    print(
+      `${member.name.padEnd(width)}  ${stateOf(member).padEnd(15)}  ${member.account}  ${new URL(member.url).origin}${member.isOwn ? '  (yours)' : ''}`,
+    );
+  const reserve = mayFail < 0 ? 'Too few are working, so keys, enrolments and verdicts wait.' : `${mayFail || 'No'} more may fail.`;
+  print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
+  if (members.length === 2) warn('Two authorities need each other. Add a third, so that one may fail.');
+  if (members.some(({ answers, hasShare }) => answers && !hasShare))
+    warn('To give every authority a new share, run `vouchsafe authorities change --renew`.');
+}
+
+export async function change(options: HomeOptions & AuthoritiesChange): Promise<void> {
+  const { home, add, remove, name, renew } = options;
+  if ([add, remove, name, renew].every((option) => option === undefined))
+    throw argumentInvalid('a change needs --add, --remove, --name or --renew');
+  const { isNew, faulty, unfunded } = await changeAuthorities(home, await lockOf(options), options);
+  addResult({ isNew, faulty, unfunded: unfunded.map(({ account }) => account) });
+  print(isNew ? 'The change is in effect.' : 'The change is already in effect.');
+  await list(options);
+  for (const company of faulty) warn(`The authority of ${company} sent an invalid piece. The change succeeded without that piece.`);
+  for (const { name, account } of unfunded)
+    warn(`The authority of ${name} has no coins for fees. Send a coin to ${account} with \`vouchsafe network fund\`.`);
+  print('Every company should now make a new backup and destroy its old ones. Old backups hold old shares.');
+}
+
+function stateOf({ answers, hasShare }: SurveyedAuthority): string {
+  if (!answers) return 'does not answer';
+  return hasShare ? 'works' : 'has no share';
+}

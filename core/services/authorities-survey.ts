@@ -1,0 +1,60 @@
+/** Asks a network's authorities whether they can make keys. It needs no passphrase. */
+import { authorityConnection } from '../adapters/http/authority-client.ts';
+import { isAppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
+import { majorityOf } from '../crypto/key-parts.ts';
+import { shareStatusSchema } from '../sharing/authorities/change-progress.ts';
+import type { AuthorityCard, Network } from '../sharing/network-file.ts';
+import { ownDestination } from './authority/cards.ts';
+import { renewedNetwork } from './network-renewal.ts';
+
+const ANSWER_MS = 4000;
+
+type Listed = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
+
+export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
+  /** False also if the authority cannot read the chain. */
+  readonly answers: boolean;
+  readonly hasShare: boolean;
+  readonly isOwn: boolean;
+}
+
+export interface AuthoritiesSurvey {
+  readonly threshold: number;
+  /** The number of working authorities beyond the majority. It is negative while no majority works. */
+  readonly mayFail: number;
+  readonly members: readonly SurveyedAuthority[];
+}
+
+/** Renews the network file in `home` and asks each authority. A PKG that is not split counts as one authority. */
+export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey> {
+  const { network } = await renewedNetwork(home);
+  const { name, pkg, authorities } = network;
+  const listed: readonly Listed[] = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
+  const own = await ownDestination(home);
+  const [ownStatus, ...statuses] = await Promise.all([{ ...own, name }, ...listed].map((service) => statusOf(service, network)));
+  const members = listed.map(({ name, url, account }, position) => {
+    const status = statuses[position];
+    const answers = status?.account === account;
+    return {
+      name,
+      url,
+      account,
+      answers,
+      hasShare: answers && status.hasShare,
+      isOwn: ownStatus ? ownStatus.account === account : url === own.url,
+    };
+  });
+  const threshold = majorityOf(members.length);
+  return { threshold, mayFail: members.filter(({ hasShare }) => hasShare).length - threshold, members };
+}
+
+async function statusOf(service: Omit<Listed, 'account'>, network: Network): Promise<{ account: Hex; hasShare: boolean } | null> {
+  const signal = AbortSignal.timeout(ANSWER_MS);
+  try {
+    return await authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
+  } catch (error) {
+    if (isAppError(error) || signal.aborted) return null;
+    throw error;
+  }
+}

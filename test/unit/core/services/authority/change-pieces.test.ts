@@ -1,0 +1,97 @@
+/** Checks which secrets an authority holds before, during and after a change. */
+import { expect, test } from 'vitest';
+import { toHex } from '../../../../../core/base/bytes.ts';
+import { setUp } from '../../../../../core/crypto/identity-encryption.ts';
+import { encodeMasterSecret, encodePublicParameters } from '../../../../../core/crypto/scheme-encodings.ts';
+import { ATTEMPT_SECONDS } from '../../../../../core/services/authority/change-pieces.ts';
+import { accountDocument, accountSchema } from '../../../../../core/services/authority/keys.ts';
+import { PENDING_SHARES_MAX } from '../../../../../core/services/authority/shares.ts';
+import { documentId, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
+import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
+import { ChangeScene, engine, storedShares } from '../../../../kit/change-scene.ts';
+
+async function sceneWith(founders: number) {
+  const scene = new ChangeScene('pieces');
+  const [a, b, c] = [await scene.newCompany(), await scene.newCompany(), await scene.newCompany()];
+  if (founders > 0) await scene.found(scene.companies.slice(0, founders));
+  return { scene, a, b, c };
+}
+
+test('a PKG keeps its master secret until the split is final', async () => {
+  const { scene, a, b, c } = await sceneWith(0);
+  const { masterSecret, publicParameters } = setUp(engine, scene.random);
+  const account = { version: 1 as const, enrolmentKey: toHex(a.keys.account.privateKey) };
+  await a.documents.save(accountDocument, accountSchema, { ...account, masterSecret: toHex(encodeMasterSecret(masterSecret)) });
+  scene.parameters = toHex(encodePublicParameters(engine, publicParameters));
+  scene.deploy([a]);
+  const signed = await scene.drive([a, b, c]);
+  expect(await scene.canMakeKey([a])).toBe(true);
+  scene.send(signed);
+  expect([await scene.canMakeKey([a]), await scene.canMakeKey([b, c])]).toEqual([false, true]);
+  expect(await a.documents.load(accountDocument, accountSchema)).toEqual(account);
+});
+
+test('a majority removes an authority that sends a false deal or never answers', async () => {
+  const { scene, a, b, c } = await sceneWith(3);
+  const despiteLie = await scene.drive([b], async (account, document) => {
+    if (account !== a.card.account || rounds[document.pieces.length] !== 'deal') return scene.ask(account, document);
+    return signPiece(a.keys.account, documentId(document), `0x${toHex(engine.encodeG2(engine.g2)).slice(2).repeat(4)}`);
+  });
+  expect(despiteLie).toMatchObject({ kind: 'signed', faulty: [a.card.account] });
+  const despiteSilence = await scene.drive([c], (account, document) =>
+    account === a.card.account ? new Promise(() => undefined) : scene.ask(account, document),
+  );
+  scene.send(despiteSilence);
+  expect([await scene.canMakeKey([a, b]), await scene.canMakeKey([c])]).toEqual([false, true]);
+  expect([a, b, c].map(storedShares)).toEqual([[], [], [2]]);
+});
+
+test('keeps the share of an interrupted change until its call has expired', async () => {
+  const { scene, a } = await sceneWith(1);
+  await scene.drive([a]);
+  scene.wait(ATTEMPT_SECONDS);
+  await a.shares.current(scene.state);
+  expect(storedShares(a)).toEqual([1, 2]);
+  scene.wait(1);
+  expect(await scene.canMakeKey([a])).toBe(true);
+  expect(storedShares(a)).toEqual([1]);
+});
+
+test('keeps the share of a final change after a long sleep, and after an outdated answer of the chain', async () => {
+  const { scene, a, b } = await sceneWith(1);
+  const outdated = scene.state;
+  scene.send(await scene.drive([b]));
+  scene.wait(100 * ATTEMPT_SECONDS);
+  await b.shares.current(outdated);
+  expect([await scene.canMakeKey([a]), await scene.canMakeKey([b])]).toEqual([false, true]);
+});
+
+test('sends no key part if the share cannot be stored', async () => {
+  const { scene, b } = await sceneWith(1);
+  b.documents.save = () => Promise.reject(new Error('disk full'));
+  await expect(scene.drive([b])).rejects.toThrow('disk full');
+});
+
+test('opens only one share with a sealing key', async () => {
+  const { scene, b } = await sceneWith(1);
+  const change = scene.begin([b]);
+  await driveAttempt(change, scene.ask);
+  const again = { ...change.document, pieces: change.document.pieces.slice(0, rounds.indexOf('part')) };
+  await expect(scene.ask(b.card.account, again)).rejects.toThrow('deleted its sealing key');
+});
+
+test.each([ATTEMPT_SECONDS + 1, -ATTEMPT_SECONDS - 1])('refuses an attempt that began %i seconds ago', async (seconds) => {
+  const { scene, a } = await sceneWith(1);
+  const { document } = scene.begin([a]);
+  scene.wait(seconds);
+  await expect(scene.ask(a.card.account, document)).rejects.toThrow('has expired');
+});
+
+test('limits the unfinished shares of each proposer', async () => {
+  const { scene, a, b } = await sceneWith(0);
+  const add = ({ card } = a) => a.shares.add(2, toHex(scene.random.bytes(8)), engine.g2, { proposer: card.account, until: 1 });
+  for (let count = 0; count < PENDING_SHARES_MAX; count++) await add();
+  await expect(add()).rejects.toThrow('unfinished attempts');
+  await add(b);
+  expect(storedShares(a)).toHaveLength(PENDING_SHARES_MAX + 1);
+});

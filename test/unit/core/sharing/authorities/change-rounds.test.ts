@@ -1,0 +1,94 @@
+/** Checks that every round of a founding and of a change refuses invalid pieces. */
+import { bls12_381 } from '@noble/curves/bls12-381.js';
+import { describe, expect, test } from 'vitest';
+import { fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import { type Attempt, documentId, type Piece, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
+import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
+import { ChangeRounds } from '../../../../../core/sharing/authorities/change-rounds.ts';
+import { ChangeScene, engine } from '../../../../kit/change-scene.ts';
+import { repeated } from '../../../../kit/network-file.ts';
+
+const scene = new ChangeScene('rounds');
+const [a, b, c, stranger] = [await scene.newCompany(), await scene.newCompany(), await scene.newCompany(), await scene.newCompany()];
+const founding = await scene.found([a, b]);
+const change = scene.begin([a, b, c]);
+await driveAttempt(change, scene.ask);
+
+/** The encodings of the point at infinity, of a point outside the group of order p, and of the generator. (0, 2) has order 3. */
+const wrongPoints = {
+  48: [`0xc0${'00'.repeat(47)}`, `0x80${'00'.repeat(47)}`, toHex(bls12_381.G1.Point.BASE.toBytes())],
+  96: [`0xc0${'00'.repeat(95)}`, `0x80${'00'.repeat(94)}02`, toHex(bls12_381.G2.Point.BASE.toBytes())],
+};
+type Place = readonly [offset: number, length: 48 | 96];
+const inG2 = (start: number, count: number) => Array.from({ length: count }, (_, index): Place => [start + 96 * index, 96]);
+const foundersDeal: Place[] = [...inG2(0, 4), [385, 48], [433, 48], ...inG2(1057, 2)];
+
+describe.each([
+  { name: 'a founding', done: founding, deal: foundersDeal },
+  { name: 'a change', done: change, deal: inG2(0, 8) },
+])('$name', ({ done, deal }) => {
+  const { attempt, state } = done;
+  const all = [...done.document.pieces, [...done.pieces]];
+  const places: Place[][] = [[], [[0, 48], ...inG2(48, 1)], deal, inG2(1, 2), []];
+
+  test.each(rounds)('accepts only the valid piece in the round %s', (round) => {
+    const index = rounds.indexOf(round);
+    const open = new ChangeRounds(engine, state, { attempt, pieces: all.slice(0, index) });
+    const [piece, other] = all[index] as [Piece, Piece];
+    const id = documentId(open.document);
+    const signed = (content: Hex, document = id) => signPiece(scene.company(piece.author).keys.account, document, content);
+    const withPoint = (offset: number, point: string) => {
+      const bytes = fromHex(piece.content);
+      bytes.set(fromHex(point), offset);
+      return signed(toHex(bytes));
+    };
+    const invalid = [
+      { ...other, author: piece.author },
+      { ...piece, signature: repeated('00', 65) },
+      signPiece(stranger.keys.account, id, piece.content),
+      signed(piece.content, documentId({ ...open.document, attempt: { ...attempt, nonce: repeated('00', 16) } })),
+      signed(`${piece.content}00`),
+      ...(index > 0 ? [{ ...piece, content: other.content }, signed('0x'), signed(piece.content.slice(0, -2) as Hex)] : []),
+      ...(index > 1 ? [signed(other.content)] : []),
+      ...(places[index] ?? []).flatMap(([offset, length]) => wrongPoints[length].map((point) => withPoint(offset, point))),
+    ];
+    expect(invalid.filter((candidate) => open.add(candidate))).toEqual([]);
+    expect([open.add(piece), open.add(piece)]).toEqual([true, false]);
+  });
+
+  test.each(rounds.slice(0, -1))('refuses a document that lacks a piece of the round %s', (round) => {
+    const index = rounds.indexOf(round);
+    const pieces = [...all.slice(0, index), (all[index] as Piece[]).slice(0, -1)];
+    expect(() => new ChangeRounds(engine, state, { attempt, pieces })).toThrow(`"${round}" is missing or invalid`);
+  });
+});
+
+test('refuses consents for another chain, contract, list, proposer or deadline', () => {
+  const { attempt, state, terms, document } = founding;
+  const { network, contract } = terms;
+  const proposal = { kind: 'founding' as const, network, contract, next: [a.card, b.card] };
+  const read = (edit: Partial<Attempt>) => () =>
+    new ChangeRounds(engine, state, { attempt: { ...attempt, ...edit }, pieces: document.pieces.slice(0, 1) });
+  expect(read({ proposal })().round).toBe('sealing-key');
+  for (const edit of [
+    { proposal: { ...proposal, network: { ...network, chain: { ...network.chain, chainId: 1 } } } },
+    { proposal: { ...proposal, contract: repeated('bb', 20) } },
+    { proposal: { ...proposal, next: [a.card, { ...b.card, messageKey: c.card.messageKey }] } },
+    { proposer: b.card },
+    { until: attempt.until + 1 },
+  ])
+    expect(read(edit)).toThrow('"consent" is missing or invalid');
+});
+
+test('refuses the deals after an authority has exchanged its own sealing key', async () => {
+  const [consents, keys, deals] = change.document.pieces as [Piece[], Piece[], Piece[]];
+  const second = await scene.ask((keys[0] as Piece).author, { ...change.document, pieces: [consents] });
+  const document = { ...change.document, pieces: [consents, keys.with(0, second), deals] };
+  expect(() => new ChangeRounds(engine, change.state, document)).toThrow('"deal" is missing or invalid');
+});
+
+test('refuses a wrong number, a proposer from outside and founders that the contract does not list', () => {
+  expect(() => new ChangeRounds(engine, { ...change.state, changes: 2 }, change.document)).toThrow('the chain expects 3');
+  expect(() => scene.begin([a, c], c)).toThrow('does not match the authorities');
+  expect(() => new ChangeRounds(engine, { ...founding.state, accounts: [a.card.account] }, founding.document)).toThrow('does not match');
+});
