@@ -1,11 +1,13 @@
 /** Reads passphrases and unlocks homes for commands. */
+
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { isAppError } from '../base/app-error.ts';
+import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Participant } from '../services/participant.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
-import { printError } from './output.ts';
+import { printError, warn } from './output.ts';
 
 export interface HomeOptions {
   readonly home: string;
@@ -47,7 +49,8 @@ export async function withDocuments<Result>(options: HomeOptions, work: (documen
 /** Opens the home, runs `work`, and always closes the home. */
 export async function withParticipant<Result>(options: HomeOptions, work: (participant: Participant) => Promise<Result>): Promise<Result> {
   const { openParticipant } = await import('../services/participant-home.ts');
-  const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError };
+  const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
+  const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError, onFaultyAuthority };
   let participant = await openParticipant(config);
   const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
     if (!isAppError(error)) throw error;

@@ -13,7 +13,7 @@ import { Encoder } from '../base/codec.ts';
 import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 
-type BoxPurpose = 'identity-key' | 'proxy-share' | 'opening';
+type BoxPurpose = 'identity-key' | 'proxy-share' | 'key-part';
 
 export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;

@@ -1,70 +1,48 @@
 /**
- * The judge (docs/trade.md) checks each sale that the buyer has not confirmed after a day, and decides who gets the money.
+ * The judge (docs/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
  * Invariant: an owner loses only if the same step fails twice, each time on a fresh download with the recorded hash. After any other
  * failure the judge retries until the sale's deadline.
  */
+
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { Wallet } from 'ethers';
-import { z } from 'zod';
 import type { PayloadVerdict } from '../adapters/datasets/received-table.ts';
-import type { ServiceLog } from '../adapters/http/http-service.ts';
 import { ProxyClient } from '../adapters/http/proxy-client.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
-import { fromHex, type Hex, toHex } from '../base/bytes.ts';
-import type { Clock, Random } from '../base/ports.ts';
+import { type Hex, toHex } from '../base/bytes.ts';
 import { english, type Sentence, say, verbatim } from '../base/sentence.ts';
 import { fileLabelOf } from '../crypto/file-stream.ts';
-import { decapsulate, generateIdentityKey } from '../crypto/identity-encryption.ts';
-import { messageKeyFrom } from '../crypto/message-box.ts';
-import type { PairingEngine } from '../crypto/pairing-engine.ts';
-import { type RequestKey, requestKeyFrom } from '../crypto/request-key.ts';
+import { decapsulate } from '../crypto/identity-encryption.ts';
+import type { IdentityKey, PublicParameters } from '../crypto/scheme-algebra.ts';
 import { readPublishedAnswer } from '../proofs/conditions/answer.ts';
 import { readPublishedRequirement } from '../proofs/conditions/encoding.ts';
 import { textsAsked } from '../proofs/conditions/texts.ts';
-import { type ChainDataRecord, type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
-import type { Documents } from '../sharing/documents.ts';
-import { contractDomain, enrolmentTypes, hexOfLength } from '../sharing/enrolment.ts';
+import type { ChainDataRecord } from '../sharing/chain-reader.ts';
 import type { NetworkAuthority, NetworkProxy } from '../sharing/network-file.ts';
 import { proxiesOfAll } from '../sharing/network-proxies.ts';
-import type { Outbox } from '../sharing/outbox.ts';
-import { readHeader } from '../sharing/trade/header-check.ts';
+import { identityOfDataset, type RecordPlace, readHeader } from '../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
-import type { Markets } from '../sharing/trade/markets.ts';
-import type { ComparisonAnswer } from '../sharing/trade/messages.ts';
+import type { ComparisonAnswer, Judgement } from '../sharing/trade/messages.ts';
+import type { AuthorityContext } from './authority/context.ts';
+import type { JudgeAccess } from './authority/judge-access.ts';
+import type { Verdicts } from './authority/verdicts.ts';
 import type { JudgedFile } from './judge-thread.ts';
-import type { Applications, PkgAuthority } from './pkg-state.ts';
 
-export interface JudgeOptions {
-  readonly engine: PairingEngine;
-  readonly authority: PkgAuthority;
-  readonly applications: Applications;
-  readonly chain: ChainReader;
-  readonly trade: Markets;
-  readonly outbox: Outbox;
+export interface JudgeOptions extends Pick<AuthorityContext, 'engine' | 'applications' | 'chain' | 'trade' | 'clock' | 'random' | 'log'> {
+  readonly parameters: PublicParameters;
+  readonly access: JudgeAccess;
+  readonly verdicts: Verdicts;
   readonly certificateAuthority?: NetworkAuthority | undefined;
-  /** Returns the balance of an account in wei. */
-  readonly coinsOf: (account: Hex) => Promise<bigint>;
-  readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly dataRecords: Hex };
-  readonly documents: Documents;
+  readonly network: RecordPlace;
   /** Working folder for downloaded files. */
   readonly folder: string;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: ServiceLog;
   /** Returns the download timeout per proxy for a file of this size. */
   readonly patienceMs?: (bytes: number) => number;
 }
 
-/** On failure, `step` identifies the faulty part: 1 = header, 2 = file, 3 = table, 4 = dataset root. */
-export type Judgement = { readonly ok: true } | { readonly ok: false; readonly step: 1 | 2 | 3 | 4; readonly reason: string };
-
-/** A buyer has a day to confirm before the judge acts. */
-const BUYER_SECONDS = 24n * 3600n;
-const WINDOW_SECONDS = 7n * 24n * 3600n;
 const LOOK_MS = 10 * 60 * 1000;
 /**
  * Returns the download timeout per proxy: five minutes plus the transfer time at 250 kB/s. The transfer time is capped at a day, so two
@@ -75,19 +53,11 @@ const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(
 const PERSONS_AT_ONCE = 4;
 /** Limits of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
-const ENROLMENT_SECONDS = 10 * 365 * 24 * 3600;
-/** The judge logs a warning when its balance is below half a coin, because verdicts cost fees on an external chain. */
-const LOW_WEI = 5n * 10n ** 17n;
 
 type Asked = JudgedFile['expected']['asked'];
 
-const keysDocument = 'judge-keys';
-const keysSchema = z.strictObject({ version: z.literal(1), requestKey: hexOfLength(32), messageKey: hexOfLength(32) });
-
 export class Judge {
   readonly #options: JudgeOptions;
-  readonly #outbox: Outbox;
-  readonly #account: { readonly address: Hex; readonly privateKey: Uint8Array };
   readonly #stopped = new AbortController();
   /** Judgements in progress, by offer. */
   readonly #running = new Map<bigint, Promise<Judgement>>();
@@ -102,15 +72,11 @@ export class Judge {
   readonly #postponed = new Set<bigint>();
   /** Caches the checks that passed, keyed by {@link judgedOf}. Further offers with the same key need no new download. */
   readonly #passed = new Set<string>();
-  #requestKey: RequestKey | undefined;
   #looking: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: JudgeOptions) {
     this.#options = options;
-    this.#outbox = options.outbox;
-    const { address, privateKey } = options.authority.enrolmentAccount;
-    this.#account = { address: address.toLowerCase() as Hex, privateKey: fromHex(privateKey as Hex) };
   }
 
   /** Deletes data left by a crash, then starts polling for sales to judge. */
@@ -132,25 +98,16 @@ export class Judge {
     await Promise.allSettled(this.#running.values());
   }
 
-  /** Checks the data of an offer, regardless of the offer's state. Sends no verdict. */
+  /** Checks the data of an offer, or returns the stored verdict. Sends no verdict. */
   judge(offerId: bigint): Promise<Judgement> {
     const running = this.#running.get(offerId) ?? this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId));
     this.#running.set(offerId, running);
     return running;
   }
 
-  /** Judges a sold offer and sends the verdict to the chain. */
+  /** Judges a sold offer and sends the verdict to the chain. @throws AppError `AUTHORITIES_WAITING` if too few judges agree so far */
   async decide(offerId: bigint): Promise<Judgement> {
-    const judgement = await this.judge(offerId);
-    const { address } = this.#account;
-    if ((await this.#options.coinsOf(address)) < LOW_WEI) this.#options.log({ event: 'judge-needs-coins', data: { account: address } });
-    const offer = await this.#options.trade.offer(offerId);
-    assert(offer !== null, 'a judged offer must be on the chain');
-    const call = { contract: 'tradeMarket', address: offer.market, method: 'decide', arguments: [offerId, !judgement.ok] } as const;
-    await this.#outbox.perform(`decide-${offerId}`, this.#account, call, this.#stopped.signal);
-    const data = judgement.ok ? {} : { step: judgement.step, reason: judgement.reason };
-    this.#options.log({ event: judgement.ok ? 'sale-paid' : 'sale-at-fault', data: { offerId: offerId.toString(), ...data } });
-    return judgement;
+    return this.#options.verdicts.send(offerId, await this.judge(offerId));
   }
 
   /** Compares two recorded datasets, for an operator who suspects that they hold the same data. */
@@ -162,7 +119,8 @@ export class Judge {
       for (const [index, datasetId] of datasets.entries()) {
         const record = await this.#options.chain.dataRecord(datasetId);
         if (record === null) throw notComparable(say`The chain has no dataset ${datasetId}.`);
-        const opened = await this.#open(record, join(place, String(index)), proxiesOfAll(this.#options.trade.markets()));
+        const key = await this.#options.access.comparisonKey(identityOfDataset(this.#options.network, record), datasets);
+        const opened = await this.#open(record, key, join(place, String(index)), proxiesOfAll(this.#options.trade.markets()));
         if ('reason' in opened) throw notComparable(say`The dataset ${datasetId} cannot be opened: ${verbatim(opened.reason)}.`);
         files.push({ ...opened, expected: { datasetId, datasetRoot: record.datasetRoot, asked: null } });
       }
@@ -185,11 +143,8 @@ export class Judge {
   /** Starts deciding the sales that are due, up to the concurrency limit. */
   async #beginDue(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
-    const { trade, applications } = this.#options;
-    const now = await trade.timeSeconds();
-    const isDue = ({ offerId, dueAt }: TradeOffer) =>
-      now <= dueAt && now > dueAt - WINDOW_SECONDS + BUYER_SECONDS && !this.#postponed.has(offerId);
-    const due = (await trade.soldOffers()).filter(isDue);
+    const { access, applications } = this.#options;
+    const due = (await access.dueSales()).filter(({ offerId }) => !this.#postponed.has(offerId));
     const byPerson = Map.groupBy(due, ({ owner }) => applications.byPseudonym(owner)?.applicationId ?? owner);
     const order = [...this.#served];
     const waiting = [...byPerson]
@@ -223,6 +178,8 @@ export class Judge {
         consequence: 'Nothing was judged.',
         remedy: 'Use the id that the lists show.',
       });
+    const stored = await this.#options.verdicts.stored(offerId);
+    if (stored !== undefined) return stored;
     const asked = await this.#askedOf(offer);
     const judged = judgedOf(offer, asked);
     if (this.#passed.has(judged)) return { ok: true };
@@ -234,14 +191,14 @@ export class Judge {
   }
 
   async #judgeOnce(offer: TradeOffer, asked: Asked): Promise<Judgement> {
-    const { chain, trade, folder } = this.#options;
+    const { access, chain, trade, network, folder } = this.#options;
     const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
     const record = await chain.dataRecord(offer.datasetId);
     assert(record !== null, 'an offered dataset must be recorded');
     const place = join(folder, offer.offerId.toString());
     await rm(place, { recursive: true, force: true });
     try {
-      const opened = await this.#open(record, place, proxies);
+      const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), place, proxies);
       if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
       const { datasetId, datasetRoot } = record;
       const file: JudgedFile = { ...opened, expected: { datasetId, datasetRoot, asked } };
@@ -254,18 +211,18 @@ export class Judge {
   /** Downloads a recorded file into its own folder. Returns the file's key, or the reason why the header cannot be decrypted. */
   async #open(
     record: ChainDataRecord,
+    identityKey: IdentityKey,
     place: string,
     proxies: readonly NetworkProxy[],
   ): Promise<Omit<JudgedFile, 'expected'> | { readonly reason: string }> {
-    const { engine, authority, network, random } = this.#options;
+    const { engine, parameters, network } = this.#options;
     await mkdir(place, { recursive: true, mode: 0o700 });
     const ciphertext = join(place, 'file');
     const encoded = await this.#download(record, ciphertext, proxies);
     const reading = readHeader(engine, network, record, encoded);
     if (reading.kind !== 'recorded') return { reason: english(reading.reason) };
     const { header, context } = reading;
-    const identityKey = generateIdentityKey(engine, authority.masterSecret, context.ownerIdentity, random);
-    const key = decapsulate(engine, authority.publicParameters, identityKey, header, context);
+    const key = decapsulate(engine, parameters, identityKey, header, context);
     if (key === null) return { reason: 'the header does not open' };
     return { ciphertext, folder: join(place, 'table'), key: { key, label: fileLabelOf(context) } };
   }
@@ -312,7 +269,7 @@ export class Judge {
     proxies: readonly NetworkProxy[],
   ): Promise<{ readonly header: Hex; readonly context: Hex }> {
     const { engine, network, clock, random, patienceMs = downloadTimeoutMs } = this.#options;
-    const signer = { keyId: this.#account.address, key: await this.#enrolled() };
+    const signer = await this.#options.access.signer();
     const bytes = Number(record.ciphertextSize);
     let failure: unknown = new Error('no storage node has the recorded header');
     for (const { url, index, signingKey, authority = this.#options.certificateAuthority } of proxies) {
@@ -333,40 +290,6 @@ export class Judge {
       }
     }
     throw failure;
-  }
-
-  /**
-   * Returns the key with which the judge signs requests to proxies. Enrols the judge's account if its enrolment is missing or expires
-   * soon.
-   */
-  async #enrolled(): Promise<RequestKey> {
-    if (this.#requestKey !== undefined) return this.#requestKey;
-    const { documents, random, chain, clock, network, authority } = this.#options;
-    let stored = await documents.load(keysDocument, keysSchema);
-    if (stored === undefined) {
-      stored = { version: 1, requestKey: toHex(random.bytes(32)), messageKey: toHex(random.bytes(32)) };
-      await documents.save(keysDocument, keysSchema, stored);
-    }
-    const requestKey = requestKeyFrom(fromHex(stored.requestKey));
-    const nowSeconds = Math.floor(clock.nowMs() / 1000);
-    const known = await chain.entity(this.#account.address);
-    if (known === null || known.expiry < BigInt(nowSeconds + ENROLMENT_SECONDS / 10)) {
-      const expiry = nowSeconds + ENROLMENT_SECONDS;
-      const enrolment = {
-        pseudonym: this.#account.address,
-        requestKey: toHex(requestKey.publicKey),
-        messageKey: toHex(messageKeyFrom(fromHex(stored.messageKey)).publicKey),
-        roles: entityRoles.arbiter,
-        expiry,
-        secretCommitment: '0',
-      };
-      const domain = contractDomain(network.chainId, network.entityRegistry);
-      const signature = await new Wallet(authority.enrolmentAccount.privateKey).signTypedData(domain, enrolmentTypes, enrolment);
-      const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
-      await this.#outbox.perform(`enrol-judge-${expiry}`, this.#account, call, this.#stopped.signal);
-    }
-    this.#requestKey = requestKey;
-    return requestKey;
   }
 }
 

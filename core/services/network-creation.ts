@@ -28,18 +28,26 @@ import { networkNameMax } from '../base/limits.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { groupMembersMax, groupMembersMin, groupsMax, groupsMin } from '../consensus/limits.ts';
 import { addressOfPrivateKey } from '../crypto/key-derivation.ts';
-import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { requestKeyFrom } from '../crypto/request-key.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { chainIdMax, type GenesisDocument, genesisHash } from '../ledger/genesis.ts';
 import { marketCircuits } from '../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../proofs/verifying-key.ts';
-import { type Network, type NetworkCircuit, type NetworkContent, readNetworkFile, signNetworkFile } from '../sharing/network-file.ts';
+import type { Documents } from '../sharing/documents.ts';
+import {
+  type AuthorityCard,
+  type Network,
+  type NetworkCircuit,
+  type NetworkContent,
+  readNetworkFile,
+  signNetworkFile,
+} from '../sharing/network-file.ts';
 import { firstProxies } from '../sharing/network-proxies.ts';
+import { type AuthorityKeys, openAuthorityKeys, publicKeysOf } from './authority/keys.ts';
+import { type FoundedSecret, foundAlone } from './authority/sole-founding.ts';
 import { certifyServices } from './network-certificates.ts';
 import { type NetworkShape, networkFolders } from './network-folders.ts';
 import { openOperatorKeys } from './network-operator.ts';
-import { openPkgAuthority, type PkgAuthority } from './pkg-state.ts';
 import { openProxyKeys, type ProxyKeys } from './proxy-state.ts';
 import { type Running, readServiceDescription, type ServicePlace, startOpened, writeServiceDescription } from './service-home.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
@@ -138,7 +146,6 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   await writing(plan.home, () => mkdir(plan.home, { recursive: true, mode: 0o700 }));
 
   enter('keys');
-  const engine = await createMclEngine();
   const stores: HomeStore[] = [];
   /** Each home is opened only once, because hashing the passphrase is slow. */
   const open = async (folder: string): Promise<HomeStore> => {
@@ -148,7 +155,8 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
   };
   try {
     const operator = await openOperatorKeys(await open(folders.operator));
-    const authority = await openPkgAuthority(homeDocuments(await open(folders.pkg)), engine, systemRandom);
+    const pkg = homeDocuments(await open(folders.pkg));
+    const card = soleCard(plan, ports, await openAuthorityKeys(pkg, systemRandom));
     const proxyKeys: ProxyKeys[] = [];
     for (const folder of folders.proxies) proxyKeys.push(await openProxyKeys(homeDocuments(await open(folder)), systemRandom));
     onStep(say`keys and public parameters`);
@@ -170,19 +178,19 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     const provider = new ChainProvider(chain.rpcUrls, plan.chainId, trusted);
     const contracts = await withChain(validators.flat(), provider, async () => {
       if (plan.externalChain) await fundFromUnlockedAccount(provider, addressOfPrivateKey(treasuryKey));
-      // For the progress bar, each of the four contracts and each verifying key counts as one equal part.
-      const parts = 4 + Object.keys(circuits).length;
+      // For the progress bar, each of the five contracts and each verifying key counts as one equal part.
+      const parts = 5 + Object.keys(circuits).length;
       let made = 0;
       const onPart = (step: Sentence): void => {
         onStep(step);
         onStage('contracts', stageBegins.contracts + ((stageBegins.file - stageBegins.contracts) * ++made) / parts);
       };
       enter('contracts');
-      return deploy(plan, provider, treasuryKey, { authority, proxyKeys, circuits }, onPart);
+      return deploy(plan, provider, treasuryKey, { pkg, card, proxyKeys, circuits }, onPart);
     });
 
     enter('file');
-    const content = describeNetwork(plan, { ports, chain, contracts, authority, proxyKeys, circuits });
+    const content = describeNetwork(plan, { ports, chain, contracts, card, proxyKeys, circuits });
     const file = signNetworkFile({ ...content, ...trusted }, fromHex(operator.networkKey));
     const text = utf8(file);
     const operatorKey = toHex(requestKeyFrom(fromHex(operator.decisionKey)).publicKey);
@@ -212,34 +220,41 @@ async function deploy(
   plan: NetworkPlan,
   provider: ChainProvider,
   deployerKey: Uint8Array,
-  { authority, proxyKeys, circuits }: Pick<NetworkParts, 'authority' | 'proxyKeys' | 'circuits'>,
+  { pkg, card, proxyKeys, circuits }: Pick<NetworkParts, 'card' | 'proxyKeys' | 'circuits'> & { readonly pkg: Documents },
   onStep: (step: Sentence) => void,
 ): Promise<NetworkParts['contracts']> {
   const verifyingKeys = Object.fromEntries(
     Object.entries(circuits).map(([circuit, entry]) => [circuit, entry.verifyingKey as VerifyingKey]),
   );
-  const { parametersHash } = authority;
-  const enrolmentAccount = authority.enrolmentAccount.address.toLowerCase() as Hex;
-  const deployment = { provider, deployerKey, enrolmentAccount, parametersHash, development: true, verifyingKeys, onStep };
-  await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: enrolmentAccount, value: JUDGE_WEI }, 0);
+  await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: card.account, value: JUDGE_WEI }, 0);
   const firstBlock = Math.max(0, (await provider.getBlockNumber()) - (plan.externalChain?.confirmations ?? 0));
+  const secret = await foundAlone({ provider, deployerKey, onStep }, pkg);
+  const { contract: enrolmentAccount, parametersHash } = secret;
+  const deployment = { provider, deployerKey, enrolmentAccount, parametersHash, development: true, verifyingKeys, onStep };
   return {
     firstBlock,
+    secret,
     ...(await deployContracts({ ...deployment, proxies: proxyKeys.map(({ account }) => account.address), threshold: plan.threshold })),
   };
 }
 
 /** The inputs of the network file. */
 interface NetworkParts {
-  readonly contracts: Awaited<ReturnType<typeof deployContracts>> & { readonly firstBlock: number };
+  readonly contracts: Awaited<ReturnType<typeof deployContracts>> & { readonly firstBlock: number; readonly secret: FoundedSecret };
   readonly circuits: Network['circuits'];
   readonly ports: Ports;
   readonly chain: Pick<Network['chain'], 'genesisHash' | 'rpcUrls'>;
-  readonly authority: PkgAuthority;
+  readonly card: AuthorityCard;
   readonly proxyKeys: readonly ProxyKeys[];
 }
 
-function describeNetwork(plan: NetworkPlan, { ports, chain, contracts, authority, proxyKeys, circuits }: NetworkParts): NetworkContent {
+/** Returns the card of a network's only authority. It has the network's name, without the characters that a card forbids. */
+function soleCard(plan: NetworkPlan, ports: Ports, keys: AuthorityKeys): AuthorityCard {
+  return { name: plan.name.replaceAll(/[\p{C}\p{Z}]/gu, ' '), url: addressFor(placeAt(plan, ports.pkg)), ...publicKeysOf(keys) };
+}
+
+function describeNetwork(plan: NetworkPlan, { ports, chain, contracts, card, proxyKeys, circuits }: NetworkParts): NetworkContent {
+  const { contract, parameters, parametersHash } = contracts.secret;
   const common = {
     format: 'vouchsafe-network' as const,
     name: plan.name,
@@ -250,12 +265,8 @@ function describeNetwork(plan: NetworkPlan, { ports, chain, contracts, authority
       rpcUrls: chain.rpcUrls,
       confirmations: plan.externalChain?.confirmations ?? 0,
     },
-    pkg: {
-      url: addressFor(placeAt(plan, ports.pkg)),
-      enrolmentAddress: authority.enrolmentAccount.address.toLowerCase() as Hex,
-      parameters: authority.encodedParameters,
-      parametersHash: authority.parametersHash,
-    },
+    pkg: { url: card.url, enrolmentAddress: contract, parameters, parametersHash },
+    authorities: { contract, members: [card] },
   };
   const { threshold } = plan;
   const proxies = proxyKeys.map(({ signing, message }, position) => ({

@@ -6,6 +6,7 @@
 
 import type { z } from 'zod';
 import { BlockClock } from '../adapters/chain/block-clock.ts';
+import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
 import { type ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersMarkets } from '../adapters/chain/ethers-trade.ts';
@@ -14,15 +15,16 @@ import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
 import { datasetPaths, settleFolders } from '../adapters/datasets/home-folders.ts';
 import { TableDatasets, type TableWorkshop } from '../adapters/datasets/table-datasets.ts';
 import type { HomeStore } from '../adapters/home/home-store.ts';
-import { PkgClient } from '../adapters/http/pkg-client.ts';
+import type { OnFaultyAuthority } from '../adapters/http/key-collector.ts';
 import type { ProxyClient } from '../adapters/http/proxy-client.ts';
+import { keySigner } from '../adapters/http/request-signature.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../adapters/proving/artifact-store.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { createProver, type FilesOfCircuit, type ProvingFiles } from '../adapters/proving/prover.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
-import { type Hex, toHex } from '../base/bytes.ts';
+import type { Hex } from '../base/bytes.ts';
 import { takeTurns } from '../base/in-turn.ts';
 import { say } from '../base/sentence.ts';
 import {
@@ -37,6 +39,7 @@ import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Prover } from '../proofs/proof.ts';
+import type { Admission } from '../sharing/authorities/admission.ts';
 import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import { datasetDocument } from '../sharing/dataset-record.ts';
@@ -44,15 +47,16 @@ import type { Documents } from '../sharing/documents.ts';
 import { enrolmentBatchMax } from '../sharing/enrolment.ts';
 import { type Network, type NetworkProxy, readNetworkFile } from '../sharing/network-file.ts';
 import { Outbox } from '../sharing/outbox.ts';
-import type { ApplicationStatus } from '../sharing/pkg-messages.ts';
+import type { Applicant } from '../sharing/pkg-messages.ts';
 import type { ProxyPort, TransferOptions } from '../sharing/service-ports.ts';
 import type { Markets } from '../sharing/trade/markets.ts';
-import type { CatalogueProxy, SaleProxy, TradePkg } from '../sharing/trade/ports.ts';
+import type { CatalogueProxy, SaleProxy } from '../sharing/trade/ports.ts';
 import { bring } from '../sharing/workflow.ts';
 import { FirstDatasets } from '../version-1/dataset-files.ts';
 import type { FirstWorkshop } from '../version-1/dataset-work.ts';
 import { createEthersMarket } from '../version-1/ethers-market.ts';
 import type { MarketReader } from '../version-1/market.ts';
+import { MemberAuthorities } from './member-authorities.ts';
 import { renewNetworkFile } from './network-renewal.ts';
 import { type Identity, identityDocument, identitySchema, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 import { proxyClients } from './proxy-clients.ts';
@@ -67,6 +71,8 @@ export interface ParticipantConfig {
   readonly transfer?: TransferOptions;
   /** Called for each unreadable record in the home. The other records are still used. */
   readonly onUnreadable?: (error: AppError) => void;
+  /** Called when an authority's part of a key is false or missing. */
+  readonly onFaultyAuthority?: OnFaultyAuthority;
   /** If absent, files are processed in this process and proofs are made by the default prover. */
   readonly workplace?: Workplace;
 }
@@ -113,14 +119,13 @@ export class Participant {
   readonly prover: Prover;
   /** Creates clients for the `listed` proxies. Defaults to the proxies of the newest market. */
   readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
-  readonly pkg: TradePkg;
+  readonly pkg: MemberAuthorities;
   readonly transfer: TransferOptions;
   readonly clock = systemClock;
   readonly random = systemRandom;
   readonly #store: HomeStore;
   readonly #seed: Parts['seed'];
   readonly #sender: EthersTransactionSender;
-  readonly #pkgClient: PkgClient;
   readonly #keys = new Map<number, PseudonymKeys>();
   /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
   readonly #enrolling = takeTurns();
@@ -152,7 +157,7 @@ export class Participant {
     this.#store = parts.store;
     this.#seed = parts.seed;
     this.#identity = parts.identity;
-    const { chainId, confirmations } = network.chain;
+    const { confirmations } = network.chain;
     const provider = providerOf(network, config.rpcUrl);
     this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations);
     this.#provider = provider;
@@ -175,19 +180,16 @@ export class Participant {
     };
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = this.#workplace.prover(this.#filesOf);
-    const { entityRegistry } = network.contracts;
-    const pinned = { chainId: BigInt(chainId), entityRegistry, enrolmentAddress: network.pkg.enrolmentAddress };
-    this.#pkgClient = new PkgClient({
-      url: network.pkg.url,
-      authority: network.authority,
-      network: pinned,
-      clock: systemClock,
-      random: systemRandom,
+    this.pkg = new MemberAuthorities({
+      network,
+      engine,
+      parameters,
+      documents: this.documents,
+      applicant: keySigner(applicantKey(parts.seed)),
+      readerAt: (contract) => createAuthoritiesReader(provider, contract, confirmations),
+      newerNetwork: async () => ((await this.renewNetwork(false)) ? (await readHome(this.#store)).network : undefined),
+      onFaulty: config.onFaultyAuthority,
     });
-    this.pkg = {
-      identityKey: (keys, identity) => this.#pkgClient.identityKey(keys, identity, { engine, parameters }),
-      opening: (keys, offerId, header, context) => this.#pkgClient.opening(keys, offerId, header, context, { engine, parameters }),
-    };
   }
 
   /** Whether this home was created from this network file and phrase, and has not applied at the PKG yet. */
@@ -263,14 +265,14 @@ export class Participant {
     });
   }
 
-  /** Checks whether the PKG and each proxy are reachable. */
+  /** Checks whether a majority of the authorities and each proxy are reachable. */
   async servicesThatAnswer(): Promise<{ readonly pkg: boolean; readonly proxies: readonly boolean[] }> {
     const answers = (service: { info(): Promise<unknown> }) =>
       service.info().then(
         () => true,
         () => false, // A step that needs the service will report the error.
       );
-    return { pkg: await answers(this.#pkgClient), proxies: await Promise.all(this.#proxyClients.map(answers)) };
+    return { pkg: await this.pkg.isReachable(), proxies: await Promise.all(this.#proxyClients.map(answers)) };
   }
 
   /** The id and roles of the user's membership application, as stored in the home. */
@@ -320,16 +322,17 @@ export class Participant {
     return this.#identity.phrase;
   }
 
-  /** Applies for membership under a real name, which only the PKG's operator sees. Safe to repeat. */
-  async apply(person: { readonly name: string; readonly contact: string; readonly roles: number }): Promise<ApplicationStatus> {
-    const status = await this.#pkgClient.apply(this.#applicant(), person);
+  /** Applies for membership under a real name, which only the authorities' operators see. Safe to repeat. */
+  async apply(person: Applicant): Promise<Admission> {
+    const status = await this.pkg.apply(person);
     await this.#saveIdentity({ ...this.#identity, applicationId: status.applicationId, roles: person.roles });
     return status;
   }
 
-  /** Asks the PKG for the status of the application. */
-  async application(): Promise<ApplicationStatus> {
-    return this.#pkgClient.application(this.#applicant(), this.#applicationId());
+  /** Asks the authorities for the status of the application. An enrolled member stays approved while new authorities decide. */
+  async application(): Promise<Admission> {
+    const admission = await this.pkg.admission(this.#applicationId());
+    return admission.state === 'pending' && this.pseudonyms.length > 0 ? { ...admission, state: 'approved' } : admission;
   }
 
   /** Enrols a batch of fresh pseudonyms at the PKG and records them on chain. Needs an approved application. */
@@ -357,14 +360,9 @@ export class Participant {
         },
         { data: { count } },
       );
-    const { roles } = await this.application();
     const first = this.#identity.pseudonyms.length;
     const keys = Array.from({ length: count }, (_, offset) => this.keysOf(first + offset));
-    const enrolments = await this.#pkgClient.enrol(
-      this.#applicant(),
-      this.#applicationId(),
-      keys.map((entry) => ({ keys: entry, roles })),
-    );
+    const enrolments = await this.pkg.enrol(this.#applicationId(), keys);
     for (const [position, { enrolment, signature }] of enrolments.entries()) {
       const { account, index } = keys[position] as PseudonymKeys;
       // Skip the transaction if the pseudonym is already enrolled, as it is after a restore from the recovery phrase.
@@ -438,11 +436,6 @@ export class Participant {
     const prefix = datasetDocument('0x');
     const datasetIds = (await this.documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
     return this.#workplace.openTables(this.home, datasetIds);
-  }
-
-  #applicant() {
-    const key = applicantKey(this.#seed);
-    return { keyId: toHex(key.publicKey), key };
   }
 
   #applicationId(): Hex {

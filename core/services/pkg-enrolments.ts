@@ -3,12 +3,13 @@
  * pseudonyms of approved applicants.
  */
 
+import { sha256 } from '@noble/hashes/sha2.js';
 import { verifyTypedData, Wallet } from 'ethers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, takeFromRate } from '../adapters/http/http-service.ts';
 import { networkOf, type RateLimit, RateLimiter } from '../adapters/http/rate-limiter.ts';
 import { AppError } from '../base/app-error.ts';
-import { type Hex, isHex, toHex } from '../base/bytes.ts';
+import { fromHex, type Hex, isHex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import {
   contractDomain,
@@ -21,6 +22,7 @@ import {
   type SignedEnrolment,
 } from '../sharing/enrolment.ts';
 import {
+  type Applicant,
   type ApplicationStatus,
   applicationRequestSchema,
   decisionRequestSchema,
@@ -28,6 +30,7 @@ import {
   type PseudonymList,
   pkgMessagesVersion,
   type RevocationList,
+  updateNeeded,
 } from '../sharing/pkg-messages.ts';
 import type { AuthorityContext } from './authority/context.ts';
 import type { Application } from './pkg-state.ts';
@@ -78,6 +81,11 @@ export class PkgEnrolments {
     app.get<ApplicationRoute>('/v1/applications/:id', async (request) =>
       statusOf(this.#ownApplication(request.params.id, await this.#applicant(request))),
     );
+    app.get('/v3/applicant', async (request): Promise<Applicant> => {
+      const id = this.#options.applications.byApplicant(await this.#applicant(request))?.applicationId;
+      const { name, contact, roles } = this.#applicationNamed(id ?? '');
+      return { name, contact, roles };
+    });
     app.get('/v1/applications', async (request) => {
       await this.#options.requireOperator(request);
       return this.#list();
@@ -125,7 +133,7 @@ export class PkgEnrolments {
   }
 
   async #apply(request: FastifyRequest): Promise<ApplicationStatus> {
-    const { applications, applicationLimiter, limits, clock, random, log } = this.#options;
+    const { applications, applicationLimiter, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { name, contact, roles } = readJsonBody(bodyBytes(request), applicationRequestSchema);
     return applications.exclusively(async () => {
@@ -147,7 +155,8 @@ export class PkgEnrolments {
         });
       const application: Application = {
         version: 1,
-        applicationId: toHex(random.bytes(16)),
+        // All authorities derive the same id, so their operators can discuss an application.
+        applicationId: toHex(sha256(fromHex(applicantKey)).subarray(0, 16)),
         applicantKey,
         name,
         contact,
@@ -215,7 +224,7 @@ export class PkgEnrolments {
   async #enrol(request: FastifyRequest): Promise<{ version: 1; enrolments: SignedEnrolment[] }> {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
-    const { applicationId, pseudonyms } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
+    const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
     // Check the approval before the proofs of possession, which take a millisecond each to verify. Otherwise anybody could keep the PKG
     // busy.
     this.#approvedApplication(applicationId, applicantKey);
@@ -227,9 +236,11 @@ export class PkgEnrolments {
       for (const { possession: _, ...pseudonym } of pseudonyms) {
         this.#requireEnrollable(pseudonym, application);
         const earlier = kept.get(pseudonym.pseudonym);
-        const expiry = nextExpiry(earlier, clock.nowMs(), limits.enrolmentSeconds);
-        const enrolled = reusable(earlier, pseudonym, clock.nowMs(), limits.enrolmentSeconds);
-        const entry = enrolled ?? (await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' }));
+        const [nowMs, seconds] = [clock.nowMs(), limits.enrolmentSeconds];
+        const own = reusable(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ?? nextExpiry(earlier, nowMs, seconds);
+        const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
+        // Always sign again, because a stored signature may be for the registry that the network had before a split.
+        const entry = await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
         kept.set(pseudonym.pseudonym, entry);
         answer.push(entry);
       }
@@ -246,19 +257,28 @@ export class PkgEnrolments {
   }
 
   #requirePossession(pseudonym: Pseudonym, possession: Hex, applicantKey: Hex): void {
-    const { domain } = this.#options;
-    let signer: string;
-    try {
-      signer = verifyTypedData(domain, possessionTypes, { ...pseudonym, applicant: applicantKey }, possession).toLowerCase();
-    } catch {
-      signer = ''; // ethers throws on a malformed signature
-    }
-    if (signer !== pseudonym.pseudonym)
-      throw new AppError('PKG_POSSESSION_UNPROVEN', {
-        what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} is invalid.`,
-        consequence: 'No pseudonym of this request was enrolled.',
-        remedy: 'Sign the keys and roles of the pseudonym with its own chain key.',
-      });
+    const { domain, followed } = this.#options;
+    const isSignedFor = (verifyingContract: Hex) => {
+      try {
+        const signer = verifyTypedData(
+          { ...domain, verifyingContract },
+          possessionTypes,
+          { ...pseudonym, applicant: applicantKey },
+          possession,
+        );
+        return signer.toLowerCase() === pseudonym.pseudonym;
+      } catch {
+        return false; // ethers throws on a malformed signature
+      }
+    };
+    if (isSignedFor(domain.verifyingContract)) return;
+    const { earlier } = followed.network;
+    if (earlier !== undefined && isSignedFor(earlier.entityRegistry)) throw updateNeeded();
+    throw new AppError('PKG_POSSESSION_UNPROVEN', {
+      what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} is invalid.`,
+      consequence: 'No pseudonym of this request was enrolled.',
+      remedy: 'Sign the keys and roles of the pseudonym with its own chain key.',
+    });
   }
 
   #requireEnrollable(pseudonym: Pseudonym, application: Application): void {
@@ -341,4 +361,12 @@ function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolme
   const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));
   const nextQuarterMs = Date.UTC(from.getUTCFullYear(), 3 * Math.floor(from.getUTCMonth() / 3) + 3);
   return nextQuarterMs / 1000 - 1 + enrolmentSeconds;
+}
+
+/** Returns whether `expiry` belongs to this quarter or an earlier one, and leaves at least half of an enrolment's lifetime. */
+function isRecentExpiry(expiry: number, nowMs: number, enrolmentSeconds: number): boolean {
+  const expiryAt = (atMs: number) => nextExpiry(undefined, atMs, enrolmentSeconds);
+  return (
+    expiry <= expiryAt(nowMs) && expiry - nowMs / 1000 > enrolmentSeconds / 2 && expiry === expiryAt((expiry - enrolmentSeconds) * 1000)
+  );
 }

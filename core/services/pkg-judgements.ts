@@ -1,20 +1,45 @@
 /** Adds the HTTP routes through which the operator calls the judge. An answer may take minutes, so the client polls for it. */
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { join } from 'node:path';
+import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../adapters/http/http-service.ts';
 import {
   type ComparisonAnswer,
   comparisonRequestSchema,
+  type Judgement,
   type JudgementAnswer,
   judgementRequestSchema,
   tradeMessagesVersion,
 } from '../sharing/trade/messages.ts';
-import type { Judge } from './judge.ts';
+import type { AuthorityContext } from './authority/context.ts';
+import { JudgeAccess } from './authority/judge-access.ts';
+import type { KeyIssuer } from './authority/key-issuer.ts';
+import type { Signatures } from './authority/signatures.ts';
+import { Verdicts } from './authority/verdicts.ts';
+import { Judge } from './judge.ts';
 
 /** A finished answer is cached for this long. */
 const CACHE_MS = 10 * 60 * 1000;
 
-export function addJudgements(app: FastifyInstance, judge: Judge, requireOperator: (request: FastifyRequest) => Promise<void>): void {
-  const judgements = new SlowAnswers<NonNullable<JudgementAnswer['judgement']>>();
+/** Creates the authority's judge, and adds its routes and its signing policy. */
+export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer: KeyIssuer, signatures: Signatures): Judge {
+  const { chain, contracts, authority } = context.followed.network;
+  const verdicts = new Verdicts(context, signatures);
+  signatures.addPolicy(verdicts);
+  const judge = new Judge({
+    ...context,
+    parameters: issuer.parameters,
+    access: new JudgeAccess(context, issuer),
+    verdicts,
+    certificateAuthority: authority,
+    network: { chainId: BigInt(chain.chainId), ...contracts },
+    folder: join(context.home, 'judge'),
+  });
+  addRoutes(app, judge, context);
+  return judge;
+}
+
+function addRoutes(app: FastifyInstance, judge: Judge, { requireOperator }: AuthorityContext): void {
+  const judgements = new SlowAnswers<Judgement>();
   const comparisons = new SlowAnswers<NonNullable<ComparisonAnswer['comparison']>>();
   app.post('/v2/judgements', async (request): Promise<JudgementAnswer> => {
     await requireOperator(request);

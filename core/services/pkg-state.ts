@@ -1,27 +1,16 @@
 /**
- * The PKG's stored state. Sealed documents hold its secrets and the members with their pseudonyms. A database logs the issued identity
- * keys.
+ * The PKG's stored state. Sealed documents hold the members with their pseudonyms. A database logs the issued identity keys.
  * Invariant: real names appear only in sealed documents, never in the database, the log or an error.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
-import { Wallet } from 'ethers';
 import { z } from 'zod';
-import { fromHex, type Hex, toHex } from '../base/bytes.ts';
-import type { Random } from '../base/ports.ts';
-import { setUp } from '../crypto/identity-encryption.ts';
-import type { PairingEngine } from '../crypto/pairing-engine.ts';
-import { type MasterSecret, type PublicParameters, publicParametersOf } from '../crypto/scheme-algebra.ts';
-import { decodeMasterSecret, encodeMasterSecret, encodePublicParameters } from '../crypto/scheme-encodings.ts';
-import { publicParametersHash } from '../crypto/scheme-hashes.ts';
+import type { Hex } from '../base/bytes.ts';
 import type { Documents } from '../sharing/documents.ts';
-import { hexOfLength, hexUpTo, signedEnrolmentSchema } from '../sharing/enrolment.ts';
+import { hexOfLength, signedEnrolmentSchema } from '../sharing/enrolment.ts';
 import { applicationStates } from '../sharing/pkg-messages.ts';
 
-const authorityDocument = 'pkg-authority';
 const applicationPrefix = 'pkg-application-';
-
-const authoritySchema = z.strictObject({ version: z.literal(1), masterSecret: hexUpTo(256), enrolmentKey: hexOfLength(32) });
 
 const applicationSchema = z.strictObject({
   version: z.literal(1),
@@ -38,37 +27,6 @@ const applicationSchema = z.strictObject({
 });
 /** A person's membership application, with that person's enrolled pseudonyms. */
 export type Application = z.infer<typeof applicationSchema>;
-
-/** The PKG's secrets and their public counterparts. */
-export interface PkgAuthority {
-  readonly masterSecret: MasterSecret;
-  readonly publicParameters: PublicParameters;
-  readonly encodedParameters: Hex;
-  readonly parametersHash: Hex;
-  readonly enrolmentAccount: Wallet;
-}
-
-/** Loads the PKG's secrets. The first call generates them (Setup in the paper) and seals them before anything is published. */
-export async function openPkgAuthority(documents: Documents, engine: PairingEngine, random: Random): Promise<PkgAuthority> {
-  let stored = await documents.load(authorityDocument, authoritySchema);
-  if (stored === undefined) {
-    stored = {
-      version: 1,
-      masterSecret: toHex(encodeMasterSecret(setUp(engine, random).masterSecret)),
-      enrolmentKey: toHex(random.bytes(32)),
-    };
-    await documents.save(authorityDocument, authoritySchema, stored);
-  }
-  const masterSecret = decodeMasterSecret(fromHex(stored.masterSecret));
-  const publicParameters = publicParametersOf(engine, masterSecret);
-  return {
-    masterSecret,
-    publicParameters,
-    encodedParameters: toHex(encodePublicParameters(engine, publicParameters)),
-    parametersHash: toHex(publicParametersHash(engine, publicParameters)),
-    enrolmentAccount: new Wallet(stored.enrolmentKey),
-  };
-}
 
 /** Stores each application as a sealed document, and indexes all of them in memory. Make changes inside {@link exclusively}. */
 export class Applications {

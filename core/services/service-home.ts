@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../adapters/chain/ethers-chain-reader.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { createEthersMarkets } from '../adapters/chain/ethers-trade.ts';
@@ -27,6 +28,7 @@ import type { Verify } from '../consensus/signing.ts';
 import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
+import { withJudges } from '../sharing/authorities/judges.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { authorityCard, serviceUrl } from '../sharing/network-file.ts';
 import { sealedCertificate } from './network-certificates.ts';
@@ -292,7 +294,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
       provider,
       trade,
       sender,
-      authorities: null,
+      authorities: network.authorities ? createAuthoritiesReader(provider, network.authorities.contract, confirmations) : null,
       operatorKey: description.operatorKey,
       card: description.card,
       rpcUrl,
@@ -310,6 +312,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
   if (missing.length > 0) log({ event: 'proving-keys-missing', data: { folder: artifactsFolder, circuits: missing.join(', ') } });
   const proxy = await startProxy({
     ...common,
+    chain: withJudges(common.chain, followed),
     artifactsFolder,
     ...(hasMarket && { sales: { trade } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),

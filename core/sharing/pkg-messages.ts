@@ -1,5 +1,7 @@
 /** HTTP bodies between the PKG and its clients (docs/formats.md, "PKG over HTTP"). Both sides validate every body that they receive. */
+
 import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
 import { utf8 } from '../base/bytes.ts';
 import { identityLengthMax } from '../crypto/identity.ts';
 import { type BoxLabel, boxOverheadBytes } from '../crypto/message-box.ts';
@@ -37,6 +39,10 @@ export const applicationRequestSchema = z.strictObject({
   roles: rolesSchema,
 });
 export type ApplicationRequest = z.infer<typeof applicationRequestSchema>;
+
+/** The answer to `GET /v3/applicant`: the details with which the signer applied. */
+export const applicantSchema = applicationRequestSchema.omit({ version: true });
+export type Applicant = z.infer<typeof applicantSchema>;
 
 export const applicationStates = ['pending', 'approved', 'refused', 'revoked'] as const;
 export type ApplicationState = (typeof applicationStates)[number];
@@ -89,6 +95,8 @@ export const enrolmentsRequestSchema = z.strictObject({
     .array(pseudonymSchema.extend({ possession: hexOfLength(65) }))
     .min(1)
     .max(enrolmentBatchMax),
+  /** Proposes a common expiry, after the authorities have signed different ones. */
+  expiry: z.int().positive().optional(),
 });
 
 export const enrolmentsAnswerSchema = z.strictObject({ version, enrolments: z.array(signedEnrolmentSchema).max(enrolmentBatchMax) });
@@ -112,4 +120,13 @@ export const identityKeyAnswerSchema = z.strictObject({
 /** Returns the label of the message box in which the PKG sends the key of `identity`. */
 export function identityKeyLabel(identity: string): BoxLabel {
   return { purpose: 'identity-key', context: utf8(identity) };
+}
+
+/** Returns the refusal for a program that still treats this service as the network's only PKG. */
+export function updateNeeded(): AppError {
+  return new AppError('PKG_UPDATE_NEEDED', {
+    what: 'This network now has several authorities, and your program asks only one.',
+    consequence: 'The request was refused. Your data and your money are unchanged.',
+    remedy: 'Update Vouchsafe, start it again, and repeat the step.',
+  });
 }

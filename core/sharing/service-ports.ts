@@ -13,6 +13,7 @@ const temporaryServiceErrors: readonly string[] = [
   'SERVICE_BUSY',
   'SERVICE_STOPPING',
   'REQUEST_RATE_LIMITED',
+  'AUTHORITY_SHARE_MISSING',
   'PROXY_MARKET_UNKNOWN',
   'PROXY_BUCKET_FAILED',
 ];

@@ -11,6 +11,7 @@ import { HDNodeWallet, Wallet } from 'ethers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { loadContractArtifact } from '../../core/adapters/chain/contract-artifacts.ts';
 import { deployContracts } from '../../core/adapters/chain/contract-deployment.ts';
+import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../core/adapters/chain/ethers-chain-reader.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../core/adapters/chain/ethers-transaction-sender.ts';
@@ -19,12 +20,15 @@ import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { formatIdentity } from '../../core/crypto/identity.ts';
+import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
 import { datasetIdOf } from '../../core/proofs/identifiers.ts';
+import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
+import { foundAlone } from '../../core/services/authority/sole-founding.ts';
 import { startPkg } from '../../core/services/pkg.ts';
-import { openPkgAuthority } from '../../core/services/pkg-state.ts';
 import { type ContractAddresses, type ContractCall, noContract } from '../../core/sharing/chain.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { dataRecordTypes, signTypedData } from '../../core/sharing/typed-data.ts';
+import { paperNetwork } from '../kit/network-file.ts';
 import { pkgNetwork } from '../kit/pkg-network.ts';
 import { codeOf, freshKeySigner, freshPseudonym, MemoryDocuments, sharedEngine } from '../kit/services-scene.ts';
 
@@ -64,14 +68,14 @@ describe('the PKG on a real chain', () => {
   it('enrols, issues the key of a recorded dataset, refuses after revocation, and waits while the chain is down', async () => {
     const engine = await sharedEngine();
     const documents = new MemoryDocuments();
-    const authority = await openPkgAuthority(documents, engine, systemRandom);
-    const enrolmentAddress = authority.enrolmentAccount.address.toLowerCase() as Hex;
     const deployerKey = fromHex(HDNodeWallet.fromPhrase(mnemonic).privateKey);
+    const { contract, parameters, parametersHash } = await foundAlone({ provider, deployerKey }, documents);
+    const enrolmentAddress = (await openAuthorityKeys(documents, systemRandom)).account.address;
     const deployed = await deployContracts({
       provider,
       deployerKey,
-      enrolmentAccount: enrolmentAddress,
-      parametersHash: authority.parametersHash,
+      enrolmentAccount: contract,
+      parametersHash,
       development: true,
       verifyingKeys: {},
       proxies: [freshPseudonym(), freshPseudonym(), freshPseudonym()].map(({ account }) => account.address),
@@ -84,7 +88,8 @@ describe('the PKG on a real chain', () => {
     const network = { chainId, ...addresses };
     const pkg = await startPkg({
       listen: { host: '127.0.0.1', port: 0 },
-      ...pkgNetwork(folder, addresses),
+      ...pkgNetwork(folder, addresses, { pkg: { ...paperNetwork.pkg, enrolmentAddress: contract, parameters, parametersHash } }),
+      authorities: createAuthoritiesReader(provider, contract, 0),
       documents,
       engine,
       chain,
@@ -117,7 +122,7 @@ describe('the PKG on a real chain', () => {
       const salt = toHex(systemRandom.bytes(32));
       const datasetId = datasetIdOf(pseudonym, salt);
       const identity = formatIdentity({ kind: 'dataset', chainId, contract: addresses.dataRecords, pseudonym, datasetId });
-      const scheme = { engine, parameters: authority.publicParameters };
+      const scheme = { engine, parameters: decodePublicParameters(engine, fromHex(parameters)) };
       expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('PKG_IDENTITY_NOT_OWNED');
       const record = {
         datasetId,

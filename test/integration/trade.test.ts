@@ -275,7 +275,7 @@ describe('a sale', () => {
     await net.stop(secondProxy);
     events.length = 0;
     expect((await advanceBuying(buyer, second, all)).state).toBe('ended');
-    expect(events).toContain('header-opened');
+    expect(events).toContain('sold-key-issued');
     // One proxy of four cannot supply enough receipts. New offers fail, but nobody loses money.
     const requestId = await asked();
     const { offerId } = await draftSale(owner, requestId, datasetId);
@@ -285,7 +285,7 @@ describe('a sale', () => {
     expect((await advanceSale(owner, offerId)).state).toBe('offered');
   });
 
-  test('releases no key, fragment or opening before it is final', async () => {
+  test('releases no key or fragment before it is final', async () => {
     const offerId = await offered(await asked());
     const keys = buyer.keysOf(0);
     const { chain, contracts } = net.network;
@@ -301,8 +301,8 @@ describe('a sale', () => {
     for (const proxy of buyer.proxies(keys)) expect(await codeOf(proxy.saleFragment(offerId))).toBe('PROXY_OFFER_NOT_SOLD');
     const dataset = await datasetNamed(owner, datasetId);
     if (dataset.state !== 'ready') throw new Error('the dataset must be ready');
-    const header = { ...encapsulated(dataset.context), context: decodeSourceContext(fromHex(dataset.context)) };
-    expect(await codeOf(buyer.pkg.opening(keys, offerId, header.header, header.context))).toBe('PKG_OFFER_NOT_YOURS');
+    const { ownerIdentity } = decodeSourceContext(fromHex(dataset.context));
+    expect(await codeOf(buyer.pkg.datasetKey(keys, ownerIdentity, offerId))).toBe('PKG_OFFER_NOT_YOURS');
   });
 
   test('returns the deposit if the offer is taken back or expires, and the owner can offer again', async () => {
@@ -341,7 +341,7 @@ describe('a sale', () => {
     await net.wait(1);
     expect(await careful.soldOffers()).toMatchObject([{ offerId, state: 'sold' }]);
 
-    const judge = net.network.pkg.enrolmentAddress;
+    const judge = net.network.authorities?.members[0]?.account as Hex;
     expect(await provider.getBalance(judge)).toBeGreaterThan(PRICE / 2n);
     await provider.send('anvil_setBalance', [judge, `0x${(PRICE / 4n).toString(16)}`]);
     await net.withOperator(async (operator) => {

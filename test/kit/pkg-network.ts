@@ -1,8 +1,18 @@
 /** Builds the part of a PKG's configuration that comes from the network file, for tests that have no such file. */
+
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { createEthersMarkets } from '../../core/adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { systemRandom } from '../../core/adapters/system/system-random.ts';
+import { fromHex, toHex } from '../../core/base/bytes.ts';
+import { setUp } from '../../core/crypto/identity-encryption.ts';
+import type { PairingEngine } from '../../core/crypto/pairing-engine.ts';
+import { publicParametersOf } from '../../core/crypto/scheme-algebra.ts';
+import { decodeMasterSecret, encodeMasterSecret, encodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
+import { publicParametersHash } from '../../core/crypto/scheme-hashes.ts';
+import { accountDocument, accountSchema, openAuthorityKeys } from '../../core/services/authority/keys.ts';
 import { FollowedNetwork } from '../../core/services/network-following.ts';
+import type { Documents } from '../../core/sharing/documents.ts';
 import { type Network, readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';
 import { operatorKey, paperNetwork } from './network-file.ts';
 
@@ -21,4 +31,22 @@ export function pkgNetwork(home: string, contracts: Partial<Network['contracts']
   const provider = new OfflineProvider(network.chain.rpcUrls, network.chain.chainId);
   const sender = new EthersTransactionSender(provider, network.contracts, 0);
   return { home, followed, provider, sender, trade: createEthersMarkets(provider, followed), authorities: null };
+}
+
+/** Stores the secrets of a PKG of version 1, unless they exist. Returns the PKG's entry in the network file. */
+export async function firstPkg(
+  documents: Documents,
+  engine: PairingEngine,
+  secret = setUp(engine, systemRandom).masterSecret,
+): Promise<Network['pkg']> {
+  const { account } = await openAuthorityKeys(documents, systemRandom);
+  const masterSecret = (await documents.load(accountDocument, accountSchema))?.masterSecret ?? toHex(encodeMasterSecret(secret));
+  await documents.save(accountDocument, accountSchema, { version: 1, masterSecret, enrolmentKey: toHex(account.privateKey) });
+  const parameters = publicParametersOf(engine, decodeMasterSecret(fromHex(masterSecret)));
+  return {
+    url: paperNetwork.pkg.url,
+    enrolmentAddress: account.address,
+    parameters: toHex(encodePublicParameters(engine, parameters)),
+    parametersHash: toHex(publicParametersHash(engine, parameters)),
+  };
 }

@@ -14,9 +14,8 @@ import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
 import { startPkg } from '../../core/services/pkg.ts';
-import { openPkgAuthority } from '../../core/services/pkg-state.ts';
 import { startProxy } from '../../core/services/proxy.ts';
-import { pkgNetwork } from './pkg-network.ts';
+import { firstPkg, pkgNetwork } from './pkg-network.ts';
 import { MemoryChain, network } from './services-scene.ts';
 
 const [role, folder, port] = process.argv.slice(2);
@@ -51,9 +50,10 @@ const common = {
   random: systemRandom,
   log: () => undefined,
 };
-if (role === 'pkg') chain.parameters = (await openPkgAuthority(common.documents, engine, systemRandom)).parametersHash;
+const pkg = role === 'pkg' ? await firstPkg(common.documents, engine) : undefined;
+if (pkg !== undefined) chain.parameters = pkg.parametersHash;
 const service =
-  role === 'pkg'
-    ? await startPkg({ ...common, ...pkgNetwork(home, network), operatorKey })
+  pkg !== undefined
+    ? await startPkg({ ...common, ...pkgNetwork(home, network, { pkg }), operatorKey })
     : await startProxy({ ...common, parameters: decodePublicParameters(engine, fromHex(parameters)) });
 process.stdout.write(`${JSON.stringify({ url: service.url })}\n`);

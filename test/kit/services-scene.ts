@@ -36,7 +36,7 @@ import {
 } from '../../core/sharing/chain-reader.ts';
 import type { Documents } from '../../core/sharing/documents.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
-import { pkgNetwork } from './pkg-network.ts';
+import { firstPkg, pkgNetwork } from './pkg-network.ts';
 
 export const network = {
   chainId: 31337n,
@@ -127,6 +127,7 @@ export async function createWorld() {
   chain.parameters = toHex(publicParametersHash(engine, publicParameters));
 
   const pkgDocuments = new MemoryDocuments();
+  const pkg = await firstPkg(pkgDocuments, engine, masterSecret);
   const proxyDocuments = new MemoryDocuments();
   const shared = { engine, chain, network, clock, random: systemRandom, log: (event: ServiceEvent) => events.push(event) };
 
@@ -152,6 +153,7 @@ export async function createWorld() {
     operator,
     masterSecret,
     publicParameters,
+    pkg,
     pkgDocuments,
     proxyDocuments,
     enrolOnChain,
@@ -160,7 +162,7 @@ export async function createWorld() {
       const service = await startPkg({
         ...shared,
         listen: { host: '127.0.0.1', port: 0 },
-        ...pkgNetwork(join(folder, 'pkg'), network),
+        ...pkgNetwork(join(folder, 'pkg'), network, { pkg }),
         documents: pkgDocuments,
         operatorKey: operator.keyId,
         ...change,

@@ -1,23 +1,25 @@
 /** A client of the PKG (docs/formats.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
-import { verifyTypedData, Wallet } from 'ethers';
+
+import { TypedDataEncoder, Wallet } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
-import { encodeSourceContext, type SourceContext } from '../../crypto/context.ts';
-import { checkIdentityKey, isEncapsulationOf } from '../../crypto/identity-encryption.ts';
+import { checkIdentityKey } from '../../crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { openBox } from '../../crypto/message-box.ts';
-import type { GtElement, PairingEngine } from '../../crypto/pairing-engine.ts';
-import type { Header, IdentityKey, PublicParameters } from '../../crypto/scheme-algebra.ts';
-import { decodeIdentityKey, encodeHeader } from '../../crypto/scheme-encodings.ts';
-import { keyOf } from '../../crypto/scheme-hashes.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import type { IdentityKey, PublicParameters } from '../../crypto/scheme-algebra.ts';
+import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
+import { signerOf } from '../../sharing/authorities/calls.ts';
+import { type KeyPartAnswer, type KeyPartRequest, keyPartAnswerSchema } from '../../sharing/authorities/key-part-messages.ts';
 import { contractDomain, enrolmentTypes, type Pseudonym, possessionTypes, type SignedEnrolment } from '../../sharing/enrolment.ts';
 import {
+  type Applicant,
   type ApplicationList,
-  type ApplicationRequest,
   type ApplicationStatus,
+  applicantSchema,
   applicationListSchema,
   applicationStatusSchema,
   type DecisionRequest,
@@ -37,8 +39,6 @@ import {
   comparisonAnswerSchema,
   type JudgementAnswer,
   judgementAnswerSchema,
-  openingAnswerSchema,
-  openingLabel,
   tradeMessagesVersion,
 } from '../../sharing/trade/messages.ts';
 import type { Destination } from './outgoing.ts';
@@ -51,6 +51,8 @@ interface PkgClientOptions extends Destination {
   readonly clock: Clock;
   readonly random: Random;
   readonly timeoutMs?: number;
+  /** The company's name for messages, if the network has several authorities. */
+  readonly company?: string | undefined;
 }
 
 export class PkgClient {
@@ -58,35 +60,40 @@ export class PkgClient {
   readonly #network: PkgClientOptions['network'];
 
   constructor(options: PkgClientOptions) {
-    const { url, authority, clock, random, timeoutMs, network } = options;
+    const { url, authority, clock, random, timeoutMs, network, company } = options;
     this.#network = network;
     this.#connection = new ServiceConnection({
       url,
       authority,
-      serviceName: say`PKG`,
+      serviceName: company === undefined ? say`PKG` : say`authority of ${company}`,
       clock,
       random,
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     });
   }
 
-  async info(): Promise<PkgInfo> {
-    return this.#connection.requestJson({ method: 'GET', path: '/v1/info' }, pkgInfoSchema);
+  async info(signal?: AbortSignal): Promise<PkgInfo> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
   }
 
   /** Submits an application. Safe to repeat. `applicant` signs with the application's own key. */
-  async apply(applicant: RequestSigner, application: Omit<ApplicationRequest, 'version'>): Promise<ApplicationStatus> {
+  async apply(applicant: RequestSigner, application: Applicant, signal?: AbortSignal): Promise<ApplicationStatus> {
     return this.#connection.requestJson(
-      { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...application }, signer: applicant },
+      { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...application }, signer: applicant, signal },
       applicationStatusSchema,
     );
   }
 
-  async application(applicant: RequestSigner, applicationId: Hex): Promise<ApplicationStatus> {
+  async application(applicant: RequestSigner, applicationId: Hex, signal?: AbortSignal): Promise<ApplicationStatus> {
     return this.#connection.requestJson(
-      { method: 'GET', path: `/v1/applications/${applicationId}`, signer: applicant },
+      { method: 'GET', path: `/v1/applications/${applicationId}`, signer: applicant, signal },
       applicationStatusSchema,
     );
+  }
+
+  /** Returns the details with which the signer applied. */
+  async applicant(signer: RequestSigner): Promise<Applicant> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v3/applicant', signer }, applicantSchema);
   }
 
   /** Lists all applications with the applicants' real names. Only the operator may call this. */
@@ -142,6 +149,7 @@ export class PkgClient {
     applicant: RequestSigner,
     applicationId: Hex,
     pseudonyms: readonly { readonly keys: PseudonymKeys; readonly roles: number }[],
+    { expiry, signal }: { readonly expiry?: number | undefined; readonly signal?: AbortSignal } = {},
   ): Promise<SignedEnrolment[]> {
     const applicantKey = toHex(applicant.key.publicKey);
     const { chainId, entityRegistry } = this.#network;
@@ -167,7 +175,8 @@ export class PkgClient {
       {
         method: 'POST',
         path: '/v1/enrolments',
-        value: { version: pkgMessagesVersion, applicationId, pseudonyms: wanted },
+        value: { version: pkgMessagesVersion, applicationId, pseudonyms: wanted, expiry },
+        signal,
         signer: applicant,
       },
       enrolmentsAnswerSchema,
@@ -186,12 +195,9 @@ export class PkgClient {
     if (wanted === undefined) return false;
     const { chainId, entityRegistry, enrolmentAddress } = this.#network;
     const same = (['pseudonym', 'requestKey', 'messageKey', 'roles'] as const).every((field) => enrolment[field] === wanted[field]);
-    try {
-      const signer = verifyTypedData(contractDomain(chainId, entityRegistry), enrolmentTypes, enrolment, signature);
-      return same && signer.toLowerCase() === enrolmentAddress;
-    } catch {
-      return false; // ethers throws on a malformed signature
-    }
+    if (!same || enrolment.secretCommitment !== '0') return false;
+    const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), enrolmentTypes, enrolment) as Hex;
+    return signerOf(digest, signature) === enrolmentAddress;
   }
 
   /**
@@ -216,37 +222,13 @@ export class PkgClient {
     throw keyInvalid();
   }
 
-  /**
-   * Asks the PKG to open a sold offer's header, and returns the verified data-encryption key.
-   * @throws AppError `PKG_KEY_INVALID`, `PKG_*`
-   */
-  async opening(
-    keys: PseudonymKeys,
-    offerId: bigint,
-    header: Header,
-    context: SourceContext,
-    { engine, parameters }: { readonly engine: PairingEngine; readonly parameters: PublicParameters },
-  ): Promise<Uint8Array> {
-    const encoded = encodeSourceContext(context);
-    const value = {
-      version: tradeMessagesVersion,
-      offerId: offerId.toString(),
-      header: toHex(encodeHeader(engine, header)),
-      context: toHex(encoded),
-    };
-    const { box } = await this.#connection.requestJson(
-      { method: 'POST', path: '/v2/openings', value, signer: pseudonymSigner(keys) },
-      openingAnswerSchema,
-    );
-    const plaintext = await openBox(keys.messageKey, openingLabel(offerId), fromHex(box));
-    const element = plaintext === null ? null : decodedElement(engine, plaintext);
-    if (element !== null && isEncapsulationOf(engine, parameters, context.ownerIdentity, element, encoded, header))
-      return keyOf(engine, element, encoded);
-    throw keyInvalid();
+  /** Asks for this authority's part of a key. The caller opens and checks the part. */
+  async keyPart(signer: RequestSigner, value: KeyPartRequest, signal?: AbortSignal): Promise<KeyPartAnswer> {
+    return this.#connection.requestJson({ method: 'POST', path: '/v3/key-parts', value, signer, signal }, keyPartAnswerSchema);
   }
 }
 
-function keyInvalid(): AppError {
+export function keyInvalid(): AppError {
   return new AppError('PKG_KEY_INVALID', {
     what: 'The key from the PKG does not match this identity and the public parameters of the network.',
     consequence: 'It was thrown away; no money was put at risk.',
@@ -254,16 +236,8 @@ function keyInvalid(): AppError {
   });
 }
 
-function decodedElement(engine: PairingEngine, bytes: Uint8Array): GtElement | null {
-  try {
-    return engine.decodeGt(bytes);
-  } catch (error) {
-    if (error instanceof DecodeError) return null;
-    throw error;
-  }
-}
-
-function decodedKey(engine: PairingEngine, bytes: Uint8Array): IdentityKey | null {
+/** Decodes a key or a key part. Returns null if it is malformed. */
+export function decodedKey(engine: PairingEngine, bytes: Uint8Array): IdentityKey | null {
   try {
     return decodeIdentityKey(engine, bytes);
   } catch (error) {

@@ -29,7 +29,7 @@ export interface RequestSigner {
 }
 
 /** Returns a signer that uses the pseudonym's request key. The key id is the pseudonym's address. */
-export function pseudonymSigner(keys: PseudonymKeys): RequestSigner {
+export function pseudonymSigner(keys: Pick<PseudonymKeys, 'account' | 'requestKey'>): RequestSigner {
   return { keyId: keys.account.address, key: keys.requestKey };
 }
 

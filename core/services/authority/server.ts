@@ -1,3 +1,4 @@
+/** Runs an authority's HTTP server, with or without a network. The caller adds the routes. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { openServiceDatabase } from '../../adapters/home/service-database.ts';
@@ -57,7 +58,10 @@ const statuses = {
   PKG_PSEUDONYM_REVOKED: 403,
   PKG_PARAMETERS_MISMATCH: 503,
   PKG_OFFER_NOT_YOURS: 403,
-  PKG_HEADER_NOT_OPENED: 422,
+  PKG_COMPARISON_REFUSED: 403,
+  PKG_UPDATE_NEEDED: 410,
+  JUDGE_NOT_IN_TURN: 403,
+  AUTHORITY_SHARE_MISSING: 503,
 };
 
 /** Starts the server with the routes of `addRoutes`. @throws AppError if the port or the home is unusable */

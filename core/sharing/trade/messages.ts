@@ -6,7 +6,6 @@ import { computeAddress } from 'ethers/transaction';
 import { z } from 'zod';
 import { concatBytes, type Hex, toBigEndian, toHex, utf8 } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import type { BoxLabel } from '../../crypto/message-box.ts';
 import { contractDomain, hexOfLength, hexUpTo } from '../enrolment.ts';
 
 export const tradeMessagesVersion = 2;
@@ -15,7 +14,6 @@ const offerId = z
   .string()
   .regex(/^(0|[1-9][0-9]{0,77})$/)
   .refine((text) => BigInt(text) < 1n << 256n);
-const headerBytesMax = 1024;
 const contextBytesMax = 2 * 1024;
 
 /** A proxy's response to `GET /v2/info`. */
@@ -52,32 +50,24 @@ export const receiptSchema = z.object({ version, receipt: hexOfLength(65) });
 /** The body of `POST /v2/fragments` on a proxy, signed by the buyer. */
 export const saleFragmentSchema = z.strictObject({ version, offerId });
 
-/** The body of `POST /v2/openings`, signed by the buyer. It asks the PKG to decrypt a header. */
-export const openingRequestSchema = z.strictObject({
-  version,
-  offerId,
-  header: hexUpTo(headerBytesMax),
-  context: hexUpTo(contextBytesMax),
-});
-/** `box` holds the secret element from the header, encrypted for the buyer. See {@link openingLabel}. */
-export const openingAnswerSchema = z.object({ version, box: hexUpTo(1024) });
-
 /** The body of `POST /v2/judgements` on the PKG, signed by the operator. */
 export const judgementRequestSchema = z.strictObject({
   version,
   offerId,
-  /** Whether to send the verdict to the market now. Otherwise the judge waits until a day after the sale. */
+  /** Whether to send the verdict to the market now. Otherwise the judge waits for its turn. */
   decide: z.boolean(),
 });
+export const REASON_LENGTH_MAX = 1000;
+export const judgementSchema = z.union([
+  z.object({ ok: z.literal(true) }),
+  z.object({ ok: z.literal(false), step: z.literal([1, 2, 3, 4]), reason: z.string().max(REASON_LENGTH_MAX) }),
+]);
+/** On failure, `step` identifies the faulty part: 1 = header, 2 = file, 3 = table, 4 = dataset root. */
+export type Judgement = z.infer<typeof judgementSchema>;
 export const judgementAnswerSchema = z.object({
   version,
   /** Null while the judge is still checking. */
-  judgement: z
-    .union([
-      z.object({ ok: z.literal(true) }),
-      z.object({ ok: z.literal(false), step: z.literal([1, 2, 3, 4]), reason: z.string().max(1000) }),
-    ])
-    .nullable(),
+  judgement: judgementSchema.nullable(),
 });
 export type JudgementAnswer = z.infer<typeof judgementAnswerSchema>;
 
@@ -96,11 +86,6 @@ export const comparisonAnswerSchema = z.object({
     .nullable(),
 });
 export type ComparisonAnswer = z.infer<typeof comparisonAnswerSchema>;
-
-/** Returns the label of the message box in which the PKG sends the decrypted element of a header. */
-export function openingLabel(offer: bigint): BoxLabel {
-  return { purpose: 'opening', context: toBigEndian(offer, 32) };
-}
 
 const receiptTypes = {
   Receipt: [

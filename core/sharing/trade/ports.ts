@@ -1,8 +1,7 @@
 /** The service ports that version 2 adds to service-ports.ts. */
 import type { Hex } from '../../base/bytes.ts';
-import type { SourceContext } from '../../crypto/context.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
-import type { Header } from '../../crypto/scheme-algebra.ts';
+import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
 import type { SignedFragment } from '../proxy-messages.ts';
 import type { PkgPort, ProxyPort } from '../service-ports.ts';
 import type { CataloguePage, Entry } from './catalogue.ts';
@@ -23,8 +22,8 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
 export type SaleProxies = (keys: PseudonymKeys) => readonly SaleProxy[];
 
 export interface TradePkg extends PkgPort {
-  /** Asks the PKG to decrypt the header of a sold offer. Checks the answer against the header, and returns the data-encryption key. */
-  opening(keys: PseudonymKeys, offerId: bigint, header: Header, context: SourceContext): Promise<Uint8Array>;
+  /** Fetches the key of a bought dataset, and checks it against the public parameters. */
+  datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey>;
 }
 
 /** A proxy's routes for the catalogue and terms of use. The caller checks signatures and hashes. */

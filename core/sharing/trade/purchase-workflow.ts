@@ -12,6 +12,7 @@ import { DecodeError } from '../../base/codec.ts';
 import { say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../../crypto/file-stream.ts';
+import { decapsulate } from '../../crypto/identity-encryption.ts';
 import { open } from '../../crypto/re-encryption.ts';
 import type { Fragment, IdentityKey } from '../../crypto/scheme-algebra.ts';
 import { decodeFragment, decodeGrant, decodeHeader } from '../../crypto/scheme-encodings.ts';
@@ -129,12 +130,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await refunded(work);
           if (end !== undefined) return end;
           const { offer, record } = await onChain(work);
-          try {
-            return { ...work, state: 'opened', key: toHex(await openHeader(tools, ports, work, offer, record)) };
-          } catch (error) {
-            if (!isAppError(error, 'PKG_HEADER_NOT_OPENED')) throw error;
-            return { ...factsOf(work), state: 'refused', reason: error.text.what };
-          }
+          const key = await openHeader(tools, ports, work, offer, record);
+          if (key === null) return { ...factsOf(work), state: 'refused', reason: 'the header does not open' };
+          return { ...work, state: 'opened', key: toHex(key) };
         },
       },
       opened: {
@@ -242,15 +240,15 @@ export function offerChanged(cause?: unknown): AppError {
   );
 }
 
-/** Recovers the data-encryption key from the fragments of t proxies. Falls back to the PKG. */
+/** Recovers the data-encryption key from the fragments of t proxies. Falls back to the authorities. Returns null for a bad header. */
 async function openHeader(
   tools: TradeTools,
   { onFaultyProxy }: BoughtPorts,
   work: Extract<BoughtWork, { state: 'bought' }>,
   offer: TradeOffer,
   record: ChainDataRecord,
-): Promise<Uint8Array> {
-  const { engine, place, pkg, keysOf } = tools;
+): Promise<Uint8Array | null> {
+  const { engine, parameters, place, pkg, keysOf } = tools;
   const keys = keysOf(work.pseudonymIndex);
   const receiverIdentity = receiverOf(place, offer.buyer, offer.offerId);
   const key = await pkg.identityKey(keys, receiverIdentity);
@@ -258,7 +256,9 @@ async function openHeader(
   const opened = await openWithFragments(tools, work, { key, receiverIdentity, record }, faulty);
   for (const index of faulty) onFaultyProxy?.(index);
   if (opened !== null) return opened;
-  return pkg.opening(keys, offer.offerId, decodeHeader(engine, fromHex(work.header)), decodeSourceContext(fromHex(work.context)));
+  const context = decodeSourceContext(fromHex(work.context));
+  const datasetKey = await pkg.datasetKey(keys, context.ownerIdentity, offer.offerId);
+  return decapsulate(engine, parameters, datasetKey, decodeHeader(engine, fromHex(work.header)), context);
 }
 
 async function openWithFragments(

@@ -1,18 +1,18 @@
 /** The judge needs only one honest proxy, even if the others lie, hang or send slowly. */
+
 import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { pseudonymSigner } from '../../../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
 import { toHex } from '../../../../core/base/bytes.ts';
-import { addressOfPrivateKey } from '../../../../core/crypto/key-derivation.ts';
-import { requestKeyFrom } from '../../../../core/crypto/request-key.ts';
+import { generateIdentityKey } from '../../../../core/crypto/identity-encryption.ts';
 import { Judge, type JudgeOptions } from '../../../../core/services/judge.ts';
-import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../../../core/sharing/network-file.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, type RecordedDataset, recordDataset, setOffer } from '../../../kit/sale-scene.ts';
-import { createWorld, freshPseudonym, network, type World } from '../../../kit/services-scene.ts';
+import { createWorld, network, type World } from '../../../kit/services-scene.ts';
 
 let world: World;
 let server: Server | undefined;
@@ -71,22 +71,18 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
     ],
   };
 
-  const privateKey = systemRandom.bytes(32);
-  const keys = { ...freshPseudonym(), account: { privateKey, address: addressOfPrivateKey(privateKey) } };
-  const [requestKey, messageSecret] = [systemRandom.bytes(32), systemRandom.bytes(32)];
-  world.enrolOnChain({ ...keys, requestKey: requestKeyFrom(requestKey) }, entityRoles.arbiter, { expiry: 2n ** 40n });
-  world.pkgDocuments.texts.set(
-    'judge-keys',
-    JSON.stringify({ version: 1, requestKey: toHex(requestKey), messageKey: toHex(messageSecret) }),
-  );
   const asked = askOnChain(world, trade);
   const judge = new Judge({
     engine,
-    authority: { masterSecret, publicParameters, enrolmentAccount: { address: keys.account.address, privateKey: toHex(privateKey) } },
+    parameters: publicParameters,
+    access: {
+      signer: async () => pseudonymSigner(asked.buyer),
+      saleKey: async (identity: string) => generateIdentityKey(engine, masterSecret, identity, systemRandom),
+    },
+    verdicts: { stored: async () => undefined },
     chain,
     trade: Object.assign(trade, { requestWords: async () => '', offerWords: async () => ({ words: '', answer: 0n }) }).readerOf(market),
     network,
-    documents: world.pkgDocuments,
     folder: join(world.folder, 'judge'),
     clock,
     random: systemRandom,

@@ -1,14 +1,13 @@
 /** Tests the judge's queue. One person's many or slow sales must not delay the sales of others. */
+
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
-import { Judge, type Judgement, type JudgeOptions } from '../../../../core/services/judge.ts';
+import { Judge, type JudgeOptions } from '../../../../core/services/judge.ts';
 import type { TradeOffer } from '../../../../core/sharing/trade/market.ts';
-
-const DAY = 24n * 3600n;
-const NOW = 1_800_000_000n;
+import type { Judgement } from '../../../../core/sharing/trade/messages.ts';
 
 /** A judge whose decisions finish only when the test releases them. */
 class SlowJudge extends Judge {
@@ -39,31 +38,19 @@ beforeEach(() => {
   judge = new SlowJudge({
     // All pseudonyms that start with 0xa belong to one person.
     applications: { byPseudonym: (owner: Hex) => (owner.startsWith('0xa') ? { applicationId: 'a' } : undefined) },
-    authority: { enrolmentAccount: { address: `0x${'00'.repeat(20)}`, privateKey: `0x${'01'.repeat(32)}` } },
-    trade: { timeSeconds: async () => NOW, soldOffers: async () => sold },
+    access: { dueSales: async () => sold },
     log: () => undefined,
     folder,
   } as unknown as JudgeOptions);
 });
 afterEach(() => vi.useRealTimers());
 
-/** Adds a sale that was bought `days` days ago. */
-function sale(offerId: bigint, owner: Hex, days = 2n): void {
-  sold.push({ offerId, owner, dueAt: NOW + (7n - days) * DAY } as TradeOffer);
+function sale(offerId: bigint, owner: Hex): void {
+  sold.push({ offerId, owner } as TradeOffer);
 }
 /** Advances the clock to the judge's next scan. */
 const nextScan = () => vi.advanceTimersByTimeAsync(10 * 60 * 1000);
 const soon = () => vi.advanceTimersByTimeAsync(1);
-
-test('the judge decides unfinished sales that are older than a day', async () => {
-  sale(1n, '0xb', 0n);
-  sale(2n, '0xc', 1n);
-  sale(3n, '0xd', 8n);
-  sale(4n, '0xe', 6n);
-  await judge.start();
-  await soon();
-  expect(judge.begun).toEqual([4n]);
-});
 
 test('a slow sale delays only other sales of the same person', async () => {
   sale(1n, '0xa1');

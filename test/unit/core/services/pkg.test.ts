@@ -1,15 +1,18 @@
 /** Tests enrolment and key issuing at the PKG, with real HTTP and real cryptography. */
+
 import { verifyTypedData } from 'ethers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../../core/base/bytes.ts';
 import { formatIdentity } from '../../../../core/crypto/identity.ts';
+import { setUp } from '../../../../core/crypto/identity-encryption.ts';
 import { decodePublicParameters } from '../../../../core/crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../../../core/crypto/scheme-hashes.ts';
 import { entityRoles } from '../../../../core/sharing/chain-reader.ts';
 import { contractDomain } from '../../../../core/sharing/enrolment.ts';
-import { codeOf, createWorld, freshKeySigner, freshPseudonym, network, type World } from '../../../kit/services-scene.ts';
+import { firstPkg } from '../../../kit/pkg-network.ts';
+import { codeOf, createWorld, freshKeySigner, freshPseudonym, MemoryDocuments, network, type World } from '../../../kit/services-scene.ts';
 
 const offline = () => new AppError('CHAIN_UNREACHABLE', { what: 'The chain does not answer.', consequence: 'Nothing.', remedy: 'Wait.' });
 
@@ -22,15 +25,9 @@ describe('the PKG', () => {
     await world.end();
   });
 
-  /** Starts a PKG, records its parameters on the chain and creates a client. */
   async function begin() {
-    world.chain.failure = offline();
-    const first = await world.startPkg();
-    const info = await world.pkgClient(first.url, '0x').info();
-    await first.stop();
-    world.chain.failure = null;
-    world.chain.parameters = info.parametersHash;
     const service = await world.startPkg();
+    const info = await world.pkgClient(service.url, '0x').info();
     return { service, info, client: world.pkgClient(service.url, info.enrolmentAddress) };
   }
 
@@ -251,12 +248,13 @@ describe('the PKG', () => {
     const datasetId = toHex(systemRandom.bytes(32));
     recordDataset(datasetId, keys.account.address);
     const identity = datasetIdentity(datasetId, keys.account.address);
-    const { engine, publicParameters } = world;
+    const { engine } = world;
+    const { publicParameters } = setUp(engine, systemRandom);
     expect(await codeOf(client.identityKey(keys, identity, { engine, parameters: publicParameters }))).toBe('PKG_KEY_INVALID');
     expect(info.parametersHash).not.toBe(toHex(publicParametersHash(engine, publicParameters)));
   });
 
-  it('keeps its data across a restart, and refuses a chain with other parameters', async () => {
+  it('keeps its data across a restart, and refuses a home or a chain with other parameters', async () => {
     const { client, service, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     const enrolled = await client.enrol(applicant, applicationId, [{ keys, roles: 1 }]);
@@ -266,6 +264,9 @@ describe('the PKG', () => {
     expect(await reopened.info()).toEqual(info);
     expect(await reopened.enrol(applicant, applicationId, [{ keys, roles: 1 }])).toEqual(enrolled);
     await again.stop();
+    const documents = new MemoryDocuments();
+    await firstPkg(documents, world.engine);
+    expect(await codeOf(world.startPkg({ documents }))).toBe('PKG_PARAMETERS_MISMATCH');
     world.chain.parameters = toHex(systemRandom.bytes(32));
     expect(await codeOf(world.startPkg())).toBe('PKG_PARAMETERS_MISMATCH');
   });

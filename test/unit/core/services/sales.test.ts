@@ -1,4 +1,4 @@
-/** Tests the proxies' and the PKG's part of a sale: receipts, fragments, openings and retention. HTTP and cryptography are real. */
+/** Tests the proxies' and the PKG's part of a sale: receipts, fragments, keys and retention. HTTP and cryptography are real. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,13 +7,11 @@ import type { ProxyClient } from '../../../../core/adapters/http/proxy-client.ts
 import { pseudonymSigner } from '../../../../core/adapters/http/request-signature.ts';
 import { ServiceConnection } from '../../../../core/adapters/http/service-connection.ts';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
-import { AppError } from '../../../../core/base/app-error.ts';
-import { fromHex, type Hex, toHex } from '../../../../core/base/bytes.ts';
+import { type Hex, toHex } from '../../../../core/base/bytes.ts';
 import { say } from '../../../../core/base/sentence.ts';
 import { encodeSourceContext } from '../../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../../core/crypto/identity.ts';
 import type { PublicParameters } from '../../../../core/crypto/scheme-algebra.ts';
-import { decodePublicParameters } from '../../../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../../../core/crypto/scheme-hashes.ts';
 import { tradeOfferId } from '../../../../core/proofs/conditions/identifiers.ts';
 import type { ProxyConfig } from '../../../../core/services/proxy.ts';
@@ -291,23 +289,23 @@ describe('the PKG', () => {
   let asked: AskedRequest;
 
   beforeEach(async () => {
-    const sales = { ...pkgNetwork(join(world.folder, 'pkg'), network, { markets: [market] }), trade: trade.readerOf(market) };
-    // The chain stays unreachable until the test has recorded the PKG's parameters.
-    world.chain.failure = new AppError('CHAIN_UNREACHABLE', { what: 'The chain is offline.', consequence: 'None.', remedy: 'Wait.' });
-    const service = await world.startPkg(sales);
-    const info = await world.pkgClient(service.url, '0x').info();
-    [world.chain.failure, world.chain.parameters] = [null, info.parametersHash];
-    url = service.url;
-    parameters = decodePublicParameters(world.engine, fromHex(info.publicParameters));
+    const sales = {
+      ...pkgNetwork(join(world.folder, 'pkg'), network, { pkg: world.pkg, markets: [market] }),
+      trade: trade.readerOf(market),
+    };
+    ({ url } = await world.startPkg(sales));
+    parameters = world.publicParameters;
     dataset = recordDataset(world, parameters);
     asked = askOnChain(world, trade);
   });
 
-  /** Asks the PKG to open the header of a sold dataset, and returns the outcome. */
-  const opened = ({ header, context }: RecordedDataset, offerId: bigint, who = asked.buyer) =>
-    codeOf(world.pkgClient(url, '0x').opening(who, offerId, header, context, { engine: world.engine, parameters }));
+  /** Asks the PKG for the key of a sold dataset, and returns the outcome. */
+  const opened = ({ context }: RecordedDataset, offerId: bigint, who = asked.buyer) =>
+    codeOf(
+      world.pkgClient(url, '0x').keyPart(pseudonymSigner(who), { version: 3, identity: context.ownerIdentity, offerId: String(offerId) }),
+    );
 
-  test('opens the header and issues the key of a sold offer only for its buyer', async () => {
+  test('issues the keys of a sold offer only to its buyer', async () => {
     const states: [SaleState, bigint, string, string][] = [
       ['open', 0n, 'PKG_OFFER_NOT_YOURS', 'PKG_IDENTITY_NOT_OWNED'],
       ['unsold', 0n, 'PKG_OFFER_NOT_YOURS', 'PKG_IDENTITY_NOT_OWNED'],
@@ -333,15 +331,11 @@ describe('the PKG', () => {
     expect(await opened(dataset, 2n ** 256n)).toBe('REQUEST_MALFORMED');
   });
 
-  test("never opens a header copied from another owner's dataset", async () => {
-    // The copied header has a new context, and its hash is on the chain.
+  test('never issues the key of a dataset whose header another owner copied and sold', async () => {
     const copy = recordDataset(world, parameters, { header: dataset.header });
-    const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);
-    expect(await opened(copy, offerId)).toBe('PKG_HEADER_NOT_OPENED');
-    // The buyer sends the original header, but the copy's record has a different header hash.
-    expect(await opened(dataset, offerId)).toBe('PKG_HEADER_NOT_OPENED');
-    // The buyer sends the original header, and the copy's record has that header's hash.
     world.chain.records.set(copy.record.datasetId, { ...copy.record, headerHash: dataset.record.headerHash });
-    expect(await opened(dataset, offerId)).toBe('PKG_HEADER_NOT_OPENED');
+    const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);
+    expect(await opened(copy, offerId)).toBe('no error');
+    expect(await opened(dataset, offerId)).toBe('PKG_OFFER_NOT_YOURS');
   });
 });

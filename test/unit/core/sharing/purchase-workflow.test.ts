@@ -89,9 +89,9 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
         if (pkg.isOffline) throw unreachable();
         return generateIdentityKey(engine, masterSecret, identity, systemRandom);
       },
-      opening: async () => {
-        pkgAsked.push('opening');
-        return decapsulate(engine, parameters, ownerKey, dataset.header, dataset.context);
+      datasetKey: async () => {
+        pkgAsked.push('dataset key');
+        return ownerKey;
       },
     },
     proxies: () => proxies,
@@ -135,7 +135,7 @@ test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
   const { run, pkgAsked, unpacked, expectedKey, calls, faulty } = await sold(behaviours);
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
   expect(unpacked).toEqual([expectedKey]);
-  expect(pkgAsked).toEqual(from === 'PKG' ? ['opening'] : []);
+  expect(pkgAsked).toEqual(from === 'PKG' ? ['dataset key'] : []);
   expect(calls).toEqual(['confirm']);
   expect(faulty).toEqual(behaviours.flatMap((behaviour, position) => (behaviour === 'lies' ? [position + 1] : [])));
 });

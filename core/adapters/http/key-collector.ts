@@ -1,0 +1,92 @@
+/**
+ * Collects the parts of an identity key from the authorities, and combines t of them (docs/authorities.md).
+ * Invariant: each part is checked against its authority's commitment on the chain, so a false part identifies its sender.
+ */
+import { fromHex, type Hex } from '../../base/bytes.ts';
+import { DecodeError } from '../../base/codec.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { decodePublishedShares } from '../../crypto/authority-encodings.ts';
+import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
+import { checkKeyPart, combineKeyParts } from '../../crypto/key-parts.ts';
+import { openBox } from '../../crypto/message-box.ts';
+import type { GtElement, PairingEngine } from '../../crypto/pairing-engine.ts';
+import type { IdentityKey, PublicParameters } from '../../crypto/scheme-algebra.ts';
+import { checkDeal } from '../../crypto/sealed-shares.ts';
+import { type KeyPurpose, keyPartLabel, shareMissing } from '../../sharing/authorities/key-part-messages.ts';
+import { noMajority, type Panel, type PanelAnswers, type PanelMember } from '../../sharing/authorities/panel.ts';
+import type { PanelClient } from './panel-client.ts';
+import { decodedKey, keyInvalid, type PkgClient } from './pkg-client.ts';
+import { pseudonymSigner } from './request-signature.ts';
+
+/** Receives the name of a company whose part was false or missing, and a warning for the user. */
+export type OnFaultyAuthority = (name: string, warning: Sentence) => void;
+
+interface WantedKey extends KeyPurpose {
+  readonly keys: Pick<PseudonymKeys, 'account' | 'requestKey' | 'messageKey'>;
+  readonly identity: string;
+  /** Makes the requester's own part, if the requester is an authority. */
+  readonly ownPart?: () => Promise<IdentityKey>;
+}
+
+export class KeyCollector {
+  readonly #engine: PairingEngine;
+  readonly #parameters: PublicParameters;
+  readonly #onFaulty: OnFaultyAuthority;
+  /** The last warning about each authority. A lasting fault is reported once. */
+  readonly #warned = new Map<Hex, string | undefined>();
+  #checked: { readonly shares: Hex; readonly commitments: readonly GtElement[] } | undefined;
+
+  constructor(engine: PairingEngine, parameters: PublicParameters, onFaulty: OnFaultyAuthority) {
+    this.#engine = engine;
+    this.#parameters = parameters;
+    this.#onFaulty = onFaulty;
+  }
+
+  /** @throws AppError `SERVICE_UNREACHABLE` if too few authorities answer, or their refusal */
+  async collect(authorities: PanelClient, { keys, ownPart, ...wanted }: WantedKey): Promise<IdentityKey> {
+    const [engine, { panel }, { identity }] = [this.#engine, authorities, wanted];
+    const commitments = this.#commitmentsOf(panel);
+    const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
+      const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
+      // An honest authority may see a change a moment before or after the requester does.
+      if (changes !== (panel.state?.changes ?? 0)) throw shareMissing();
+      const plaintext = await openBox(keys.messageKey, keyPartLabel(identity), fromHex(box));
+      return plaintext === null ? null : decodedKey(engine, plaintext);
+    };
+    const answers = await authorities.ask(async (client, { index, account }, signal) => {
+      const part = await (ownPart !== undefined && account === keys.account.address ? ownPart() : fetchPart(client, signal));
+      if (part === null || !checkKeyPart(engine, this.#parameters, commitments[index - 1] as GtElement, identity, part)) throw keyInvalid();
+      return { index, part };
+    });
+    if (panel.size > 1) for (const member of panel.members) this.#report(member, warningAbout(member, panel, answers));
+    if (answers.values.size < panel.threshold) throw noMajority(panel, answers);
+    return combineKeyParts(engine, [...answers.values.values()].slice(0, panel.threshold));
+  }
+
+  #report({ account, name }: PanelMember, warning: Sentence | undefined): void {
+    if (warning !== undefined && this.#warned.get(account) !== warning.template) this.#onFaulty(name, warning);
+    this.#warned.set(account, warning?.template);
+  }
+
+  /** Returns Z_1..Z_n, checked against the public parameters. Any t matching parts therefore give a valid key. */
+  #commitmentsOf({ state, size }: Panel): readonly GtElement[] {
+    const [engine, { zc }] = [this.#engine, this.#parameters];
+    if (state === null || size === 1) return [zc];
+    if (this.#checked?.shares === state.shares) return this.#checked.commitments;
+    try {
+      const commitments = checkDeal(engine, decodePublishedShares(engine, fromHex(state.shares), size).deal, zc);
+      if (commitments === null) throw keyInvalid();
+      this.#checked = { shares: state.shares, commitments };
+      return commitments;
+    } catch (error) {
+      throw error instanceof DecodeError ? keyInvalid() : error;
+    }
+  }
+}
+
+function warningAbout(member: PanelMember, { threshold }: Panel, { values, failures }: PanelAnswers<unknown>): Sentence | undefined {
+  const code = failures.get(member)?.code;
+  if (code === 'PKG_KEY_INVALID') return say`${member.name} sent a false part of a key. The part was not used. Tell the other operators.`;
+  if (values.has(member) || values.size < threshold || code === 'AUTHORITIES_WAITING') return undefined;
+  return say`${member.name} did not send its part of a key in time. The other authorities supplied the key.`;
+}

@@ -1,0 +1,85 @@
+/** Gives an authority's judge access to sold data: its turns, the datasets' keys, and a signer that proxies accept. */
+import { Wallet } from 'ethers';
+import { KeyCollector } from '../../adapters/http/key-collector.ts';
+import { PanelClient } from '../../adapters/http/panel-client.ts';
+import { pseudonymSigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { english } from '../../base/sentence.ts';
+import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
+import { isInTurn, notInTurn, turnOf } from '../../sharing/authorities/judges.ts';
+import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
+import { panelOf } from '../../sharing/authorities/panel.ts';
+import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import { entityRoles } from '../../sharing/chain-reader.ts';
+import { contractDomain, enrolmentTypes } from '../../sharing/enrolment.ts';
+import type { TradeOffer } from '../../sharing/trade/market.ts';
+import type { AuthorityContext } from './context.ts';
+import type { KeyIssuer } from './key-issuer.ts';
+import { publicKeysOf } from './keys.ts';
+
+const ENROLMENT_SECONDS = 10 * 365 * 24 * 3600;
+
+export class JudgeAccess {
+  readonly #context: AuthorityContext;
+  readonly #issuer: KeyIssuer;
+  readonly #collector: KeyCollector;
+
+  constructor(context: AuthorityContext, issuer: KeyIssuer) {
+    this.#context = context;
+    this.#issuer = issuer;
+    this.#collector = new KeyCollector(context.engine, issuer.parameters, (company, warning) =>
+      context.log({ event: 'authority-faulty', data: { company, reason: english(warning) } }),
+    );
+  }
+
+  /** Returns the unconfirmed sales for which this judge's turn has come. */
+  async dueSales(): Promise<TradeOffer[]> {
+    const { trade } = this.#context;
+    const [state, now] = [await this.#issuer.state(), await trade.timeSeconds()];
+    return (await trade.soldOffers()).filter((offer) => isInTurn(this.#turn(offer, state), offer, now));
+  }
+
+  /** Returns the key of an offer's dataset. A single authority needs no turn. @throws AppError `JUDGE_NOT_IN_TURN` */
+  async saleKey(identity: string, offer: TradeOffer): Promise<IdentityKey> {
+    const state = await this.#issuer.state();
+    const turn = this.#turn(offer, state);
+    if ((state?.threshold ?? 1) > 1 && !isInTurn(turn, offer, await this.#context.trade.timeSeconds())) throw notInTurn(turn, offer);
+    return this.#key(identity, { offerId: offer.offerId.toString() }, state);
+  }
+
+  /** Returns the key of one of two compared datasets. @throws AppError `AUTHORITIES_WAITING` until a majority has approved */
+  async comparisonKey(identity: string, comparison: readonly [Hex, Hex]): Promise<IdentityKey> {
+    return this.#key(identity, { offerId: null, comparison }, await this.#issuer.state());
+  }
+
+  /** Returns the signer of requests to proxies. They know the authorities from the network file; an unlisted PKG enrols itself. */
+  async signer(): Promise<RequestSigner> {
+    if (this.#context.authorities === null) await this.#enrol();
+    return pseudonymSigner(this.#context.keys);
+  }
+
+  #turn(offer: TradeOffer, state: AuthoritiesState | null): bigint | null {
+    const { followed, keys } = this.#context;
+    return turnOf(followed.network, state?.accounts ?? [], offer, keys.account.address);
+  }
+
+  #key(identity: string, purpose: KeyPurpose, state: AuthoritiesState | null): Promise<IdentityKey> {
+    const { followed, keys } = this.#context;
+    const authorities = new PanelClient(followed.network, panelOf(followed.network, state));
+    return this.#collector.collect(authorities, { keys, identity, ...purpose, ownPart: () => this.#issuer.part(identity, state) });
+  }
+
+  /** Enrols the PKG's account if its enrolment is missing or expires soon. */
+  async #enrol(): Promise<void> {
+    const { chain, clock, followed, keys, outbox, stopped } = this.#context;
+    const { account: pseudonym, ...publicKeys } = publicKeysOf(keys);
+    const nowSeconds = Math.floor(clock.nowMs() / 1000);
+    if (((await chain.entity(pseudonym))?.expiry ?? 0n) >= BigInt(nowSeconds + ENROLMENT_SECONDS / 10)) return;
+    const expiry = nowSeconds + ENROLMENT_SECONDS;
+    const enrolment = { pseudonym, ...publicKeys, roles: entityRoles.arbiter, expiry, secretCommitment: '0' };
+    const domain = contractDomain(BigInt(followed.network.chain.chainId), followed.network.contracts.entityRegistry);
+    const signature = await new Wallet(toHex(keys.account.privateKey)).signTypedData(domain, enrolmentTypes, enrolment);
+    const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
+    await outbox.perform(`enrol-judge-${expiry}`, keys.account, call, stopped);
+  }
+}

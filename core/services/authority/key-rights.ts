@@ -1,0 +1,154 @@
+/**
+ * Decides who may have the key of an identity (paper section 6.2; docs/authorities.md). Every rule reads the final chain.
+ * A receiving identity belongs to the buyer. A dataset's identity belongs to the owner, to buyers, and to judges in their turn.
+ */
+import { id } from 'ethers/hash';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { DecodeError } from '../../base/codec.ts';
+import { say } from '../../base/sentence.ts';
+import { type Identity, parseIdentity } from '../../crypto/identity.ts';
+import { approvalsMissing } from '../../sharing/authorities/approvals.ts';
+import { isInTurn, notInTurn, turnOf } from '../../sharing/authorities/judges.ts';
+import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
+import { panelOf } from '../../sharing/authorities/panel.ts';
+import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import type { ChainEntity } from '../../sharing/chain-reader.ts';
+import { identityOfDataset } from '../../sharing/trade/header-check.ts';
+import { isServed } from '../../sharing/trade/market.ts';
+import { enrolmentRevoked } from '../request-authentication.ts';
+import type { Approvals } from './approvals.ts';
+import type { AuthorityContext } from './context.ts';
+
+/** A request to compare datasets expires after a week, and so does its approval. */
+const COMPARISON_MS = 7 * 24 * 3600 * 1000;
+
+export class KeyRights {
+  readonly #context: AuthorityContext;
+  readonly #approvals: Approvals;
+
+  constructor(context: AuthorityContext, approvals: Approvals) {
+    this.#context = context;
+    this.#approvals = approvals;
+  }
+
+  /** Throws unless `entity` may have the key of the identity `text`. */
+  async require(entity: ChainEntity, text: string, { offerId, comparison }: KeyPurpose, state: AuthoritiesState | null): Promise<void> {
+    const identity = this.#identityOfNetwork(text);
+    if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, text, BigInt(offerId), state);
+    if (identity.kind === 'dataset' && comparison?.includes(identity.datasetId) && (await this.#isRecorded(identity.datasetId, text)))
+      return this.#requireApproval(entity.pseudonym, comparison, state);
+    return this.#requireOwn(entity, identity, text);
+  }
+
+  async #requireOwn(entity: ChainEntity, identity: Identity, text: string): Promise<void> {
+    const { applications } = this.#context;
+    if (identity.pseudonym !== entity.pseudonym)
+      throw new AppError('PKG_IDENTITY_NOT_YOURS', {
+        what: 'The pseudonym in the identity is not the one that signed.',
+        consequence: 'No key was issued.',
+        remedy: 'Sign with the pseudonym in the identity.',
+      });
+    // A buyer keeps the right to bought data, even after a revocation.
+    const isSale = identity.kind === 'receive' && this.#markets().includes(identity.contract);
+    if (!isSale && entity.revoked) throw enrolmentRevoked();
+    if (!isSale && applications.byPseudonym(entity.pseudonym)?.state === 'revoked')
+      throw new AppError('PKG_PSEUDONYM_REVOKED', {
+        what: 'The person behind this pseudonym was revoked.',
+        consequence: 'No key was issued.',
+        remedy: "Ask the PKG's operator for the reason.",
+      });
+    const isOwned =
+      identity.kind === 'dataset' ? await this.#isRecorded(identity.datasetId, text) : (await this.#buyerOf(identity)) === entity.pseudonym;
+    if (!isOwned)
+      throw new AppError('PKG_IDENTITY_NOT_OWNED', {
+        what: 'On the final chain the id in the identity does not belong to this pseudonym.',
+        consequence: 'No key was issued.',
+        remedy: 'Record the dataset, or wait until the offer is on chain and final, then ask again.',
+      });
+  }
+
+  async #requireSale(requester: Hex, text: string, offerId: bigint, state: AuthoritiesState | null): Promise<void> {
+    const { trade, followed } = this.#context;
+    const offer = await trade.offer(offerId);
+    if (offer !== null && (await this.#isRecorded(offer.datasetId, text))) {
+      if (offer.buyer === requester && isServed(offer, await trade.blockSeconds())) return;
+      const turn = turnOf(followed.network, state?.accounts ?? [], offer, requester);
+      if (isInTurn(turn, offer, await trade.timeSeconds())) return;
+      if (turn !== null) throw notInTurn(turn, offer);
+    }
+    throw new AppError('PKG_OFFER_NOT_YOURS', {
+      what: 'On the final chain this offer is not sold to the pseudonym that signed.',
+      consequence: 'No key was issued.',
+      remedy: 'Buy the offer first, wait until that is final, and sign with the pseudonym that bought it.',
+    });
+  }
+
+  /** A comparison shows two datasets to one company, so this authority's operator must approve it. */
+  async #requireApproval(requester: Hex, [first, second]: readonly [Hex, Hex], state: AuthoritiesState | null): Promise<void> {
+    const { followed, keys, clock } = this.#context;
+    const { members, threshold } = panelOf(followed.network, state);
+    const nameOf = (account: Hex) => members.find((member) => member.account === account)?.name;
+    const proposer = nameOf(requester);
+    const outcome =
+      proposer === undefined
+        ? 'refused'
+        : await this.#approvals.ask({
+            id: id(`comparison ${requester} ${first} ${second}`) as Hex,
+            words: say`${proposer} wants to compare the datasets ${first} and ${second}. That company gets the keys of both.`,
+            proposer,
+            signed: [proposer],
+            needed: threshold,
+            untilMs: clock.nowMs() + COMPARISON_MS,
+          });
+    if (outcome === 'approved') return;
+    if (outcome === 'waiting') throw approvalsMissing([nameOf(keys.account.address) ?? keys.account.address]);
+    throw new AppError('PKG_COMPARISON_REFUSED', {
+      what: 'The operator does not allow you to compare these datasets.',
+      consequence: 'No key was issued.',
+      remedy: "Ask the PKG's operator for the reason.",
+    });
+  }
+
+  /** Returns whether `text` is the identity of this recorded dataset, including its owner and contract. */
+  async #isRecorded(datasetId: Hex, text: string): Promise<boolean> {
+    const { chain, contracts } = this.#context.followed.network;
+    const record = await this.#context.chain.dataRecord(datasetId);
+    return record !== null && identityOfDataset({ chainId: BigInt(chain.chainId), ...contracts }, record) === text;
+  }
+
+  #markets(): Hex[] {
+    return this.#context.trade.markets().map(({ address }) => address);
+  }
+
+  #identityOfNetwork(text: string): Identity {
+    const { chain, contracts, earlier } = this.#context.followed.network;
+    let identity: Identity;
+    try {
+      identity = parseIdentity(text);
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      throw new AppError('PKG_IDENTITY_MALFORMED', {
+        what: 'The text is not an identity of a dataset or an offer.',
+        consequence: 'No key was issued.',
+        remedy: 'Ask with an identity as docs/formats.md defines it.',
+      });
+    }
+    const known =
+      identity.kind === 'dataset' ? [contracts.dataRecords, earlier?.dataRecords] : [contracts.sharingMarket, ...this.#markets()];
+    if (identity.chainId !== BigInt(chain.chainId) || !known.includes(identity.contract))
+      throw new AppError('PKG_IDENTITY_OTHER_NETWORK', {
+        what: 'The chain or contract in the identity does not belong to this network.',
+        consequence: 'No key was issued.',
+        remedy: 'Use the PKG of the network that the identity names.',
+      });
+    return identity;
+  }
+
+  async #buyerOf({ contract, offerId }: Extract<Identity, { kind: 'receive' }>): Promise<Hex | undefined> {
+    const { chain, trade } = this.#context;
+    if (!this.#markets().includes(contract)) return (await chain.offer(offerId))?.consumer;
+    const offer = await trade.at(contract).offer(offerId);
+    return offer?.state === 'sold' || offer?.state === 'paid' ? offer.buyer : undefined;
+  }
+}

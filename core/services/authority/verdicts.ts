@@ -1,0 +1,114 @@
+/**
+ * Stores this judge's verdicts, signs them for the other judges, and sends a verdict once a majority has signed it.
+ * Invariant: a verdict is on disk before it is signed, and never changes. An offer is sold only once, so its id identifies the sale.
+ */
+import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import { asking } from '../../adapters/chain/contract-events.ts';
+import { authorityConnection } from '../../adapters/http/authority-client.ts';
+import { PanelClient } from '../../adapters/http/panel-client.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
+import { AppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { takeTurns } from '../../base/in-turn.ts';
+import { say } from '../../base/sentence.ts';
+import { signatureAnswerSchema } from '../../sharing/authorities/approvals.ts';
+import { type AuthoritiesCall, signerOf } from '../../sharing/authorities/calls.ts';
+import { notInTurn, soleJudgeOf } from '../../sharing/authorities/judges.ts';
+import { panelOf } from '../../sharing/authorities/panel.ts';
+import type { TradeOffer } from '../../sharing/trade/market.ts';
+import { type Judgement, judgementSchema, REASON_LENGTH_MAX } from '../../sharing/trade/messages.ts';
+import type { AuthorityContext } from './context.ts';
+import type { CallPolicy, Ruling, Signatures } from './signatures.ts';
+
+/** The judge logs a warning when its balance is below half a coin, because verdicts cost fees on an external chain. */
+const LOW_WEI = 5n * 10n ** 17n;
+
+const documentOf = (offerId: bigint) => `verdict-${offerId.toString(16)}`;
+
+/** Returns the call of a verdict. All judges build the same call, so their signatures can be combined. */
+export function verdictCall({ market, offerId, dueAt }: TradeOffer, atFault: boolean): AuthoritiesCall {
+  const data = loadContractArtifact('tradeMarket').abi.encodeFunctionData('decide', [offerId, atFault]) as Hex;
+  return { target: market, value: '0', data, until: Number(dueAt) };
+}
+
+export class Verdicts implements CallPolicy {
+  readonly #context: AuthorityContext;
+  readonly #signatures: Signatures;
+  readonly #inTurn = takeTurns();
+
+  constructor(context: AuthorityContext, signatures: Signatures) {
+    this.#context = context;
+    this.#signatures = signatures;
+  }
+
+  stored(offerId: bigint): Promise<Judgement | undefined> {
+    return this.#context.documents.load(documentOf(offerId), judgementSchema);
+  }
+
+  /** Accepts only the call of this judge's own verdict. */
+  async rule(call: AuthoritiesCall): Promise<Ruling | null> {
+    const [, selector, id] = /^(0x.{8})(.{64}).{64}$/.exec(call.data) ?? [];
+    if (selector !== loadContractArtifact('tradeMarket').abi.getFunction('decide')?.selector) return null;
+    const offerId = BigInt(`0x${id}`);
+    const [offer, verdict] = [await this.#context.trade.offer(offerId), await this.stored(offerId)];
+    if (offer === null || verdict === undefined) return { kind: 'wait' };
+    const isOwn = this.#signatures.idOf(call) === this.#signatures.idOf(verdictCall(offer, !verdict.ok));
+    return isOwn ? { kind: 'sign' } : { kind: 'refuse', reason: say`its judge reached another verdict` };
+  }
+
+  /** Stores `found` as the verdict unless there is one, and sends the verdict. Safe to repeat. @throws AppError `AUTHORITIES_WAITING` */
+  async send(offerId: bigint, found: Judgement): Promise<Judgement> {
+    const { trade, provider, followed, keys, outbox, stopped, log } = this.#context;
+    const offer = await trade.offer(offerId);
+    assert(offer !== null, 'a judged offer must be on the chain');
+    if (offer.state === (found.ok ? 'paid' : 'at-fault')) return found;
+    if (offer.state !== 'sold') throw notInTurn(null, offer);
+    const verdict = await this.#store(offerId, found);
+    const account = keys.account.address;
+    if ((await asking(() => provider.getBalance(account))()) < LOW_WEI) log({ event: 'judge-needs-coins', data: { account } });
+    if (soleJudgeOf(followed.network, offer.market) === null) await this.#sendByMajority(offer, verdict);
+    else {
+      const call = { contract: 'tradeMarket', address: offer.market, method: 'decide', arguments: [offerId, !verdict.ok] } as const;
+      await outbox.perform(`decide-${offerId}`, keys.account, call, stopped);
+    }
+    const data = verdict.ok ? {} : { step: verdict.step, reason: verdict.reason };
+    log({ event: verdict.ok ? 'sale-paid' : 'sale-at-fault', data: { offerId: offerId.toString(), ...data } });
+    return verdict;
+  }
+
+  #store(offerId: bigint, found: Judgement): Promise<Judgement> {
+    return this.#inTurn(async () => {
+      const stored = await this.stored(offerId);
+      if (stored !== undefined) return stored;
+      // A reason can quote the owner's data. A long quote must not prevent the verdict.
+      const verdict = found.ok ? found : { ...found, reason: found.reason.slice(0, REASON_LENGTH_MAX) };
+      await this.#context.documents.save(documentOf(offerId), judgementSchema, verdict);
+      return verdict;
+    });
+  }
+
+  async #sendByMajority(offer: TradeOffer, verdict: Judgement): Promise<void> {
+    await this.#logDissent(offer, verdictCall(offer, verdict.ok));
+    const { isMade, missing } = await this.#signatures.collect(verdictCall(offer, !verdict.ok));
+    if (isMade) return;
+    throw new AppError('AUTHORITIES_WAITING', {
+      what: say`The verdict has no majority yet. These companies have not signed it: ${missing.join(', ')}.`,
+      consequence: 'Your verdict is saved. The price is still locked.',
+      remedy: 'Keep the authority running. It sends the verdict when enough judges agree.',
+    });
+  }
+
+  /** Logs each company that signs the opposite verdict, with its signature as evidence. */
+  async #logDissent({ offerId }: TradeOffer, opposite: AuthoritiesCall): Promise<void> {
+    const { followed, keys, log } = this.#context;
+    const value = { version: 3, call: opposite, signatures: [] };
+    const request = { method: 'POST', path: '/v3/signatures', value, signer: keySigner(keys.requestKey) };
+    await new PanelClient(followed.network, panelOf(followed.network, null)).ask(async (_, member, signal) => {
+      if (member.account === keys.account.address) return;
+      const { signature } = await authorityConnection(member).requestJson({ ...request, signal }, signatureAnswerSchema);
+      if (signature !== null && signerOf(this.#signatures.idOf(opposite), signature) === member.account)
+        log({ event: 'judge-disagrees', data: { offerId: offerId.toString(), company: member.name, signature } });
+    });
+  }
+}

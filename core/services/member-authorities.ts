@@ -1,0 +1,173 @@
+/** A member's client of all authorities: the application, enrolments and identity keys. It follows changes of the list. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { collectEnrolments } from '../adapters/http/enrolment-collector.ts';
+import { KeyCollector, type OnFaultyAuthority } from '../adapters/http/key-collector.ts';
+import { PanelClient } from '../adapters/http/panel-client.ts';
+import type { PkgClient } from '../adapters/http/pkg-client.ts';
+import type { RequestSigner } from '../adapters/http/request-signature.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
+import { say } from '../base/sentence.ts';
+import type { PseudonymKeys } from '../crypto/key-derivation.ts';
+import type { PairingEngine } from '../crypto/pairing-engine.ts';
+import type { IdentityKey, PublicParameters } from '../crypto/scheme-algebra.ts';
+import { type Admission, jointStatus } from '../sharing/authorities/admission.ts';
+import { noMajority, panelOf } from '../sharing/authorities/panel.ts';
+import type { AuthoritiesReader } from '../sharing/authorities/reader.ts';
+import type { Documents } from '../sharing/documents.ts';
+import type { SignedEnrolment } from '../sharing/enrolment.ts';
+import type { Network } from '../sharing/network-file.ts';
+import { type Applicant, type ApplicationStatus, applicantSchema } from '../sharing/pkg-messages.ts';
+import type { TradePkg } from '../sharing/trade/ports.ts';
+
+interface MemberOptions {
+  readonly network: Network;
+  readonly engine: PairingEngine;
+  readonly parameters: PublicParameters;
+  readonly documents: Documents;
+  readonly applicant: RequestSigner;
+  readonly readerAt: (contract: Hex) => AuthoritiesReader;
+  /** Fetches a newer network file. Returns undefined if there is none. */
+  readonly newerNetwork: () => Promise<Network | undefined>;
+  readonly onFaulty?: OnFaultyAuthority | undefined;
+}
+
+type StatusRequest = (client: PkgClient, signal: AbortSignal) => Promise<ApplicationStatus>;
+
+/** Holds the person's details, for authorities that join later. */
+const applicantDocument = 'applicant';
+/** A request that overlaps a change of the list is repeated. */
+const RETRIES_MAX = 2;
+const RETRY_MS = 500;
+
+export class MemberAuthorities implements TradePkg {
+  readonly #options: MemberOptions;
+  readonly #collector: KeyCollector;
+  #network: Network;
+
+  constructor(options: MemberOptions) {
+    this.#options = options;
+    this.#network = options.network;
+    this.#collector = new KeyCollector(options.engine, options.parameters, options.onFaulty ?? (() => undefined));
+  }
+
+  identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey> {
+    return this.#withCurrent((authorities) => {
+      const [pkg] = authorities.panel.members;
+      // The PKG of a network without the contract may run the first release, which has no route for parts.
+      if (authorities.panel.state === null && pkg !== undefined)
+        return authorities.clientOf(pkg).identityKey(keys, identity, this.#options);
+      return this.#collector.collect(authorities, { keys, identity, offerId: null });
+    });
+  }
+
+  datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey> {
+    return this.#withCurrent((authorities) => this.#collector.collect(authorities, { keys, identity, offerId: offerId.toString() }));
+  }
+
+  /** Returns whether a majority is reachable. */
+  async isReachable(): Promise<boolean> {
+    const authorities = this.#listed();
+    return (await authorities.ask((client, _, signal) => client.info(signal))).values.size >= authorities.panel.threshold;
+  }
+
+  /** Applies to every authority. A majority must answer. Safe to repeat. */
+  async apply(person: Applicant): Promise<Admission> {
+    const { applicant, documents } = this.#options;
+    const admission = await admissionAt(this.#listed(), (client, signal) => client.apply(applicant, person, signal));
+    await documents.save(applicantDocument, applicantSchema, person);
+    return admission;
+  }
+
+  /** Asks for the authorities' decisions, and applies to each authority that lacks the application. */
+  async admission(applicationId: Hex): Promise<Admission> {
+    return admissionAt(this.#listed(), this.#statusRequest(applicationId));
+  }
+
+  /** Returns enrolments with the approved roles, signed by a majority. @throws AppError `PKG_NOT_APPROVED` */
+  enrol(applicationId: Hex, pseudonyms: readonly PseudonymKeys[]): Promise<SignedEnrolment[]> {
+    const statusAt = this.#statusRequest(applicationId);
+    return this.#withCurrent(async (authorities) => {
+      const admission = await admissionAt(authorities, statusAt);
+      if (admission.state === 'pending' && admission.needed > 1) throw approvalsNeeded(admission);
+      const wanted = pseudonyms.map((keys) => ({ keys, roles: admission.roles }));
+      const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
+      return collectEnrolments(authorities, this.#options.applicant, idAt, wanted);
+    });
+  }
+
+  #statusRequest(applicationId: Hex): StatusRequest {
+    const { applicant } = this.#options;
+    let details: Promise<Applicant | undefined> | undefined;
+    return async (client, signal) => {
+      try {
+        return await client.application(applicant, applicationId, signal);
+      } catch (error) {
+        if (!isAppError(error, 'PKG_APPLICATION_UNKNOWN')) throw error;
+        details ??= this.#details();
+        const person = await details;
+        if (person === undefined) throw error;
+        return client.apply(applicant, person, signal);
+      }
+    };
+  }
+
+  /** Returns the details of the application. A home of the first release lacks them, and gets them from the PKG that was split. */
+  async #details(): Promise<Applicant | undefined> {
+    const { applicant, documents } = this.#options;
+    const stored = await documents.load(applicantDocument, applicantSchema);
+    const authorities = this.#listed();
+    const pkg = authorities.panel.members.find(({ account }) => account === this.#network.earlier?.enrolmentAddress);
+    if (stored !== undefined || pkg === undefined) return stored;
+    const person = await authorities.clientOf(pkg).applicant(applicant);
+    await documents.save(applicantDocument, applicantSchema, person);
+    return person;
+  }
+
+  /** Returns the authorities of the network file. Applications use this list, so they work while the chain is offline. */
+  #listed(): PanelClient {
+    return new PanelClient(this.#network, panelOf(this.#network, null));
+  }
+
+  /** Runs `work` with the authorities on the chain. */
+  async #withCurrent<Result>(work: (authorities: PanelClient) => Promise<Result>): Promise<Result> {
+    for (let retries = 0; ; retries++) {
+      const contract = this.#network.authorities?.contract;
+      const state = contract === undefined ? null : await this.#options.readerAt(contract).state();
+      const { members, size } = panelOf(this.#network, state);
+      if (members.length < size) await this.#renew();
+      try {
+        return await work(new PanelClient(this.#network, panelOf(this.#network, state)));
+      } catch (error) {
+        if (retries === RETRIES_MAX || !isAppError(error)) throw error;
+        if (!error.data.isChanging && !['AUTHORITY_SHARE_MISSING', 'PKG_UPDATE_NEEDED'].includes(error.code)) throw error;
+        await delay(RETRY_MS);
+        await this.#renew();
+      }
+    }
+  }
+
+  async #renew(): Promise<void> {
+    this.#network = (await this.#options.newerNetwork()) ?? this.#network;
+  }
+}
+
+async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): Promise<Admission> {
+  const { panel } = authorities;
+  const answers = await authorities.ask(
+    (client, _, signal) => statusAt(client, signal),
+    (statuses) => statuses.length >= panel.threshold && jointStatus(panel, statuses).state !== 'pending',
+  );
+  if (answers.values.size < panel.threshold) throw noMajority(panel, answers);
+  const companies = panel.members.map((member) => ({ name: member.name, state: answers.values.get(member)?.state ?? null }));
+  return { ...jointStatus(panel, [...answers.values.values()]), needed: panel.threshold, companies };
+}
+
+function approvalsNeeded({ needed, companies }: Admission): AppError {
+  const names = companies.flatMap(({ name, state }) => (state === 'approved' ? [] : [name]));
+  return new AppError('PKG_NOT_APPROVED', {
+    what: say`${needed} companies must approve your application for the same role. No approval came from: ${names.join(', ')}.`,
+    consequence: 'No pseudonym was enrolled.',
+    remedy: 'Ask their operators to approve the application, then repeat the step.',
+  });
+}

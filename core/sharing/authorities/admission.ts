@@ -1,0 +1,31 @@
+/** Combines the decisions of all authorities on one person's application. */
+import { assert } from '../../base/assert.ts';
+import { entityRolesAll } from '../chain-reader.ts';
+import type { ApplicationState, ApplicationStatus } from '../pkg-messages.ts';
+import { largestGroup, type Panel } from './panel.ts';
+
+/** The joint status of an application, and each company's own decision. */
+export interface Admission extends ApplicationStatus {
+  /** The number of companies that must approve. */
+  readonly needed: number;
+  /** `state` is null if the company did not answer. */
+  readonly companies: readonly { readonly name: string; readonly state: ApplicationState | null }[];
+}
+
+/** An application is approved for the roles that one majority grants. It is refused or revoked once no majority can approve it. */
+export function jointStatus(
+  { size, threshold }: Pick<Panel, 'size' | 'threshold'>,
+  statuses: readonly ApplicationStatus[],
+): ApplicationStatus {
+  const typical = (among: readonly ApplicationStatus[]) => {
+    const [status] = largestGroup(among, ({ applicationId, state }) => applicationId + state);
+    assert(status !== undefined, 'an authority must have answered');
+    return status;
+  };
+  for (let roles = entityRolesAll; roles > 0; roles--) {
+    const granting = statuses.filter((status) => status.state === 'approved' && (status.roles & roles) === roles);
+    if (granting.length >= threshold) return { ...typical(granting), roles };
+  }
+  const against = statuses.filter(({ state }) => state === 'refused' || state === 'revoked');
+  return against.length > size - threshold ? typical(against) : { ...typical(statuses), state: 'pending', reason: '' };
+}

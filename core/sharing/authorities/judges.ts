@@ -1,0 +1,74 @@
+/** Decides which authorities may read the data of an unconfirmed sale, and from when (docs/authorities.md, "Judges"). */
+
+import { keccak_256 } from '@noble/hashes/sha3.js';
+import { AppError } from '../../base/app-error.ts';
+import { concatBytes, type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { majorityOf } from '../../crypto/key-parts.ts';
+import { type ChainReader, entityRoles } from '../chain-reader.ts';
+import type { Network } from '../network-file.ts';
+import type { TradeOffer } from '../trade/market.ts';
+import { panelOf } from './panel.ts';
+
+const DAY_SECONDS = 24 * 3600;
+/** A sale times out this long after the purchase. */
+const WINDOW_SECONDS = 7 * DAY_SECONDS;
+/** While there is no verdict, one more judge is added at this interval. */
+const TURN_SECONDS = 6 * 3600;
+
+/** Several judges wait longer, so that a buyer's weekend does not show the data to other companies. */
+const daysToConfirm = (judges: number) => (judges === 1 ? 1 : 3);
+
+/** Describes the judges of new sales: after `days` without a confirmation, `needed` of these companies check the data. */
+export function judgesOf(network: Network): { readonly names: string[]; readonly needed: number; readonly days: number } {
+  const { members, threshold, size } = panelOf(network, null);
+  return { names: members.map(({ name }) => name), needed: threshold, days: daysToConfirm(size) };
+}
+
+/** Returns the PKG's account if that account alone judges `market`. Returns null if the contract `Authorities` is the judge. */
+export function soleJudgeOf({ authorities, earlier, markets, pkg }: Network, market: Hex): Hex | null {
+  if (authorities === undefined) return pkg.enrolmentAddress;
+  const isEarlier = earlier !== undefined && markets.slice(0, earlier.markets).some(({ address }) => address === market);
+  return isEarlier ? earlier.enrolmentAddress : null;
+}
+
+/** Returns the Unix time after which `judge` may read the data. Returns null if the offer is not sold, or has other judges. */
+export function turnOf(network: Network, authorities: readonly Hex[], offer: TradeOffer, judge: Hex): bigint | null {
+  const sole = soleJudgeOf(network, offer.market);
+  const judges = sole === null ? authorities : [sole];
+  if (offer.state !== 'sold' || !judges.includes(judge)) return null;
+  const rankOf = (account: Hex) => toHex(keccak_256(concatBytes(toBigEndian(offer.offerId, 32), toBigEndian(BigInt(account), 32))));
+  const position = judges.filter((other) => rankOf(other) <= rankOf(judge)).length;
+  const wait = daysToConfirm(judges.length) * DAY_SECONDS + Math.max(0, position - majorityOf(judges.length)) * TURN_SECONDS;
+  return offer.dueAt + BigInt(wait - WINDOW_SECONDS);
+}
+
+/** Returns whether a turn has begun and the sale can still be decided. */
+export function isInTurn(turn: bigint | null, { dueAt }: TradeOffer, now: bigint): boolean {
+  return turn !== null && now > turn && now <= dueAt;
+}
+
+export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError {
+  const dateOf = (seconds: bigint) => new Date(Number(seconds) * 1000);
+  return new AppError('JUDGE_NOT_IN_TURN', {
+    what:
+      turn === null
+        ? say`This offer is not an unconfirmed sale that your authority judges.`
+        : say`Your authority may check this sale only from ${dateOf(turn)} to ${dateOf(dueAt)}.`,
+    consequence: 'Nothing was judged.',
+    remedy: 'Keep the authority running. It checks each unconfirmed sale when its turn comes.',
+  });
+}
+
+/** Returns a reader that treats the authorities in the network file as enrolled arbiters. Their judges can then sign requests. */
+export function withJudges(chain: ChainReader, held: { readonly network: Network }): ChainReader {
+  return {
+    ...chain,
+    async entity(pseudonym) {
+      const card = held.network.authorities?.members.find(({ account }) => account === pseudonym);
+      if (card === undefined) return chain.entity(pseudonym);
+      const { requestKey, messageKey } = card;
+      return { pseudonym, requestKey, messageKey, roles: entityRoles.arbiter, expiry: 2n ** 64n - 1n, revoked: false };
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** The bodies of `POST /v3/key-parts` (docs/formats.md, "Version 3"). */
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { identityLengthMax } from '../../crypto/identity.ts';
+import type { BoxLabel } from '../../crypto/message-box.ts';
+import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { saleFragmentSchema } from '../trade/messages.ts';
+
+export const keyPartRequestSchema = z.strictObject({
+  version: z.literal(3),
+  identity: z.string().max(identityLengthMax),
+  /** The sale that entitles a buyer or a judge to a dataset's key. */
+  offerId: saleFragmentSchema.shape.offerId.nullable(),
+  /** The two datasets that an authority wants to compare. */
+  comparison: z
+    .tuple([hexOfLength(32), hexOfLength(32)])
+    .readonly()
+    .optional(),
+});
+export type KeyPartRequest = z.infer<typeof keyPartRequestSchema>;
+/** The reason why the requester may have the key of another pseudonym's dataset. */
+export type KeyPurpose = Pick<KeyPartRequest, 'offerId' | 'comparison'>;
+
+export const keyPartAnswerSchema = z.object({
+  version: z.literal(3),
+  /** The number of the change that dealt the authority's share. */
+  changes: z.int().min(0),
+  box: hexUpTo(512),
+});
+export type KeyPartAnswer = z.infer<typeof keyPartAnswerSchema>;
+
+export function keyPartLabel(identity: string): BoxLabel {
+  return { purpose: 'key-part', context: utf8(identity) };
+}
+
+export function shareMissing(): AppError {
+  return new AppError('AUTHORITY_SHARE_MISSING', {
+    what: 'This authority has no share for the current list of authorities.',
+    consequence: 'No key was issued.',
+    remedy: 'Repeat the step later. If it fails again, tell an operator of the network.',
+  });
+}

@@ -1,0 +1,67 @@
+/** The panel is the list of authorities that a client asks. This file builds the list and explains a missing majority. */
+import { AppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
+import { say } from '../../base/sentence.ts';
+import { majorityOf } from '../../crypto/key-parts.ts';
+import type { AuthorityCard, Network } from '../network-file.ts';
+import { passingErrors } from '../service-ports.ts';
+import { approvalsMissing } from './approvals.ts';
+import type { AuthoritiesState } from './reader.ts';
+
+export interface PanelMember extends Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'> {
+  /** The number of the authority's share, starting at 1. */
+  readonly index: number;
+}
+
+export interface Panel {
+  /** Omits authorities that are missing from an outdated network file. */
+  readonly members: readonly PanelMember[];
+  readonly size: number;
+  readonly threshold: number;
+  readonly state: AuthoritiesState | null;
+}
+
+/** Returns the authorities of `state`, or those of the network file if `state` is null. A PKG of version 1 counts as one authority. */
+export function panelOf({ authorities, name, pkg, authority }: Network, state: AuthoritiesState | null): Panel {
+  const cards = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress, authority }];
+  const accounts = state?.accounts ?? cards.map(({ account }) => account);
+  const members = accounts.flatMap((account, position) => {
+    const card = cards.find((listed) => listed.account === account);
+    return card === undefined ? [] : [{ ...card, authority: card.authority ?? authority, index: position + 1 }];
+  });
+  return { members, size: accounts.length, threshold: majorityOf(accounts.length), state };
+}
+
+/** The outcome of asking every member. A member that was too slow is in neither map. */
+export interface PanelAnswers<Value> {
+  readonly values: ReadonlyMap<PanelMember, Value>;
+  readonly failures: ReadonlyMap<PanelMember, AppError>;
+}
+
+/** Returns the largest group of items that have the same key. */
+export function largestGroup<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): Item[] {
+  return [...Map.groupBy(items, keyOf).values()].sort((left, right) => right.length - left.length)[0] ?? [];
+}
+
+/** Explains why too few members succeeded. The error is permanent only if the refusals alone prevent a majority. */
+export function noMajority({ members, size, threshold }: Panel, { values, failures }: PanelAnswers<unknown>): AppError {
+  assert(values.size < threshold, 'a majority must be missing');
+  const waiting = members.filter((member) => failures.get(member)?.code === 'AUTHORITIES_WAITING');
+  if (values.size + waiting.length >= threshold) return approvalsMissing(waiting.map(({ name }) => name));
+  const refusals = [...failures.values()].filter(({ code }) => size === 1 || ![...passingErrors, 'AUTHORITIES_WAITING'].includes(code));
+  const [refusal] = largestGroup(refusals, ({ code }) => code);
+  if (refusal !== undefined && refusals.length > size - threshold) return refusal;
+  const names = members.flatMap((member) => (values.has(member) ? [] : [member.name]));
+  return new AppError(
+    'SERVICE_UNREACHABLE',
+    {
+      what:
+        names.length === 0
+          ? say`Your network file lists too few of the current authorities.`
+          : say`This step needs ${threshold} of the ${size} authorities. No usable answer came from: ${names.join(', ')}.`,
+      consequence: 'The step is not finished. It is safe to repeat.',
+      remedy: 'Repeat the step later. If it fails again, tell an operator of the network.',
+    },
+    { data: { isChanging: [...failures.values()].some(({ code }) => code === 'AUTHORITY_SHARE_MISSING') } },
+  );
+}
