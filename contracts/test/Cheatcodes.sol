@@ -15,6 +15,8 @@ interface Cheatcodes {
 
   function chainId(uint256 id) external;
 
+  function load(address account, bytes32 slot) external view returns (bytes32);
+
   function etch(address account, bytes calldata code) external;
 
   function expectRevert(bytes calldata reason) external;

@@ -1,6 +1,6 @@
 /**
  * Runs the Forge tests in contracts/test once and reports each as a separate test. Also compares gas use with contracts/snapshots. To
- * update the snapshots, run with `FORGE_SNAPSHOT_EMIT=true` and format the changed files.
+ * update a snapshot, copy the figure from the failed test.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
