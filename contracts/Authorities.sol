@@ -6,9 +6,10 @@ import {StorageSlot} from '@openzeppelin/contracts/utils/StorageSlot.sol';
 import {ECDSA} from '@openzeppelin/contracts/utils/cryptography/ECDSA.sol';
 import {EIP712} from '@openzeppelin/contracts/utils/cryptography/EIP712.sol';
 import {IAuthorities} from './interfaces/IAuthorities.sol';
+import {Traceable} from './libraries/Traceable.sol';
 
 /// @title The joint account of a network's authorities
-contract Authorities is IAuthorities, EIP712 {
+contract Authorities is IAuthorities, EIP712, Traceable {
   bytes32 private constant CALL_TYPEHASH = keccak256('Call(address target,uint256 value,bytes data,uint64 until)');
   /// @dev Validators read this slot directly, so its position must never change.
   bytes32 private constant ORDER_SLOT = keccak256('vouchsafe.validators.order');

@@ -7,9 +7,10 @@ import {IEntityRegistry} from './interfaces/IEntityRegistry.sol';
 import {Bn254} from './libraries/Bn254.sol';
 import {Roles} from './libraries/Roles.sol';
 import {Signatures} from './libraries/Signatures.sol';
+import {Traceable} from './libraries/Traceable.sol';
 
 /// @title The data records
-contract DataRecords is IDataRecords, EIP712 {
+contract DataRecords is IDataRecords, EIP712, Traceable {
   bytes32 private constant DATA_RECORD_TYPEHASH =
     keccak256(
       'DataRecord(bytes32 datasetId,address owner,uint256 datasetRoot,bytes32 headerHash,bytes32 ciphertextHash,uint64 ciphertextSize,uint64 recordedAt)'

@@ -6,9 +6,10 @@ import {SignatureChecker} from '@openzeppelin/contracts/utils/cryptography/Signa
 import {IAuthorities} from './interfaces/IAuthorities.sol';
 import {IEntityRegistry} from './interfaces/IEntityRegistry.sol';
 import {Roles} from './libraries/Roles.sol';
+import {Traceable} from './libraries/Traceable.sol';
 
 /// @title The enrolled pseudonyms
-contract EntityRegistry is IEntityRegistry, EIP712 {
+contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
   bytes32 private constant ENROLMENT_TYPEHASH =
     keccak256(
       'Enrolment(address pseudonym,bytes32 requestKey,bytes32 messageKey,uint32 roles,uint64 expiry,uint256 secretCommitment)'

@@ -5,12 +5,13 @@ import {IGroth16Verifier} from './interfaces/IGroth16Verifier.sol';
 import {IProofVerifier, Proof} from './interfaces/IProofVerifier.sol';
 import {Bn254} from './libraries/Bn254.sol';
 import {CodeData} from './libraries/CodeData.sol';
+import {Traceable} from './libraries/Traceable.sol';
 
 /// @title A Groth16 verifier with an allow-list of verifying keys
 /// @notice Source: Groth, "On the Size of Pairing-based Non-interactive Arguments" (EUROCRYPT 2016). A proof (A, B, C) is valid if
 /// e(A, B) = e(alpha, beta) e(L, gamma) e(C, delta). L is ic[0] plus the sum of signal[i] * ic[i + 1].
 /// Each verifying key is stored as contract code, which is twenty times cheaper to read than storage.
-contract Groth16Verifier is IGroth16Verifier {
+contract Groth16Verifier is IGroth16Verifier, Traceable {
   /// @notice The number of 32-byte words before `ic` in a stored key: 2 for alpha, and 4 each for beta, gamma and delta.
   uint256 private constant WORDS_BEFORE_IC = 14;
   /// @notice Keys are stored as contract code, so this limit keeps them far below the EVM's maximum code size.

@@ -31,8 +31,6 @@ export interface CompiledContract {
   readonly bytecode: string;
   /** The deployed bytecode. Immutables are zeroed. */
   readonly deployedBytecode: string;
-  /** Offset and length of each immutable. */
-  readonly immutables: readonly (readonly [number, number])[];
 }
 
 /** The code size limit of EIP-170. */
@@ -45,14 +43,9 @@ const settings = {
   metadata: { bytecodeHash: 'none', appendCBOR: false },
   remappings: ['@openzeppelin/contracts/=node_modules/@openzeppelin/contracts/'],
   outputSelection: {
-    '*': { '*': ['abi', 'evm.bytecode.object', 'evm.deployedBytecode.object', 'evm.deployedBytecode.immutableReferences'] },
+    '*': { '*': ['abi', 'evm.bytecode.object', 'evm.deployedBytecode.object'] },
   },
 };
-
-interface DeployedCode {
-  readonly object: string;
-  readonly immutableReferences: Readonly<Record<string, readonly { readonly start: number; readonly length: number }[]>>;
-}
 
 interface Diagnostic {
   readonly severity: 'error' | 'warning' | 'info';
@@ -63,7 +56,7 @@ interface CompilerOutput {
   readonly errors?: readonly Diagnostic[];
   readonly contracts?: Record<
     string,
-    Record<string, { abi: object[]; evm: { bytecode: { object: string }; deployedBytecode: DeployedCode } }>
+    Record<string, { abi: object[]; evm: { bytecode: { object: string }; deployedBytecode: { object: string } } }>
   >;
 }
 
@@ -105,13 +98,10 @@ async function compile(): Promise<Record<string, CompiledContract>> {
     allContracts.map((name) => {
       const contract = output.contracts?.[sourceOf(name)]?.[name];
       if (!contract) throw new Error(`${sourceOf(name)} holds no contract ${name}`);
-      const { object: deployed, immutableReferences } = contract.evm.deployedBytecode;
-      const immutables = Object.values(immutableReferences)
-        .flat()
-        .map(({ start, length }) => [start, length] as const);
+      const deployed = contract.evm.deployedBytecode.object;
       if (deployed.length / 2 > deployedBytesMax)
         throw new Error(`${name} has ${deployed.length / 2} bytes, over the limit of ${deployedBytesMax}`);
-      return [name, { abi: contract.abi, bytecode: `0x${contract.evm.bytecode.object}`, deployedBytecode: `0x${deployed}`, immutables }];
+      return [name, { abi: contract.abi, bytecode: `0x${contract.evm.bytecode.object}`, deployedBytecode: `0x${deployed}` }];
     }),
   );
 }

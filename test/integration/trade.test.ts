@@ -6,10 +6,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
 import { ChainProvider, providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import { createEthersTrade } from '../../core/adapters/chain/ethers-trade.ts';
+import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { paymentReader } from '../../core/adapters/chain/trade-payments.ts';
 import { payloadOf } from '../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -381,10 +383,15 @@ test("an owner's program records no data that the judge would refuse", async () 
   expect(await owner.chain.dataRecord(id)).toBeNull();
 });
 
-test('a market whose code differs in one byte is not recognized', async () => {
+test('a market with the right code but another constructor is not recognized', async () => {
   const market = net.network.contracts.tradeMarket as Hex;
-  const copy: Hex = `0x${'77'.repeat(20)}`;
-  await provider.send('anvil_setCode', [copy, `0x00${(await provider.getCode(market)).slice(4)}`]);
+  const code = await provider.getCode(market);
+  const size = (code.length / 2 - 1).toString(16).padStart(4, '0');
+  // This constructor emits `Deployed`, then copies and returns the market's code.
+  const data = `0x7f${keccak256(toUtf8Bytes('Deployed()')).slice(2)}5f5fa161${size}805f5f73${market.slice(2)}3c5ff3`;
+  const { contractAddress } = await sendAndWait(provider, new Wallet(toHex(owner.keysOf(0).account.privateKey), provider), { data }, 0);
+  const copy = String(contractAddress).toLowerCase() as Hex;
+  expect(await provider.getCode(copy)).toBe(code);
   expect(await isKnownCode(provider, 'tradeMarket', market)).toBe(true);
   expect(await isKnownCode(provider, 'tradeMarket', copy)).toBe(false);
 });

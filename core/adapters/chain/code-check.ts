@@ -1,18 +1,18 @@
-/** Checks that a deployed contract has code that this program knows. Immutables, which are set at deployment, are ignored. */
-
-import type { JsonRpcProvider } from 'ethers';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+/** Checks that a contract was deployed from code that this program knows. The caller must check the constructor's arguments. */
+import { getCreateAddress } from 'ethers';
+import type { Hex } from '../../base/bytes.ts';
 import type { ContractName } from '../../sharing/chain.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
-import { asking } from './contract-events.ts';
+import { hex, logsUpTo } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
 
-export async function isKnownCode(provider: JsonRpcProvider, name: ContractName, address: Hex): Promise<boolean> {
-  const { deployedBytecode, immutables } = loadContractArtifact(name);
-  const code = (await provider.getCode(address)).toLowerCase();
-  if (code.length !== deployedBytecode.length) return false;
-  const bytes = fromHex(code as Hex);
-  for (const [start, length] of immutables) bytes.fill(0, start, start + length);
-  return toHex(bytes) === deployedBytecode.toLowerCase();
+/** Compares the deploying transaction, because a modified constructor could return the expected code and forge balances or members. */
+export async function isKnownCode(provider: ChainProvider, name: ContractName, address: Hex): Promise<boolean> {
+  const { abi, bytecode } = loadContractArtifact(name);
+  const [log] = await logsUpTo(provider, { address, topics: abi.encodeFilterTopics('Deployed', []) }, await provider.getBlockNumber());
+  // Read the whole block, because many nodes drop old transactions from their index by hash.
+  const creation = log && (await provider.getBlock(log.blockNumber, true))?.prefetchedTransactions[log.transactionIndex];
+  return creation?.to === null && hex(getCreateAddress(creation)) === address && creation.data.startsWith(bytecode);
 }
 
 /**

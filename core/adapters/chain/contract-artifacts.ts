@@ -9,8 +9,6 @@ interface ContractArtifact {
   readonly bytecode: string;
   /** The deployed bytecode, with the `0x` prefix. Immutables are zeroed. */
   readonly deployedBytecode: string;
-  /** Offset and length of each immutable. */
-  readonly immutables: readonly (readonly [number, number])[];
 }
 
 /** Contracts in the genesis state of our own chain, which need no deployment. */

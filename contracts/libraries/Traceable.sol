@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+pragma solidity 0.8.37;
+
+/// @title Lets clients find the transaction that deployed a contract
+/// @notice Clients check that transaction, because a modified constructor could deploy the expected code with forged storage.
+abstract contract Traceable {
+  /// @notice The constructor ran.
+  event Deployed();
+
+  constructor() {
+    emit Deployed();
+  }
+}
