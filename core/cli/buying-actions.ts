@@ -13,6 +13,7 @@ import { pastTrades } from '../services/past-trades.ts';
 import { requestNamed } from '../services/selling.ts';
 import { agreeToTerms } from '../services/terms-of-use.ts';
 import { tradeTools } from '../services/trade-tools.ts';
+import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';
 import { askingOthers } from './answers.ts';
@@ -86,7 +87,7 @@ export async function listOpen(participant: Participant, home: string): Promise<
         continue;
       }
       const { request, requirement } = found;
-      if (request.deadline < now) continue;
+      if (request.deadline < now || isEarlierMarket(participant.network, request.market)) continue;
       addEntries([
         {
           requestId,

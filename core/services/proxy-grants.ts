@@ -3,6 +3,7 @@
  * Invariants: a share is stored only if it matches the grant on the final chain. A fragment is made only for the offer's buyer, from
  * the recorded header, while the grant is live. After the grant ends, the proxy deletes the share and signs a receipt.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../adapters/http/http-service.ts';
@@ -16,6 +17,7 @@ import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import { signWithRequestKey } from '../crypto/request-key.ts';
 import { decodeGrant, type Grant } from '../crypto/scheme-encodings.ts';
 import { grantHash as hashOfGrant } from '../crypto/scheme-hashes.ts';
+import { firstRecords, type RecordAddresses } from '../sharing/chain.ts';
 import type { ChainEntity, ChainGrant, ChainOffer, ChainReader, OfferState } from '../sharing/chain-reader.ts';
 import {
   type DeletionReceipt,
@@ -37,7 +39,7 @@ interface GrantsOptions {
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
   readonly chain: ChainReader;
-  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex; readonly sharingMarket: Hex };
+  readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   readonly keys: ProxyKeys;
   readonly clock: Clock;
   readonly log: ServiceLog;
@@ -188,11 +190,11 @@ export class ProxyGrants {
   /** Checks owner, dataset, header and receiver of the grant context against the chain. */
   async #requireContext(context: GrantContext, offer: ChainOffer, owner: ChainEntity): Promise<void> {
     const { chain, network } = this.#options;
-    const { chainId, dataRecords, sharingMarket } = network;
+    const { chainId, sharingMarket } = network;
     if (context.chainId !== chainId || context.contract !== sharingMarket) throw grantRefused(say`it belongs to another network`);
     if (offer.owner !== owner.pseudonym) throw grantRefused(say`the offer belongs to another owner`);
     const { datasetId } = offer;
-    const ownerIdentity = formatIdentity({ kind: 'dataset', chainId, contract: dataRecords, pseudonym: offer.owner, datasetId });
+    const ownerIdentity = formatIdentity({ kind: 'dataset', chainId, contract: firstRecords(network), pseudonym: offer.owner, datasetId });
     if (context.ownerIdentity !== ownerIdentity) throw grantRefused(say`its key is not for this dataset`);
     const { offerId } = offer;
     const receiverIdentity = formatIdentity({ kind: 'receive', chainId, contract: sharingMarket, pseudonym: offer.consumer, offerId });

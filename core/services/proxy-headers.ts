@@ -1,16 +1,18 @@
 /** Stores dataset headers at a proxy, by hash and owner. A receiver needs the header to decrypt a dataset. */
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { inTransaction } from '../adapters/home/service-database.ts';
 import { bodyBytes, readJsonBody } from '../adapters/http/http-service.ts';
 import { AppError } from '../base/app-error.ts';
-import { fromHex, type Hex, toHex } from '../base/bytes.ts';
+import { fromHex, toHex } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { decodeSourceContext } from '../crypto/context.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import { decodeHeader } from '../crypto/scheme-encodings.ts';
 import { headerHash as hashOfHeader } from '../crypto/scheme-hashes.ts';
+import { allRecords, type RecordAddresses } from '../sharing/chain.ts';
 import type { ChainEntity } from '../sharing/chain-reader.ts';
 import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../sharing/proxy-messages.ts';
 
@@ -22,7 +24,7 @@ export interface HeaderLimits {
 interface HeadersOptions {
   readonly database: DatabaseSync;
   readonly engine: PairingEngine;
-  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
+  readonly network: RecordAddresses & { readonly chainId: bigint };
   readonly limits: HeaderLimits;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
@@ -66,7 +68,7 @@ export class ProxyHeaders {
         consequence: 'The header was not stored.',
         remedy: 'Send them again; if this repeats, encrypt the dataset again.',
       });
-    if (context.chainId !== network.chainId || context.contract !== network.dataRecords || context.owner !== owner.pseudonym)
+    if (context.chainId !== network.chainId || !allRecords(network).includes(context.contract) || context.owner !== owner.pseudonym)
       throw new AppError('PROXY_HEADER_NOT_YOURS', {
         what: 'The header belongs to another chain, contract or owner.',
         consequence: 'The header was not stored.',

@@ -3,6 +3,7 @@
  * and shares of re-encryption keys. It makes fragments when the chain allows it, and serves the network's artifacts. It never holds
  * plaintext.
  */
+
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -25,6 +26,7 @@ import type { Clock, Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
+import type { RecordAddresses } from '../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../sharing/proxy-messages.ts';
@@ -73,7 +75,7 @@ export interface ProxyConfig {
   /** The public parameters from the signed network file. */
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
-  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex; readonly sharingMarket: Hex };
+  readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   /** Set if the network has a market of version 2. */
   readonly sales?: SaleMarket;
   readonly clock: Clock;

@@ -255,7 +255,7 @@ class Restoration {
     if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
     const { header, context } = await this.#header(keys, record);
     const sourceContext = decodeSourceContext(context);
-    const identityKey = await pkg.identityKey(keys, datasetIdentity(network, owner, datasetId));
+    const identityKey = await pkg.identityKey(keys, datasetIdentity(network, record));
     const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, header), sourceContext);
     const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);

@@ -24,6 +24,7 @@ import { columnsAsked, isMet, type TriedSlot, tryRequirement } from '../proofs/c
 import { publishedWords, type Requirement } from '../proofs/conditions/words.ts';
 import { datasetIdOf } from '../proofs/identifiers.ts';
 import type { ProvedStatement } from '../proofs/proof.ts';
+import { requireCurrentJudges } from '../sharing/authorities/split.ts';
 import {
   DATASET_NAME_LENGTH_MAX,
   type DatasetWork,
@@ -326,6 +327,8 @@ export async function draftSale(
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
+  const { request, requirement } = await requestNamed(participant, requestId);
+  requireCurrentJudges(participant.network, request.market);
   // The enrolment and exclusivity checks are skipped while the chain is offline. The contract checks the enrolment and this dataset's
   // other offers when the offer is submitted.
   const unlessOffline = (check: Promise<void>) =>
@@ -344,7 +347,6 @@ export async function draftSale(
   const positions = slots.map(({ position }) => position as number);
   // Proofs compare texts by their numeric codes, and two texts can share a code. If the data has such a colliding text, the proof would
   // be valid, but the judge would find the owner at fault.
-  const { requirement } = await requestNamed(participant, requestId);
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
       what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',

@@ -13,7 +13,7 @@ export function tradeTools(participant: Participant, watch: Watch = {}, address 
   const { documents, network, engine, parameters, chain, pkg, keysOf, random } = participant;
   const market = network.markets.find((known) => known.address === address);
   assert(market !== undefined, 'the address must be a version 2 market of this network');
-  const place = { chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords, market };
+  const place = { chainId: BigInt(network.chain.chainId), ...network.contracts, market };
   const transfer = transferOf(participant, watch);
   const trade = participant.trade.at(market.address);
   const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);

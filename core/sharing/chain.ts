@@ -19,6 +19,19 @@ export interface ContractAddresses extends Readonly<Record<Exclude<ContractName,
 /** The zero address, used for a contract that the network does not have. */
 export const noContract: Hex = `0x${'00'.repeat(20)}`;
 
+export type Registers = Pick<ContractAddresses, 'entityRegistry' | 'dataRecords'>;
+export type RecordAddresses = Pick<ContractAddresses, 'dataRecords' | 'earlierRecords'>;
+
+/** Returns the `DataRecords` with which the network began. The market of version 1 and the catalogue keep using it after a split. */
+export function firstRecords({ dataRecords, earlierRecords }: RecordAddresses): Hex {
+  return earlierRecords ?? dataRecords;
+}
+
+/** Returns the network's `DataRecords` contracts, oldest first. */
+export function allRecords({ dataRecords, earlierRecords }: RecordAddresses): Hex[] {
+  return earlierRecords === undefined ? [dataRecords] : [earlierRecords, dataRecords];
+}
+
 export function addressOf(addresses: ContractAddresses, name: ContractName): Hex {
   return addresses[name] ?? noContract;
 }

@@ -4,19 +4,19 @@
  * Invariants: the data that is encrypted is exactly the data that was committed to. Each encryption attempt uses a fresh key. A
  * recorded header never changes.
  */
+
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
-import { encodeSourceContext, type SourceContext } from '../crypto/context.ts';
+import { decodeSourceContext, encodeSourceContext, type SourceContext } from '../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../crypto/file-stream.ts';
-import { formatIdentity } from '../crypto/identity.ts';
 import { encapsulate } from '../crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import { decodeIdentityKey, encodeHeader, encodeIdentityKey } from '../crypto/scheme-encodings.ts';
 import { headerHash } from '../crypto/scheme-hashes.ts';
-import type { ChainReader } from './chain-reader.ts';
+import type { ChainDataRecord, ChainReader } from './chain-reader.ts';
 import {
   type CommittedDataset,
   type DatasetState,
@@ -29,6 +29,7 @@ import type { Documents } from './documents.ts';
 import type { Network } from './network-file.ts';
 import type { Outbox } from './outbox.ts';
 import { answersOf, failureToTell, type PkgPort, type Proxies, type TransferOptions } from './service-ports.ts';
+import { identityOfDataset } from './trade/header-check.ts';
 import { dataRecordTypes, signTypedData } from './typed-data.ts';
 import { bring, type Machine } from './workflow.ts';
 
@@ -61,14 +62,13 @@ export interface DatasetPorts {
 const CHUNK_BYTES = 64 * 1024;
 
 /** Returns the identity under which a dataset is encrypted. */
-export function datasetIdentity(network: Network, owner: Hex, datasetId: Hex): string {
-  return formatIdentity({
-    kind: 'dataset',
-    chainId: BigInt(network.chain.chainId),
-    contract: network.contracts.dataRecords,
-    pseudonym: owner,
-    datasetId,
-  });
+export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 'owner' | 'datasetId' | 'holder'>): string {
+  return identityOfDataset({ chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords }, record);
+}
+
+/** Decodes the context of an encrypted dataset. If the dataset was encrypted before a split, the context names the earlier records. */
+export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {
+  return decodeSourceContext(fromHex(context));
 }
 
 /** Creates the state machine that prepares an imported dataset for offers. */
@@ -81,7 +81,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
       contract: network.contracts.dataRecords,
       datasetId: work.datasetId,
       owner: work.owner,
-      ownerIdentity: datasetIdentity(network, work.owner, work.datasetId),
+      ownerIdentity: datasetIdentity(network, work),
       datasetRoot: toHex(toBigEndian(BigInt(work.datasetRoot), 32)),
       plaintextLength: BigInt(work.payloadBytes),
       chunkSize: CHUNK_BYTES,
@@ -161,7 +161,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
             ciphertextSize: ciphertextBytes,
             recordedAt,
           };
-          const domain = { chainId: network.chain.chainId, verifyingContract: network.contracts.dataRecords };
+          const domain = { chainId: network.chain.chainId, verifyingContract: contextOfDataset(work).contract };
           const signature = signTypedData(account, domain, dataRecordTypes, { datasetId, ...signed });
           const isRecorded = async () => {
             const held = await chain.dataRecord(datasetId);
@@ -175,6 +175,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
           const sent = await bring(isRecorded, () =>
             outbox.perform(`record-${datasetId.slice(2)}`, account, {
               contract: 'dataRecords',
+              address: domain.verifyingContract,
               method: 'record',
               arguments: [salt, ...Object.values(signed), signature],
             }),
@@ -186,7 +187,7 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
         waitsFor: 'pkg',
         step: async (work) => {
           if (work.state !== 'recorded') return undefined;
-          const identity = datasetIdentity(network, work.owner, work.datasetId);
+          const identity = contextOfDataset(work).ownerIdentity;
           const key = await pkg.identityKey(keysOf(work.pseudonymIndex), identity);
           return { ...work, state: 'ready', identityKey: toHex(encodeIdentityKey(engine, key)) };
         },

@@ -146,8 +146,8 @@ const earlier = z.object({
   enrolmentAddress: hexOf(20),
   /** The number of markets that use these contracts, counted from the oldest market. */
   markets: z.int().min(0).max(MARKETS_MAX),
-  /** The first operator's signature over the old and new contracts (network-succession.ts). */
-  signature: hexOf(64).optional(),
+  /** The old operator's signature over the address of `Authorities`. */
+  signature: hexOf(64),
 });
 
 /** A market of version 2, with the circuits and proxies that belong to it. */

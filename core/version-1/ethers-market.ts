@@ -6,7 +6,7 @@ import { asking, type ContractEvent, finalBlock, finalEvents, hex, newestSeconds
 import type { ChainProvider } from '../adapters/chain/ethers-provider.ts';
 import { timelineEntry } from '../adapters/chain/timeline-entry.ts';
 import type { Hex } from '../base/bytes.ts';
-import type { ContractAddresses } from '../sharing/chain.ts';
+import { type ContractAddresses, firstRecords } from '../sharing/chain.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import type { MarketOffer, MarketReader, MarketRequirement, MarketTerms } from './market.ts';
 import type { RequirementFields } from './requirement.ts';
@@ -19,10 +19,10 @@ type EventContract = 'entityRegistry' | 'dataRecords' | 'sharingMarket';
 
 /** Creates a reader that sees only blocks with enough `confirmations`. The network file sets this number. */
 export function createEthersMarket(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): MarketReader {
-  const open = (name: EventContract) => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
+  const open = (name: EventContract, address = addresses[name]) => new Contract(address, loadContractArtifact(name).abi, provider);
   const contracts: Record<EventContract, Contract> = {
     entityRegistry: open('entityRegistry'),
-    dataRecords: open('dataRecords'),
+    dataRecords: open('dataRecords', firstRecords(addresses)),
     sharingMarket: open('sharingMarket'),
   };
 

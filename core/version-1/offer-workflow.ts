@@ -19,6 +19,7 @@ import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '.
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import { decodeGrant, decodeHeader, decodeProxyShare, encodeFragment, encodeGrant, encodeProxyShare } from '../crypto/scheme-encodings.ts';
 import { grantHash, grantPreimage, headerPreimage } from '../crypto/scheme-hashes.ts';
+import { firstRecords } from '../sharing/chain.ts';
 import { type OfferOutcome, offerOutcomes, outcomeOf } from '../sharing/chain-reader.ts';
 import type { ReadyDataset } from '../sharing/dataset-record.ts';
 import { datasetKeyOf } from '../sharing/dataset-workflow.ts';
@@ -175,7 +176,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
       ownerIdentity: formatIdentity({
         kind: 'dataset',
         chainId: BigInt(network.chain.chainId),
-        contract: network.contracts.dataRecords,
+        contract: firstRecords(network.contracts),
         pseudonym: dataset.owner,
         datasetId: dataset.datasetId,
       }),

@@ -306,7 +306,7 @@ function checkHeader(
     context.datasetId !== record.datasetId ||
     context.owner !== record.owner ||
     BigInt(context.datasetRoot) !== record.datasetRoot ||
-    context.ownerIdentity !== datasetIdentity(network, record.owner, record.datasetId)
+    context.ownerIdentity !== datasetIdentity(network, record)
   )
     throw misleading(say`it belongs to another dataset`);
   const { plaintextLength, chunkSize } = context;

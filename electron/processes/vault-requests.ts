@@ -8,6 +8,7 @@ import { conflictFinder } from '../../core/services/dataset-uses.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { closeRequest } from '../../core/services/request-closing.ts';
 import { type KnownRequest, requestNamed, requestsSeen } from '../../core/services/selling.ts';
+import { isEarlierMarket } from '../../core/sharing/authorities/split.ts';
 import { isPast } from '../../core/sharing/terms.ts';
 import { depositOf } from '../../core/sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../core/sharing/trade/request-workflow.ts';
@@ -60,7 +61,7 @@ export async function openRequests(vault: Vault): Promise<{ requirement: Require
     });
   return Promise.all(
     all
-      .filter(({ request }) => !isPast(request.deadline, now))
+      .filter(({ request }) => !isPast(request.deadline, now) && !isEarlierMarket(participant.network, request.market))
       .map(async (known) => ({
         requirement: await viewOfKnown(vault, known),
         matches: await matchesOf(known),

@@ -123,10 +123,7 @@ async function examineTrade(network: Network, story: string, owner: Participant,
     found.violations.push(`${story}: the offer is ${paid?.state}, at the owner ${offer.state}, at the consumer ${purchase.state}`);
   await readTableDocument((await consumer.tables).receivedFolder(purchase.offerId));
   const buyer = consumer.keysOf(purchase.pseudonymIndex).account.address;
-  const identities = [
-    datasetIdentity(network, dataset.owner, dataset.datasetId),
-    receiverOf(tradeTools(consumer).place, buyer, BigInt(purchase.offerId)),
-  ];
+  const identities = [datasetIdentity(network, dataset), receiverOf(tradeTools(consumer).place, buyer, BigInt(purchase.offerId))];
   return { identities, ciphertextHash: dataset.ciphertextHash };
 }
 

@@ -2,6 +2,7 @@
 
 import { Contract, zeroPadValue } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { allRecords, type ContractName } from '../../sharing/chain.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
@@ -52,14 +53,15 @@ export interface ChainHistory {
 }
 
 export function createChainHistory(provider: ChainProvider, { contracts: addresses, markets, chain }: Network): ChainHistory {
-  const open = (name: 'sharingMarket' | 'dataRecords') => new Contract(addresses[name], loadContractArtifact(name).abi, provider);
-  const [market, dataRecords] = [open('sharingMarket'), open('dataRecords')];
-  const trades = markets.map(({ address }) => new Contract(address, loadContractArtifact('tradeMarket').abi, provider));
+  const open = (name: ContractName, address: Hex) => new Contract(address, loadContractArtifact(name).abi, provider);
+  const market = open('sharingMarket', addresses.sharingMarket);
+  const dataRecords = allRecords(addresses).map((address) => open('dataRecords', address));
+  const trades = markets.map(({ address }) => open('tradeMarket', address));
 
   const events = (contract: Contract, event: string, indexed: readonly (Hex | null)[]) =>
     finalEvents(provider, contract, [topicOf(contract, event), ...indexed], chain.confirmations);
-  const tradeEvents = async (event: string, indexed: readonly (Hex | null)[]) =>
-    (await Promise.all(trades.map((trade) => events(trade, event, indexed)))).flat();
+  const eventsOfAll = async (contracts: readonly Contract[], event: string, indexed: readonly (Hex | null)[]) =>
+    (await Promise.all(contracts.map((contract) => events(contract, event, indexed)))).flat();
   const word = (address: Hex): Hex => zeroPadValue(address, 32) as Hex;
 
   return {
@@ -71,7 +73,7 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
       })),
     ),
     records: asking(async (owner) =>
-      (await events(dataRecords, 'DataRecorded', [null, word(owner)])).map(({ args, blockNumber, transactionHash }) => ({
+      (await eventsOfAll(dataRecords, 'DataRecorded', [null, word(owner)])).map(({ args, blockNumber, transactionHash }) => ({
         datasetId: hex(args.datasetId),
         recordedAt: Number(args.recordedAt),
         blockNumber,
@@ -85,14 +87,14 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
       (await events(market, 'OfferAccepted', [null, null, word(consumer)])).map(({ args }) => BigInt(args.offerId)),
     ),
     requests: asking(async (buyer) =>
-      (await tradeEvents('Published', [null, word(buyer)])).map(({ args, blockNumber, transactionHash }) => ({
+      (await eventsOfAll(trades, 'Published', [null, word(buyer)])).map(({ args, blockNumber, transactionHash }) => ({
         requestId: hex(args.requestId),
         blockNumber,
         transactionHash,
       })),
     ),
-    sales: asking(async (owner) => offerIds(await tradeEvents('Offered', [null, null, word(owner)]))),
-    bought: asking(async (buyer) => offerIds(await tradeEvents('Bought', [null, word(buyer)]))),
+    sales: asking(async (owner) => offerIds(await eventsOfAll(trades, 'Offered', [null, null, word(owner)]))),
+    bought: asking(async (buyer) => offerIds(await eventsOfAll(trades, 'Bought', [null, word(buyer)]))),
     saltIn: asking(async (transactionHash, fits) => {
       const transaction = await provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);

@@ -8,7 +8,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { circuitId } from '../../proofs/identifiers.ts';
 import { contractVerifyingKey } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
-import { type ContractName, noContract } from '../../sharing/chain.ts';
+import { type ContractName, noContract, type Registers } from '../../sharing/chain.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
@@ -30,7 +30,6 @@ interface Deployment {
 }
 
 type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
-type Registers = Readonly<Record<'entityRegistry' | 'dataRecords', Hex>>;
 
 /** Deploys `Authorities` with these accounts and without shares. */
 export function deployAuthorities(deployer: Deployer, accounts: readonly Hex[]): Promise<Hex> {

@@ -2,7 +2,7 @@
 
 import { Contract, type Result, zeroPadValue } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
-import { addressOf, type ContractAddresses } from '../../sharing/chain.ts';
+import { addressOf, allRecords, type ContractAddresses } from '../../sharing/chain.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { TimelineEntry } from '../../sharing/timeline.ts';
 import { saleStates, type TradeOffer, type TradeReader, type TradeRequest } from '../../sharing/trade/market.ts';
@@ -27,8 +27,8 @@ export function createEthersMarkets(provider: ChainProvider, held: { readonly ne
 
 /** Creates a reader of one market. `confirmations` comes from the network file. */
 export function createEthersTrade(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): TradeReader {
-  const open = (name: 'tradeMarket' | 'dataRecords') => new Contract(addressOf(addresses, name), loadContractArtifact(name).abi, provider);
-  const [market, dataRecords] = [open('tradeMarket'), open('dataRecords')];
+  const market = new Contract(addressOf(addresses, 'tradeMarket'), loadContractArtifact('tradeMarket').abi, provider);
+  const dataRecords = allRecords(addresses).map((address) => new Contract(address, loadContractArtifact('dataRecords').abi, provider));
   const topic = (event: string): string => topicOf(market, event);
   const events = (topics: (string | string[] | null)[], contract = market): Promise<ContractEvent[]> =>
     finalEvents(provider, contract, topics, confirmations);
@@ -90,12 +90,12 @@ export function createEthersTrade(provider: ChainProvider, addresses: ContractAd
     timeSeconds: asking(async () => newestSeconds(provider)),
     timeline: asking(async ({ offerId, requestId, datasetId }): Promise<TimelineEntry[]> => {
       const [records, published, offered] = await Promise.all([
-        events([null, datasetId], dataRecords),
+        Promise.all(dataRecords.map((contract) => events([null, datasetId], contract))),
         events([topic('Published'), requestId]),
         events([null, word(offerId)]),
       ]);
       return [
-        ...records.map((event) => timelineEntry('dataRecords', event)),
+        ...records.flat().map((event) => timelineEntry('dataRecords', event)),
         ...[...published, ...offered].map((event) => timelineEntry('tradeMarket', event)),
       ].sort((left, right) => left.blockNumber - right.blockNumber);
     }),

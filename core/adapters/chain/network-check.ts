@@ -2,6 +2,7 @@
  * Checks a chain against the network file: chain id, genesis, contracts and their links, public parameters, and verifying keys. This
  * detects a wrong chain or wrong contracts before anything is signed.
  */
+
 import { Contract, concat, type JsonRpcProvider, keccak256, toBeHex } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -9,7 +10,8 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { circuitId } from '../../proofs/identifiers.ts';
 import { contractVerifyingKey } from '../../proofs/proof.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
-import { type ContractAddresses, type ContractName, noContract } from '../../sharing/chain.ts';
+import { isEarlierMarket } from '../../sharing/authorities/split.ts';
+import { type ContractName, noContract, type Registers } from '../../sharing/chain.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
@@ -24,28 +26,30 @@ export async function checkNetworkOnChain(provider: JsonRpcProvider, network: Ne
 }
 
 async function* differences(provider: JsonRpcProvider, network: Network): AsyncGenerator<Sentence> {
-  const { chain, contracts, pkg } = network;
+  const { chain, contracts, pkg, earlier, authorities } = network;
   if (Number(await provider.send('eth_chainId', [])) !== chain.chainId) yield say`it has another chain id`;
   if (chain.genesisHash !== null && (await provider.getBlock(0))?.hash !== chain.genesisHash)
     yield say`it began with another genesis block`;
   const ask = questions(provider);
-  const { entityRegistry, dataRecords, groth16Verifier, sharingMarket } = contracts;
-  if ((await ask('entityRegistry', entityRegistry, 'parametersHash')) !== pkg.parametersHash)
-    yield say`its registry has different public parameters`;
-  if ((await ask('entityRegistry', entityRegistry, 'enrolmentAccount')) !== pkg.enrolmentAddress)
-    yield say`its registry trusts another enrolment account`;
-  if ((await ask('entityRegistry', entityRegistry, 'development')) !== String(network.development))
-    yield say`its registry disagrees on whether this is a development network`;
-  if ((await ask('dataRecords', dataRecords, 'registry')) !== entityRegistry) yield say`its data records belong to another registry`;
+  const { groth16Verifier, sharingMarket } = contracts;
+  yield* registerDifferences(ask, network, { ...contracts, enrolmentAddress: pkg.enrolmentAddress });
+  if (earlier !== undefined) yield* registerDifferences(ask, network, earlier);
+  // The contracts of version 1 have no function `earlier`.
+  if (authorities !== undefined) {
+    if (authorities.contract !== pkg.enrolmentAddress) yield say`its registry trusts another enrolment account`;
+    for (const name of ['entityRegistry', 'dataRecords'] as const)
+      if ((await ask(name, contracts[name], 'earlier')) !== (earlier?.[name] ?? noContract)) yield say`it reads other earlier contracts`;
+  }
   if (sharingMarket !== noContract)
     yield* marketDifferences(
       ask,
-      contracts,
+      earlier ?? contracts,
       { contract: 'sharingMarket', address: sharingMarket, verifier: groth16Verifier },
       network.markets.length > 0 ? {} : network.circuits,
     );
   for (const { address, verifier, circuits, threshold, proxies } of network.markets) {
-    yield* marketDifferences(ask, contracts, { contract: 'tradeMarket', address, verifier }, circuits);
+    const registers = earlier !== undefined && isEarlierMarket(network, address) ? earlier : contracts;
+    yield* marketDifferences(ask, registers, { contract: 'tradeMarket', address, verifier }, circuits);
     if ((await ask('tradeMarket', address, 'threshold')) !== String(threshold))
       yield say`its market requires a different number of storage nodes`;
     if ((await ask('tradeMarket', address, 'proxies')) !== proxies.map(({ account }) => account).join(','))
@@ -63,9 +67,21 @@ function questions(provider: JsonRpcProvider): Ask {
   };
 }
 
+async function* registerDifferences(
+  ask: Ask,
+  { pkg, development }: Network,
+  { entityRegistry, dataRecords, enrolmentAddress }: Registers & { readonly enrolmentAddress: Hex },
+): AsyncGenerator<Sentence> {
+  const registry = (method: string) => ask('entityRegistry', entityRegistry, method);
+  if ((await registry('parametersHash')) !== pkg.parametersHash) yield say`its registry has different public parameters`;
+  if ((await registry('enrolmentAccount')) !== enrolmentAddress) yield say`its registry trusts another enrolment account`;
+  if ((await registry('development')) !== String(development)) yield say`its registry disagrees on whether this is a development network`;
+  if ((await ask('dataRecords', dataRecords, 'registry')) !== entityRegistry) yield say`its data records belong to another registry`;
+}
+
 async function* marketDifferences(
   ask: Ask,
-  contracts: ContractAddresses,
+  contracts: Registers,
   { contract, address, verifier }: { readonly contract: 'sharingMarket' | 'tradeMarket'; readonly address: Hex; readonly verifier: Hex },
   circuits: Network['circuits'],
 ): AsyncGenerator<Sentence> {

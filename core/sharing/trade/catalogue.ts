@@ -3,11 +3,13 @@
  * Invariant: if a dataset has several entries, only the entry with the highest serial number counts.
  * Removing a listing creates a new, empty entry, so nobody can bring the listing back by replaying its old entry.
  */
+
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { firstRecords, type RecordAddresses } from '../chain.ts';
 import { contractDomain, hexOfLength } from '../enrolment.ts';
 import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
@@ -41,9 +43,8 @@ export const pageSchema = z.object({
 export type CataloguePage = z.infer<typeof pageSchema>;
 
 /** The network for which entries are signed. */
-export interface CataloguePlace {
+export interface CataloguePlace extends RecordAddresses {
   readonly chainId: bigint;
-  readonly dataRecords: Hex;
 }
 
 /** Parses a listing from JSON. Returns null if it is invalid. */
@@ -84,8 +85,8 @@ const entryTypes = {
   ],
 };
 
-function digestOf({ chainId, dataRecords }: CataloguePlace, { datasetId, serial, words }: Content): string {
-  return TypedDataEncoder.hash(contractDomain(chainId, dataRecords, '2'), entryTypes, { datasetId, serial, words });
+function digestOf(place: CataloguePlace, { datasetId, serial, words }: Content): string {
+  return TypedDataEncoder.hash(contractDomain(place.chainId, firstRecords(place), '2'), entryTypes, { datasetId, serial, words });
 }
 
 /** Returns the name that identifies an entry. It includes the signer, so nobody can replace another owner's entry. */

@@ -16,12 +16,11 @@ import { encodeGrant, encodeProxyShare } from '../../crypto/scheme-encodings.ts'
 import { grantHash } from '../../crypto/scheme-hashes.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { ReadyDataset } from '../dataset-record.ts';
-import { datasetKeyOf } from '../dataset-workflow.ts';
+import { contextOfDataset, datasetKeyOf } from '../dataset-workflow.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { proxyShareLabel } from '../proxy-messages.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
 import { bring, type Machine } from '../workflow.ts';
-import { identityOfDataset } from './header-check.ts';
 import { depositOf, marketOutcomes, type TradeRequest } from './market.ts';
 import { isReceiptOf } from './messages.ts';
 import type { SaleProxy } from './ports.ts';
@@ -137,7 +136,7 @@ async function makeGrant(
     chainId,
     contract: market.address,
     offerId,
-    ownerIdentity: identityOfDataset(place, dataset),
+    ownerIdentity: contextOfDataset(dataset).ownerIdentity,
     receiverIdentity: receiverOf(place, request.buyer, offerId),
     headerHash: dataset.headerHash,
   };

@@ -1,4 +1,5 @@
 /** Dependencies and helpers shared by the owner's and the buyer's workflows. */
+
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
@@ -6,6 +7,7 @@ import { formatIdentity } from '../../crypto/identity.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
+import type { RecordAddresses } from '../chain.ts';
 import type { ChainReader } from '../chain-reader.ts';
 import type { Documents } from '../documents.ts';
 import type { TradeMarket } from '../network-file.ts';
@@ -15,9 +17,8 @@ import { type MarketOutcome, marketOutcomes, type TradeReader } from './market.t
 import type { SaleProxies, TradePkg } from './ports.ts';
 import { turnOf } from './turn.ts';
 
-export interface TradePlace {
+export interface TradePlace extends RecordAddresses {
   readonly chainId: bigint;
-  readonly dataRecords: Hex;
   readonly market: TradeMarket;
 }
 
