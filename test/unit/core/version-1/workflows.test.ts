@@ -281,7 +281,7 @@ describe('the owner of a dataset', () => {
     createdAtMs: 0,
     datasetRoot: BigInt(dataset.sourceContext.datasetRoot).toString(),
     payloadBytes: 1000,
-    context: '0x00',
+    context: toHex(encodeSourceContext(dataset.sourceContext)),
     header: '0x00',
     headerHash: toHex(dataset.headerHash),
     ciphertextHash: `0x${'cc'.repeat(32)}`,
