@@ -1,6 +1,8 @@
-/** Implements `vouchsafe authorities list` and `vouchsafe authorities change`. */
-import { type AuthoritiesChange, changeAuthorities } from '../services/authorities-change.ts';
+/** Implements `vouchsafe authorities list`, `change` and `split`. */
+
+import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities } from '../services/authorities-change.ts';
 import { type SurveyedAuthority, surveyAuthorities } from '../services/authorities-survey.ts';
+import { type PkgSplit, splitPkg } from '../services/pkg-split.ts';
 import { argumentInvalid } from './arguments.ts';
 import { addResult, print, warn } from './output.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';
@@ -25,7 +27,22 @@ export async function change(options: HomeOptions & AuthoritiesChange): Promise<
   const { home, add, remove, name, renew } = options;
   if ([add, remove, name, renew].every((option) => option === undefined))
     throw argumentInvalid('a change needs --add, --remove, --name or --renew');
-  const { isNew, faulty, unfunded } = await changeAuthorities(home, await lockOf(options), options);
+  await showChange(options, await changeAuthorities(home, await lockOf(options), options));
+}
+
+export async function split(options: HomeOptions & PkgSplit): Promise<void> {
+  const result = await splitPkg(options.home, await lockOf(options), options);
+  await showChange(options, result);
+  const backups = result.backups.map(({ path, savedAtMs }) => ({ file: path, savedAt: new Date(savedAtMs).toISOString() }));
+  addResult({ backups });
+  if (result.network.earlier !== undefined)
+    print('Requests from before the split get no new offers. Ask the buyers to publish them again.');
+  warn('Destroy every earlier backup or copy of the PKG or the network folder. Each one can open all data, including future data.');
+  print(backups.length === 0 ? 'Vouchsafe has no record of such a backup, but some may exist.' : 'Known backups (there may be others):');
+  for (const { file, savedAt } of backups) print(`  ${savedAt}  ${file}`);
+}
+
+async function showChange(options: HomeOptions, { isNew, faulty, unfunded }: ChangedAuthorities): Promise<void> {
   addResult({ isNew, faulty, unfunded: unfunded.map(({ account }) => account) });
   print(isNew ? 'The change is in effect.' : 'The change is already in effect.');
   await list(options);

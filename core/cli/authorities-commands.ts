@@ -39,6 +39,11 @@ export function authoritiesCommand(): Command {
     .option('--renew', 'give all authorities new shares, even if the list stays the same')
     .action(async (options) => (await import('./authorities-actions.ts')).change(options));
 
+  operator('split', 'share the secret of a single PKG with other companies')
+    .requiredOption('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
+    .option('--name <name>', 'name of your company (default: the name of the network)')
+    .action(async (options) => (await import('./authorities-actions.ts')).split(options));
+
   operator('approve', 'list the proposals of the companies, or approve one')
     .argument('[proposal]', 'id of the proposal; without it the command lists the proposals')
     .option('--refuse', 'refuse the proposal')

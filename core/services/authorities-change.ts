@@ -46,7 +46,7 @@ export interface AuthoritiesChange {
   readonly renew?: boolean | undefined;
 }
 
-interface ChangedAuthorities {
+export interface ChangedAuthorities {
   readonly network: Network;
   /** False if the change was final before this call. */
   readonly isNew: boolean;
@@ -112,8 +112,9 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   return { network, isNew, faulty, unfunded };
 }
 
-async function wantedList(
-  { home, signal }: Operating,
+/** Returns the list after the change. Fetches the cards of the joining authorities. */
+export async function wantedList(
+  { home, signal }: Pick<Operating, 'home' | 'signal'>,
   members: readonly AuthorityCard[],
   change: AuthoritiesChange,
 ): Promise<AuthorityCard[]> {

@@ -45,6 +45,7 @@ import {
   type OpenNetwork,
 } from './backup-content.ts';
 import { networkFolders } from './network-folders.ts';
+import { noteBackup } from './pkg-backups.ts';
 import { beginVotesAnew } from './validator-state.ts';
 
 /** Progress, measured in bytes. Saving reads each file twice: once to hash it, and once to write it. */
@@ -142,6 +143,8 @@ export async function saveBackup(
       ...(cost ? { cost } : {}),
       onProgress: (written, all) => onProgress?.({ step: 'write', done: written, total: all }),
     });
+    if (kind === 'pkg' || kind === 'network')
+      await noteBackup(kind === 'pkg' ? opened.folder : join(opened.folder, 'pkg'), { path, savedAtMs: createdAtMs });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
   } finally {
     await rm(staging, { recursive: true, force: true });

@@ -6,7 +6,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { nameEffect } from '../adapters/chain/call-effects.ts';
-import { creationsSince } from '../adapters/chain/code-check.ts';
 import { asking } from '../adapters/chain/contract-events.ts';
 import { type ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -59,7 +58,7 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
     if (draft?.previous !== previous || draft.intent !== intent) {
       const deployer = addressOfPrivateKey(fromHex(keys.treasuryKey));
       if (majority !== null) await requireFees(provider, deployer);
-      draft = { version: 1, previous, intent, text: await buildFile(publication, provider, deployer, fromHex(keys.networkKey)) };
+      draft = { version: 1, previous, intent, text: await buildFile(publication, fromHex(keys.networkKey)) };
       await documents.save(draftDocument, draftSchema, draft);
     }
     await majority?.make(nameEffect(majority.contract, previous, networkFileHash(draft.text)), draft.text, signal);
@@ -77,16 +76,10 @@ export async function distributeNetworkFile(home: string, text: string): Promise
   return network;
 }
 
-async function buildFile({ known, build }: Publication, provider: ChainProvider, deployer: Hex, networkKey: Uint8Array): Promise<string> {
+async function buildFile({ known, build }: Publication, networkKey: Uint8Array): Promise<string> {
   const present = (JSON.parse(known.text) as { network: NetworkContent }).network;
   assert(present.version === 2, 'the network file must have version 2');
-  const height = await asking(() => provider.getBlockNumber())();
-  const built = await build(present);
-  const creations = await creationsSince(provider, height, deployer);
-  const markets = built.contracts.markets.map((market, position) =>
-    position < known.network.markets.length ? market : { ...market, creations },
-  );
-  const next = { ...built, serial: present.serial + 1, contracts: { ...built.contracts, markets } };
+  const next = { ...(await build(present)), serial: present.serial + 1 };
   if (next.earlier !== undefined && present.earlier === undefined)
     next.earlier = { ...next.earlier, signature: signSplit(next, networkKey) };
   return signNetworkFile(next, networkKey);

@@ -146,8 +146,8 @@ const earlier = z.object({
   enrolmentAddress: hexOf(20),
   /** The number of markets that use these contracts, counted from the oldest market. */
   markets: z.int().min(0).max(MARKETS_MAX),
-  /** The old operator's signature over the address of `Authorities`. */
-  signature: hexOf(64),
+  /** The old operator's signature over the old and the new contracts. */
+  signature: hexOf(64).optional(),
 });
 
 /** A market of version 2, with the circuits and proxies that belong to it. */
@@ -155,8 +155,6 @@ const market = z.object({
   version: z.literal(2),
   address: hexOf(20),
   verifier: hexOf(20),
-  /** The hashes of the transactions that deployed this market and the contracts that came with it. */
-  creations: z.array(hexOf(32)).max(16).optional(),
   circuits,
   threshold,
   proxies: proxiesOf(marketProxy),

@@ -29,7 +29,7 @@ interface Deployment {
   readonly onStep?: (step: Sentence) => void;
 }
 
-type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
+export type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
 
 /** Deploys `Authorities` with these accounts and without shares. */
 export function deployAuthorities(deployer: Deployer, accounts: readonly Hex[]): Promise<Hex> {

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { argumentsOf, isSameEffect, nameEffect } from '../../adapters/chain/call-effects.ts';
-import { isKnownCreation } from '../../adapters/chain/code-check.ts';
+import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { marketWords } from '../../sharing/authorities/call-words.ts';
@@ -47,11 +47,11 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   const { network: next } = readNetworkFile(text);
   if (!addsOnlyMarket(followed.text, text)) return refuse(say`its network file must differ only by one new market`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
-  const { address, verifier, creations = [] } = market;
+  const { address, verifier } = market;
   const isGenuine =
     known.markets.every((other) => other.address !== address) &&
-    (await isKnownCreation(provider, 'tradeMarket', address, creations)) &&
-    (verifier === present.verifier || (await isKnownCreation(provider, 'groth16Verifier', verifier, creations)));
+    (await isKnownCode(provider, 'tradeMarket', address)) &&
+    (verifier === present.verifier || (await isKnownCode(provider, 'groth16Verifier', verifier)));
   if (!isGenuine) return refuse(say`its market was not deployed from code that this program knows`);
   await checkNetworkOnChain(provider, next);
   const words = marketWords(present, market);
@@ -71,5 +71,5 @@ function addsOnlyMarket(presentText: string, nextText: string): boolean {
 
 /** Returns all fields that {@link marketWords} does not cover. */
 function provingKeysOf(market: TradeMarket) {
-  return { ...market, address: null, creations: null, proxies: null, threshold: null };
+  return { ...market, address: null, proxies: null, threshold: null };
 }

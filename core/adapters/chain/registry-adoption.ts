@@ -1,0 +1,29 @@
+/** Copies enrolments and revocations from a network's earlier registry to its new one (docs/authorities.md, "Splitting a PKG"). */
+
+import { Contract, Wallet } from 'ethers';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { loadContractArtifact } from './contract-artifacts.ts';
+import type { Deployer } from './contract-deployment.ts';
+import { finalEvents, hex } from './contract-events.ts';
+import { sendAndWait } from './ethers-transaction-sender.ts';
+
+/** A pseudonym costs about 85,000 gas, so a batch stays below the limit that validators set for remote gas estimates. */
+const BATCH = 50;
+
+/** Copies the entries that `registry` lacks. Safe to repeat until the split is final. */
+export async function adoptMembers({ provider, deployerKey, confirmations = 0 }: Deployer, registry: Hex): Promise<void> {
+  const { abi } = loadContractArtifact('entityRegistry');
+  const current = new Contract(registry, abi, provider);
+  const earlier = new Contract(await current.getFunction('earlier')(), abi, provider);
+  // Expired pseudonyms are copied too, because they keep the right to their datasets' keys.
+  const events = (await finalEvents(provider, earlier, [], 0)).filter(({ event }) => event === 'Enrolled' || event === 'Revoked');
+  const missing: Hex[] = [];
+  for (const pseudonym of new Set(events.map(({ args }) => hex(args.pseudonym)))) {
+    const [original, copy] = await Promise.all([earlier, current].map((contract) => contract.getFunction('entity')(pseudonym)));
+    if (!copy.revoked && (original.revoked || original.expiry > copy.expiry)) missing.push(pseudonym);
+  }
+  for (let start = 0; start < missing.length; start += BATCH) {
+    const data = abi.encodeFunctionData('adopt', [missing.slice(start, start + BATCH)]);
+    await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: registry, data }, confirmations);
+  }
+}

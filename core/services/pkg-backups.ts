@@ -1,0 +1,33 @@
+/** Records where backups of a PKG were saved. After a split the operator must destroy them, because they hold the whole secret. */
+
+import { existsSync } from 'node:fs';
+import { appendFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { ifWritable } from '../adapters/system/atomic-file.ts';
+import { textFile } from '../adapters/system/text-file.ts';
+import { say } from '../base/sentence.ts';
+import { networkIn } from './network-renewal.ts';
+import { networkFileName } from './person-home.ts';
+
+export interface KnownBackup {
+  readonly path: string;
+  readonly savedAtMs: number;
+}
+
+const listIn = (pkgHome: string): string => join(pkgHome, 'backups.txt');
+
+/** Adds a backup to the list if the PKG is the only authority of its network. */
+export async function noteBackup(pkgHome: string, { path, savedAtMs }: KnownBackup): Promise<void> {
+  if (!existsSync(join(pkgHome, networkFileName))) return;
+  if (((await networkIn(pkgHome)).network.authorities?.members.length ?? 1) > 1) return;
+  // The backup of a full or read-only home must still succeed.
+  await ifWritable(() => appendFile(listIn(pkgHome), `${savedAtMs} ${resolve(path)}\n`, { mode: 0o600 }));
+}
+
+/** Lists each path once, with the time of its latest backup. */
+export async function knownBackups(pkgHome: string): Promise<KnownBackup[]> {
+  if (!existsSync(listIn(pkgHome))) return [];
+  const lines = (await textFile(listIn(pkgHome), say`the list of backups`)).matchAll(/^(\d{1,15}) (.+)$/gm);
+  const times = new Map([...lines].map(([, time, path]) => [String(path), Number(time)]));
+  return [...times].map(([path, savedAtMs]) => ({ path, savedAtMs }));
+}

@@ -1,0 +1,127 @@
+/**
+ * Splits the master secret of a version 1 PKG among several authorities (docs/authorities.md, "Splitting a PKG").
+ * First the network moves to new contracts, with the PKG as its only authority. An ordinary change then adds the other companies.
+ */
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../adapters/chain/contract-deployment.ts';
+import { asking } from '../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
+import { adoptMembers } from '../adapters/chain/registry-adoption.ts';
+import { HomeStore } from '../adapters/home/home-store.ts';
+import { AppError } from '../base/app-error.ts';
+import { fromHex } from '../base/bytes.ts';
+import { say } from '../base/sentence.ts';
+import type { DocumentLock } from '../crypto/sealed-document.ts';
+import { changeInvalid } from '../sharing/authorities/change-document.ts';
+import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../sharing/network-file.ts';
+import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities, wantedList } from './authorities-change.ts';
+import { infoAt, ownDestination } from './authority/cards.ts';
+import { requireUpdatedValidators } from './hand-over.ts';
+import { FOLLOW_MS } from './network-following.ts';
+import { openOperatorKeys } from './network-operator.ts';
+import { distributeNetworkFile, publishNetworkFile } from './network-publishing.ts';
+import { networkAt, renewedNetwork } from './network-renewal.ts';
+import { type KnownBackup, knownBackups } from './pkg-backups.ts';
+import { servicesBehind } from './proxy-change.ts';
+import { requireUpgraded } from './trade-tools.ts';
+
+const POLL_MS = 500;
+
+export type PkgSplit = Pick<AuthoritiesChange, 'add' | 'name'>;
+type Content = Extract<NetworkContent, { version: 2 }>;
+
+/** Whether the PKG of version 1 is still the network's only authority. This includes a split that is not final yet. */
+export function needsSplit({ authorities, earlier }: Network): boolean {
+  return authorities === undefined || authorities.members.every(({ account }) => account === earlier?.enrolmentAddress);
+}
+
+/**
+ * Returns once the split is final. Safe to repeat. The operator must then destroy the returned `backups`.
+ * @throws AppError `NETWORK_NOT_UPGRADED`, `SPLIT_PKG_BEHIND`, and the errors of {@link changeAuthorities}
+ */
+export async function splitPkg(
+  home: string,
+  lock: DocumentLock,
+  split: PkgSplit,
+  signal?: AbortSignal,
+): Promise<ChangedAuthorities & { readonly backups: readonly KnownBackup[] }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  await moveToNewContracts(home, operator, split, signal).finally(() => operator.close());
+  return { ...(await changeAuthorities(home, lock, split, signal)), backups: await knownBackups(join(home, 'pkg')) };
+}
+
+const moveToNewContracts = asking(async (home: string, operator: HomeStore, split: PkgSplit, signal: AbortSignal | undefined) => {
+  const known = await renewedNetwork(home);
+  requireUpgraded(known);
+  let { network } = known;
+  const { treasuryKey } = await openOperatorKeys(operator);
+  const deployer = { provider: providerOf(network), deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
+  try {
+    if (network.authorities === undefined) {
+      const pkg = await checkedPkgCard(home, network, split, signal);
+      const build = (content: Content) => deployContent(deployer, content, pkg);
+      network = await publishNetworkFile({ home, operator, known, intent: 'split', build, signal });
+    } else {
+      if ((await createAuthoritiesReader(deployer.provider, network.authorities.contract, 0).state()).changes > 0) return;
+      // An interrupted run may have written only some copies of the file.
+      await distributeNetworkFile(home, known.text);
+    }
+    await servicesBehind(network);
+    // The PKG kept enrolling in the old registry until it loaded the new file.
+    await untilPkgServes(network, signal);
+    await adoptMembers(deployer, network.contracts.entityRegistry);
+  } finally {
+    deployer.provider.destroy();
+  }
+});
+
+/** Returns the PKG's card. Checks the whole plan first, so that a mistyped address does not close the market. */
+async function checkedPkgCard(home: string, network: Network, split: PkgSplit, signal: AbortSignal | undefined): Promise<AuthorityCard> {
+  if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
+  await requireUpdatedValidators(network);
+  const card = { ...(await infoAt(await ownDestination(home), signal)).card, url: network.pkg.url };
+  const next = await wantedList({ home, signal }, [card], split);
+  const pkg = next.find(({ account }) => account === network.pkg.enrolmentAddress);
+  if (pkg === undefined) throw changeInvalid(say`The service at ${card.url} is not the PKG of this network.`);
+  if (next.length < 2) throw changeInvalid(say`A split needs at least one other company.`);
+  return pkg;
+}
+
+/** Deploys the new contracts and returns the network file's next content. The market keeps its verifier, so stored proofs stay valid. */
+async function deployContent(deployer: Deployer, content: Content, pkg: AuthorityCard): Promise<Content> {
+  const { entityRegistry, dataRecords, markets } = content.contracts;
+  const { parametersHash, enrolmentAddress } = content.pkg;
+  const earlier = { entityRegistry, dataRecords, enrolmentAddress, markets: markets.length };
+  const contract = await deployAuthorities(deployer, [pkg.account]);
+  const { development } = content;
+  const registers = await deployRegisters({ ...deployer, enrolmentAccount: contract, parametersHash, development }, earlier);
+  await adoptMembers(deployer, registers.entityRegistry);
+  const newest = markets.at(-1) as TradeMarket;
+  const address = await deployMarket(
+    { ...deployer, proxies: newest.proxies.map(({ account }) => account), threshold: newest.threshold },
+    { ...registers, groth16Verifier: newest.verifier },
+  );
+  return {
+    ...content,
+    earlier,
+    authorities: { contract, members: [pkg] },
+    pkg: { ...content.pkg, enrolmentAddress: contract },
+    contracts: { ...content.contracts, ...registers, markets: [...markets, { ...newest, address }] },
+  };
+}
+
+/** Waits until the PKG has restarted with the new contracts. */
+async function untilPkgServes(network: Network, signal: AbortSignal | undefined): Promise<void> {
+  const late = AbortSignal.timeout(2 * FOLLOW_MS);
+  while (!late.aborted) {
+    await delay(POLL_MS, undefined, { signal });
+    if ((await networkAt(network.pkg, network, late))?.network.authorities !== undefined) return;
+  }
+  throw new AppError('SPLIT_PKG_BEHIND', {
+    what: 'The PKG does not serve the new network file.',
+    consequence: 'The new contracts are deployed, but the PKG still holds the whole secret.',
+    remedy: 'Start or restart the PKG, then repeat the split.',
+  });
+}
