@@ -22,7 +22,8 @@ files:
   - core/**/*.{ts,mjs}
   - "!core/**/*.d.ts"
   - circuits/circuits.json
-  - circuits/groth16/prover.wasm
+  - circuits/first-keys.json
+  - circuits/groth16/{ceremony,prover}.wasm
   - build/app/**
   - build/main/**
   - build/artifacts.json

@@ -5,7 +5,7 @@
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
-import { headlessSwitch, proverWord } from '../core/adapters/system/own-process.ts';
+import { headlessSwitch, programWords } from '../core/adapters/system/own-process.ts';
 
 export function isHeadless(argv: readonly string[]): boolean {
   return argv.includes(headlessSwitch);
@@ -43,12 +43,13 @@ export function runHeadless(argv: readonly string[]): void {
     });
 }
 
-/**
- * Resolves to the command's exit status. In a prover process the promise never resolves, because the prover runs until its parent
- * exits.
- */
+/** Resolves to the command's exit status. Never resolves in a prover or ceremony process, because the parent ends those. */
 async function run(args: readonly string[]): Promise<number> {
-  if (args[0] === proverWord) {
+  if (args[0] === programWords.ceremony) {
+    await import('../core/adapters/ceremony/ceremony-process.ts');
+    return new Promise(() => undefined);
+  }
+  if (args[0] === programWords.prover) {
     await import('../core/adapters/proving/prover-process.ts');
     return new Promise(() => undefined);
   }

@@ -1,5 +1,7 @@
 /** Electron's utility processes and channels, for the supervisor. */
+
 import { app, MessageChannelMain, utilityProcess } from 'electron';
+import { executableVariable } from '../../core/adapters/system/own-process.ts';
 import { serviceProgram } from './places.ts';
 import type { ServicePorts, ServiceProcess } from './supervisor.ts';
 
@@ -8,8 +10,9 @@ export function environment(): Record<string, string> {
   const dropped = new Set(['NODE_OPTIONS', 'ELECTRON_RUN_AS_NODE', 'NODE_EXTRA_CA_CERTS']);
   // A packaged app must run only code from its archive, never from a cache folder.
   if (app.isPackaged) dropped.add('NODE_COMPILE_CACHE');
+  const variables = { ...process.env, [executableVariable]: app.isPackaged ? process.execPath : undefined };
   return Object.fromEntries(
-    Object.entries(process.env).flatMap(([name, value]) => (value === undefined || dropped.has(name) ? [] : [[name, value]])),
+    Object.entries(variables).flatMap(([name, value]) => (value === undefined || dropped.has(name) ? [] : [[name, value]])),
   );
 }
 

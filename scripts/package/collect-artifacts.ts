@@ -8,7 +8,7 @@ import { createReadStream, mkdirSync, rmSync, statSync, writeFileSync } from 'no
 import { copyFile, link, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { circuitFolder } from '../../circuits/build.ts';
+import { buildCircuits, circuitFolder } from '../../circuits/build.ts';
 import { defaultCircuits } from '../../circuits/catalogue.ts';
 import { developmentKeys } from '../../circuits/development-keys.ts';
 import { type ArtifactManifest, manifestName, packagedFolderName } from '../../core/adapters/proving/built-artifacts.ts';
@@ -46,6 +46,11 @@ for (const circuit of defaultCircuits) {
     throw new Error(`the cached proving key of ${circuit} has the wrong hash: remove ${provingKeyPath} and its record`);
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
+}
+// A ceremony computes its first keys from the constraints. A rehearsal uses the small circuit.
+for (const circuit of [...defaultCircuits, 'small-readings']) {
+  await buildCircuits([circuit]);
+  await collect(path.join(circuitFolder(circuit), 'circuit.r1cs'), circuitArtifactNames(circuit).constraints);
 }
 const manifest: ArtifactManifest = { version: 1, files };
 writeFileSync(path.join(root, manifestName), `${JSON.stringify(manifest, null, 2)}\n`);

@@ -17,6 +17,7 @@ interface Bench {
 
 const benches: Readonly<Record<string, Bench>> = {
   proof: { title: 'Proving, compared with snarkjs and rapidsnark', arguments: [] },
+  ceremony: { title: 'The ceremony: first keys, contributions and checks', arguments: [] },
   're-encryption': { title: 'Re-encryption: noble, mcl, Umbral', arguments: [] },
   'file-encryption': { title: 'Encrypting a 1 GB file, compared with the tool age', arguments: [] },
   import: { title: 'Inspecting and importing a CSV file, compared with DuckDB', arguments: [] },

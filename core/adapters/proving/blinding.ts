@@ -30,6 +30,7 @@ function pointOf(group: Group, json: Coordinates<string>): Uint8Array {
   return group.fromObject(json.map((value) => (Array.isArray(value) ? value.map(BigInt) : BigInt(value))));
 }
 
-function jsonOf(group: Group, point: Uint8Array): Coordinates<string> {
+/** Returns a point in the JSON format of snarkjs. */
+export function jsonOf(group: Group, point: Uint8Array): Coordinates<string> {
   return group.toObject(group.toAffine(point)).map((value) => (Array.isArray(value) ? value.map(String) : String(value)));
 }

@@ -21,6 +21,7 @@ interface CircuitArtifacts {
 /** Returns the paths of a circuit's files, relative to the artifacts folder. */
 export const circuitArtifactNames = (circuit: string) => ({
   witnessCalculator: `circuits/${circuit}/circuit.wasm`,
+  constraints: `circuits/${circuit}/circuit.r1cs`,
   provingKey: `keys/${circuit}.zkey`,
   /** JSON with the verifying key. */
   keys: `keys/${circuit}.json`,

@@ -4,6 +4,14 @@ declare module 'ffjavascript' {
   export type Coordinates<Value> = readonly (Value | Value[])[];
 
   export interface Group {
+    /** The generator. */
+    readonly gAffine: Uint8Array;
+    fromRng(random: ChaCha): Uint8Array;
+    /** Returns the big-endian coordinates that snarkjs hashes. */
+    toUncompressed(point: Uint8Array): Uint8Array;
+    batchToAffine(points: Uint8Array): Promise<Uint8Array>;
+    neg(point: Uint8Array): Uint8Array;
+    sub(first: Uint8Array, second: Uint8Array): Uint8Array;
     fromObject(coordinates: Coordinates<bigint>): Uint8Array;
     toObject(point: Uint8Array): Coordinates<bigint>;
     toAffine(point: Uint8Array): Uint8Array;
@@ -15,12 +23,31 @@ declare module 'ffjavascript' {
     isValid(point: Uint8Array): boolean;
   }
 
+  /** Elements are in Montgomery form. */
+  interface ScalarField {
+    /** The root of unity at index i has order 2^i. */
+    readonly w: readonly Uint8Array[];
+    e(value: bigint): Uint8Array;
+    toObject(value: Uint8Array): bigint;
+    inv(value: Uint8Array): Uint8Array;
+    mul(first: Uint8Array, second: Uint8Array): Uint8Array;
+    ifft(values: Uint8Array): Promise<Uint8Array>;
+  }
+
+  export class ChaCha {
+    constructor(seed: readonly number[]);
+  }
+
   export interface Curve {
     readonly G1: Group;
     readonly G2: Group;
     /** The order of both groups. */
     readonly r: bigint;
-    readonly Fr: { e(value: bigint): Uint8Array; inv(value: Uint8Array): Uint8Array };
+    /** The modulus of the coordinates. */
+    readonly q: bigint;
+    readonly Fr: ScalarField;
+    /** Takes pairs of points in G1 and G2. Returns whether the product of their pairings is 1. */
+    pairingEq(...points: Uint8Array[]): Promise<boolean>;
     /** Stops the worker threads. */
     terminate(): Promise<void>;
   }

@@ -18,6 +18,11 @@ declare module 'snarkjs' {
   export const zKey: {
     /** Extracts the verifying key from a proving key. */
     exportVerificationKey(zkey: string): Promise<unknown>;
+    newZKey(r1cs: string, ptau: string, zkey: string): Promise<unknown>;
+    verifyFromR1cs(r1cs: string, ptau: string, zkey: string): Promise<boolean>;
+  };
+  export const powersOfTau: {
+    preparePhase2(ptau: string, prepared: string): Promise<void>;
   };
   export const groth16: {
     prove(zkey: string | MemoryFile, witness: MemoryFile, logger?: Logger): Promise<{ proof: unknown; publicSignals: string[] }>;

@@ -1,7 +1,7 @@
 /**
- * Starts the command line or the prover as a child process. When Electron runs as Node, the child runs a source file. A packaged app
- * cannot run as Node, because the RunAsNode fuse is off. The app therefore starts itself without windows, and arguments select the
- * program.
+ * Starts the command line, the prover or a ceremony job as a child process. When Electron runs as Node, the child runs a source file.
+ * A packaged app cannot run as Node, because the RunAsNode fuse is off. The app therefore starts itself without windows, and arguments
+ * select the program.
  */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -9,17 +9,20 @@ import { fileURLToPath } from 'node:url';
 const programs = {
   'command-line': '../../cli/main.ts',
   prover: '../proving/prover-process.ts',
+  ceremony: '../ceremony/ceremony-process.ts',
 } as const;
 type OwnProgram = keyof typeof programs;
 
 /** Switch of the app that makes it run without windows. */
 export const headlessSwitch = '--headless';
-/** After {@link headlessSwitch}, this argument selects the prover. Any other argument goes to the command line. */
-export const proverWord = 'prover-process';
+/** After {@link headlessSwitch}, these arguments select a program. Any other argument goes to the command line. */
+export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process' } as const;
+/** Tells the services of a packaged app where its executable is. On macOS, their own `execPath` is a different program. */
+export const executableVariable = 'VOUCHSAFE_EXECUTABLE';
 
 /** Electron's additions to Node's `process`. */
 interface ElectronProcess {
-  /** `browser` in the app's main process. Absent when Electron runs as Node. */
+  /** `browser` in the app's main process, `utility` in its services. Absent when Electron runs as Node. */
   readonly type?: string;
   /** Whether Electron got the app's path as an argument, as it does in a source checkout. */
   readonly defaultApp?: boolean;
@@ -27,6 +30,10 @@ interface ElectronProcess {
 
 export function startOwnProcess(program: OwnProgram, args: readonly string[], stdio: StdioOptions): ChildProcess {
   const { type, defaultApp } = process as unknown as ElectronProcess;
+  const own = program === 'command-line' ? args : [programWords[program]];
+  const executable = type === 'utility' ? process.env[executableVariable] : undefined;
+  // On Linux, a service's child may lack the privilege to start Chromium's sandbox. The sandbox covers only pages, and the child has none.
+  if (executable) return spawn(executable, ['--no-sandbox', headlessSwitch, ...own], { stdio });
   if (type !== 'browser') {
     const file = fileURLToPath(new URL(programs[program], import.meta.url));
     return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio });
@@ -34,6 +41,5 @@ export function startOwnProcess(program: OwnProgram, args: readonly string[], st
   const app = defaultApp ? [fileURLToPath(new URL('../../..', import.meta.url))] : [];
   // If this process runs without Chromium's sandbox, the child needs the same switch.
   const inherited = process.argv.filter((arg) => arg === '--no-sandbox');
-  const own = program === 'prover' ? [proverWord] : args;
   return spawn(process.execPath, [...inherited, ...app, headlessSwitch, ...own], { stdio });
 }

@@ -1,0 +1,126 @@
+// Computes many short sums of scalar * point at once. The running time depends on the scalars.
+#pragma once
+#include "curve.h"
+
+// The GLV method. Multiplying a point's x by a cube root of unity multiplies the point by a constant lambda.
+// So a scalar k = low + lambda * high needs half as many doublings. Both parts are between -2^127 and 2^127.
+struct SplitScalar {
+  __int128 low, high;
+
+  // k is below r and not in Montgomery form. Small values of k and -k stay small.
+  static SplitScalar of(Fr k) {
+    const bool negative = k.v[3] > PrimeR::p[3] / 2;
+    if (negative) k = -k;
+    // The pairs (a, -b) and (a + b, a) both represent 0. Subtracting multiples of them shortens (k, 0).
+    const u128 a = 0x89d3256894d213e3, b = (u128)0x6f4d8248eeb859fc << 64 | 0x8211bbeb7d4f1128;
+    const u128 m = upperProduct(k, {0xd91d232ec7e0b3d7, 2, 0});                  // k * a / r
+    const u128 n = upperProduct(k, {0x7a7bd9d4391eb18d, 0x4ccef014a773d2cf, 2}); // k * b / r
+    const __int128 low = ((u128)k.v[1] << 64 | k.v[0]) - m * a - n * (a + b), high = m * b - n * a;
+    return negative ? SplitScalar{-low, -high} : SplitScalar{low, high};
+  }
+
+  static Fq cubeRoot(G1) { return Fq::entry() * Fq{{0x5763473177fffffe, 0xd4f263f1acdb5c4f, 0x59e26bcea0d48bac, 0}}; }
+  static Fq2 cubeRoot(G2) { return {cubeRoot(G1{}).square(), Fq::zero()}; }
+
+private:
+  // Returns k * factor / 2^256, rounded down.
+  static u128 upperProduct(const Fr &k, const u64 (&factor)[3]) {
+    u64 limb[7] = {};
+    for (int i = 0; i < 3; i++) {
+      u128 carry = 0;
+      for (int j = 0; j < 4; j++) carry += wide(factor[i], k.v[j]) + limb[i + j], limb[i + j] = (u64)carry, carry >>= 64;
+      limb[i + 4] = (u64)carry;
+    }
+    return (u128)limb[5] << 64 | limb[4];
+  }
+};
+
+// Straus's method: the terms of a sum share their doublings. All sums advance bit by bit together, so their additions
+// share a division (see Adder). Each term has two halves, one for each part of its SplitScalar.
+template <class G> class LinearCombinations {
+  typedef typename G::Number F;
+  typedef typename G::Vector V;
+  typedef typename Adder<G>::Point P;
+  static const int maxTerms = 4096, maxHalves = 2 * maxTerms, bits = 128, tableSize = 8;
+  Adder<G> adder;
+  P table[tableSize][maxHalves]; // 1, 3, ..., 15 times the point of each half
+  P sums[maxTerms], work[maxHalves];
+  signed char digits[bits][maxHalves];
+  unsigned char lastEntry[maxTerms]; // the last table entry that each term needs
+  int topBit;
+  struct Run {
+    u32 sum, start, length;
+  } runs[maxTerms];
+
+  // Writes k in non-adjacent form. Each digit is 0 or odd, from -15 to 15. About one digit in six is not 0.
+  void writeDigits(__int128 k, int half) {
+    for (int bit = 0; k; bit++, k >>= 1) {
+      if (!(k & 1)) continue;
+      const int digit = (int)((k + 16) & 31) - 16, entry = __builtin_abs(digit) / 2;
+      digits[bit][half] = digit, k -= digit;
+      if (entry > lastEntry[half / 2]) lastEntry[half / 2] = entry;
+      if (bit > topBit) topBit = bit;
+    }
+  }
+
+  void fillTable(const Point<F> *points, int n) {
+    auto stored = [](const F &x) { return V::same(V::limbs(x)).centred().get(0); };
+    for (int i = 0; i < n; i++) {
+      P *point = table[0] + 2 * i;
+      *point = {stored(points[i].x), stored(points[i].y)};
+      if (lastEntry[i]) adder.add(work + i, point, point);
+    }
+    const V root = V::same(stored(SplitScalar::cubeRoot(G{}).half())); // halved for the Montgomery form of lanes.h
+    for (int entry = 0; entry < tableSize; entry++) {
+      adder.flush();
+      for (int i = 0; i < n; i++) {
+        P *point = table[entry] + 2 * i;
+        if (entry <= lastEntry[i]) point[1] = {(V::same(point->x) * root).centred().get(0), point->y};
+        if (entry < lastEntry[i]) adder.add(table[entry + 1] + 2 * i, point, work + i);
+      }
+    }
+  }
+
+  // Adds the table entries for one bit to the sums. The entries of one sum form a run, which is added in pairs.
+  void addDigits(const signed char *digit, const u32 *sumOf, int n) {
+    Run *end = runs;
+    u32 used = 0, longest = 0;
+    for (int half = 0; half < 2 * n; half++) {
+      if (!digit[half]) continue;
+      if (end == runs || end[-1].sum != sumOf[half / 2]) *end++ = {sumOf[half / 2], used, 0};
+      if (++end[-1].length > longest) longest = end[-1].length;
+      P &point = work[used++] = table[__builtin_abs(digit[half]) / 2][half];
+      if (digit[half] < 0) point.y = (V{} - V::same(point.y)).get(0);
+    }
+    for (u32 step = 1; step < longest; step *= 2) {
+      for (Run *run = runs; run < end; run++)
+        for (u32 i = run->start; i + step < run->start + run->length; i += 2 * step) adder.add(work + i, work + i, work + i + step);
+      adder.flush();
+    }
+    for (Run *run = runs; run < end; run++) adder.add(sums + run->sum, sums + run->sum, work + run->start);
+    adder.flush();
+  }
+
+public:
+  // Term i belongs to out[sumOf[i]]. The values of sumOf start at 0 and rise in steps of 0 or 1.
+  void compute(Point<F> *out, const Point<F> *points, const Fr *scalars, const u32 *sumOf, int n) {
+    if (n < 1 || n > maxTerms) __builtin_trap();
+    const u32 count = sumOf[n - 1] + 1;
+    adder.start();
+    topBit = 0;
+    __builtin_memset(digits, 0, sizeof digits);
+    __builtin_memset(lastEntry, 0, sizeof lastEntry);
+    __builtin_memset(sums, 0, count * sizeof(P));
+    for (int i = 0; i < n; i++) {
+      const SplitScalar k = SplitScalar::of(scalars[i]);
+      writeDigits(k.low, 2 * i), writeDigits(k.high, 2 * i + 1);
+    }
+    fillTable(points, n);
+    for (int bit = topBit; bit >= 0; bit--) {
+      for (P *sum = sums; sum < sums + count; sum++) adder.add(sum, sum, sum);
+      adder.flush();
+      addDigits(digits[bit], sumOf, n);
+    }
+    for (u32 i = 0; i < count; i++) out[i] = {V::number(sums[i].x), V::number(sums[i].y)};
+  }
+};

@@ -1,0 +1,28 @@
+/** Computes the first keys from the public phase 1 file, and writes their hashes to first-keys.json. Usage: pin-first-keys.ts FILE */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { checkPowers, computeFirstKeys } from '../core/adapters/ceremony/ceremony.ts';
+import { constraintsOf } from '../core/adapters/ceremony/pinned-keys.ts';
+import { defaultCircuits } from './catalogue.ts';
+
+async function pin(powers: string | undefined): Promise<void> {
+  if (powers === undefined || !(await checkPowers({ powers })).isPublic)
+    throw new Error('Only keys from the public file can be pinned. Pass the path of powersOfTau28_hez_final_17.ptau.');
+  const files = await Promise.all(defaultCircuits.map(constraintsOf));
+  const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-first-keys-'));
+  try {
+    const circuits = files.map(({ path, sha256 }) => ({ constraints: path, out: join(folder, sha256) }));
+    const { keys } = await computeFirstKeys({ powers, circuits });
+    const text = `${JSON.stringify(Object.fromEntries(files.map(({ sha256 }, index) => [sha256, keys[index]])), null, 2)}\n`;
+    await writeFile(new URL('./first-keys.json', import.meta.url), text);
+    process.stdout.write(text);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+await pin(process.argv[2]).catch((error: Error) => {
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 1;
+});

@@ -1,0 +1,35 @@
+/** The entry point of the process that ceremony.ts starts for one job. It exits with its parent. */
+import { type ErrorData, type ErrorText, isAppError } from '../../base/app-error.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import { singleThreadedCurve } from '../proving/snarkjs-prover.ts';
+import { Arithmetic } from './arithmetic.ts';
+import { processFailed } from './errors.ts';
+import { type JobName, jobs } from './jobs.ts';
+
+export type Outcome =
+  { readonly result: unknown } | { readonly code: string; readonly sentences: ErrorText<Sentence>; readonly data: ErrorData };
+export type Report = { readonly percent: number } | Outcome;
+
+let reportedPercent = 0;
+
+function reportProgress(fraction: number): void {
+  const percent = Math.floor(fraction * 99);
+  if (percent > reportedPercent) process.send?.({ percent } satisfies Report);
+  reportedPercent = percent;
+}
+
+function reportFailure(error: unknown): void {
+  const { code, sentences, data } = isAppError(error) ? error : processFailed(String(error));
+  process.send?.({ code, sentences, data } satisfies Report);
+}
+
+async function perform({ job, input }: { job: JobName; input: never }): Promise<void> {
+  const result = await jobs[job](new Arithmetic(await singleThreadedCurve(), reportProgress), input);
+  process.send?.({ result } satisfies Report);
+}
+
+process.once('message', (request: Parameters<typeof perform>[0]) => void perform(request).catch(reportFailure));
+process.on('uncaughtException', reportFailure);
+process.on('disconnect', () => process.exit(0));
+// The parent may have exited while this process loaded its modules.
+if (!process.connected) process.exit(0);

@@ -1,0 +1,68 @@
+/**
+ * The ceremony's computations on files (docs/proving-keys.md). Files are given as paths, and `out` is written atomically.
+ * Failures are the errors of errors.ts, `DISK_FULL` and `DISK_NOT_WRITABLE`. A cancelled call throws `signal.reason`.
+ * Invariant: each call has its own process, which exits before the call returns. A contribution's secret exists only there.
+ */
+import { AppError } from '../../base/app-error.ts';
+import { startOwnProcess } from '../system/own-process.ts';
+import type { Outcome, Report } from './ceremony-process.ts';
+import { processFailed } from './errors.ts';
+import type { JobInput, JobName, JobResult } from './jobs.ts';
+
+export type { Contribution } from './contribution-chain.ts';
+export type { FirstKey } from './first-key.ts';
+export type { PowersFacts } from './phase-one.ts';
+export type { KeyFacts } from './phase-two.ts';
+
+export interface JobOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((fraction: number) => void) | undefined;
+}
+
+/** Starts the members' own phase 1, with a file that fits the given r1cs files. */
+export const beginPowers = inOwnProcess('beginPowers');
+/** Checks a phase 1 file, then appends a contribution. */
+export const contributeToPowers = inOwnProcess('contributeToPowers');
+/** Ends the members' phase 1. The result can replace the public file. */
+export const preparePowers = inOwnProcess('preparePowers');
+/** Checks that a phase 1 file is the public file or a valid file of members. */
+export const checkPowers = inOwnProcess('checkPowers');
+/** Checks a prepared phase 1 file, then writes the first key of each circuit. The result is deterministic. */
+export const computeFirstKeys = inOwnProcess('computeFirstKeys');
+/** Like {@link computeFirstKeys}, but computes only the hashes that `checkTranscript` needs. */
+export const computeFixedParts = inOwnProcess('computeFixedParts');
+/** Checks every byte of the latest key against the first key and the contributions. */
+export const checkKey = inOwnProcess('checkKey');
+/** Runs {@link checkKey}, then appends a contribution. */
+export const contribute = inOwnProcess('contribute');
+
+function inOwnProcess<Name extends JobName>(job: Name) {
+  return async (input: JobInput<Name>, options: JobOptions = {}): Promise<JobResult<Name>> => {
+    options.signal?.throwIfAborted();
+    const outcome = await runProcess({ job, input }, options);
+    options.signal?.throwIfAborted();
+    if ('code' in outcome) throw new AppError(outcome.code, outcome.sentences, { data: outcome.data });
+    options.onProgress?.(1);
+    return outcome.result as JobResult<Name>;
+  };
+}
+
+function runProcess(request: object, { signal, onProgress }: JobOptions): Promise<Outcome> {
+  const child = startOwnProcess('ceremony', [], ['ignore', 'ignore', 'ignore', 'ipc']);
+  const kill = (): unknown => child.kill('SIGKILL');
+  let outcome: Outcome | undefined;
+  const finish = (reported: Outcome): void => {
+    outcome ??= reported;
+    kill();
+  };
+  signal?.addEventListener('abort', kill);
+  child.on('error', (error) => finish(processFailed(error.message)));
+  child.on('message', (report: Report) => ('percent' in report ? onProgress?.(report.percent / 100) : finish(report)));
+  child.once('spawn', () => child.send(request));
+  return new Promise((resolve) => {
+    child.once('close', (status, killedBy) => {
+      signal?.removeEventListener('abort', kill);
+      resolve(outcome ?? processFailed(String(killedBy ?? status)));
+    });
+  });
+}

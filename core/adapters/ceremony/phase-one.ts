@@ -1,0 +1,137 @@
+/** The members' own phase 1: starts a file, contributes to its secrets tau, alpha and beta, and prepares it for phase 2. */
+import { invert } from '@noble/curves/abstract/modular.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import type { Curve } from 'ffjavascript';
+import { concatBytes, fromHex, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { type Arithmetic, TERM_COST } from './arithmetic.ts';
+import { type Contribution, contributionsOf, encodeChain, extendChain } from './contribution-chain.ts';
+import { powersInvalid } from './errors.ts';
+import { type GroupName, geometricSeries, multiply, POINT_BYTES, pointsAt, scalarBytes } from './points.ts';
+import {
+  allSeries,
+  basisSizesOf,
+  chainSection,
+  forEachSecret,
+  isPrepared,
+  lengthOf,
+  type Powers,
+  pointsOf,
+  powersHeader,
+  powersSection,
+  type SecretName,
+  secretNames,
+  seedOf,
+} from './powers-file.ts';
+import { type FileFacts, fileFactsOf, sectionOf, words, writeSections } from './section-file.ts';
+
+export interface PowersFacts extends FileFacts {
+  /** The file fits circuits of up to 2^power rows. */
+  readonly power: number;
+  readonly isPublic: boolean;
+  readonly isPrepared: boolean;
+  /** The members' contributions. Together these contributors can forge proofs, regardless of phase 2. Empty for the public file. */
+  readonly contributions: readonly Contribution[];
+}
+
+/** Returns a file in which all secrets are 1. */
+export function initialPowers(curve: Curve, power: number): Powers {
+  const chains = forEachSecret((secret) => ({ seed: seedOf(secret, power), links: [] }));
+  const sections = new Map<number, Uint8Array>([
+    [powersSection.header, powersHeader(curve, power)],
+    [powersSection.beta2, curve.G2.gAffine],
+    [powersSection.snarkjsContributions, words(0)],
+  ]);
+  for (const one of allSeries)
+    sections.set(one.section, Buffer.alloc(lengthOf(one, power) * POINT_BYTES[one.group], curve[one.group].gAffine));
+  for (const secret of secretNames) sections.set(chainSection[secret], encodeChain(chains[secret]));
+  return { power, sections, chains };
+}
+
+/** Multiplies each secret of a checked file by its factor. */
+export async function extendPowers(
+  arithmetic: Arithmetic,
+  powers: Powers,
+  name: string,
+  factors: Record<SecretName, bigint>,
+): Promise<Powers> {
+  const { curve } = arithmetic;
+  const { power, chains: earlier } = powers;
+  if (earlier === null || isPrepared(powers.sections))
+    throw powersInvalid(say`The phase 1 file is finished and accepts no more contributions.`);
+  const chains = forEachSecret((secret) => extendChain(curve, earlier[secret], name, factors[secret]));
+  const sections = new Map(powers.sections);
+  for (const secret of secretNames) sections.set(chainSection[secret], encodeChain(chains[secret]));
+  sections.set(powersSection.beta2, multiply(curve, 'G2', sectionOf(sections, powersSection.beta2), factors.beta));
+  arithmetic.expectCost(allSeries.reduce((sum, one) => sum + lengthOf(one, power) * TERM_COST[one.group], 0));
+  for (const one of allSeries) {
+    const scalars = geometricSeries(curve, one.factor === null ? 1n : factors[one.factor], factors.tau, lengthOf(one, power));
+    const points = await arithmetic.scale(one.group, sectionOf(sections, one.section), (index) => scalarBytes(scalars[index] as bigint));
+    sections.set(one.section, points);
+  }
+  return { power, sections, chains };
+}
+
+/** Adds the Lagrange bases to a checked file, like `snarkjs powersoftau prepare phase2`. */
+export async function withBases(arithmetic: Arithmetic, powers: Powers): Promise<Powers> {
+  requireContribution(powers);
+  if (isPrepared(powers.sections)) return powers;
+  // Each round of a transform has three terms for each point.
+  const costs = allSeries.flatMap((one) =>
+    basisSizesOf(one, powers.power).map((size) => 3 * size * Math.log2(size) * TERM_COST[one.group]),
+  );
+  arithmetic.expectCost(costs.reduce((sum, cost) => sum + cost));
+  const sections = new Map(powers.sections);
+  for (const one of allSeries) {
+    const bases: Uint8Array[] = [];
+    for (const size of basisSizesOf(one, powers.power))
+      bases.push(await inverseTransform(arithmetic, one.group, pointsOf(sections, one, 0, size), size));
+    sections.set(one.basesSection, Buffer.concat(bases));
+  }
+  return { ...powers, sections };
+}
+
+/** Refuses a file whose secrets are still 1. */
+export function requireContribution({ chains }: Powers): void {
+  if (chains?.tau.links.length === 0) throw powersInvalid(say`No member has contributed to the phase 1 file.`);
+}
+
+export async function writePowers(path: string, powers: Powers): Promise<PowersFacts> {
+  const sections = new Map([...powers.sections].sort(([left], [right]) => left - right));
+  await writeSections(path, 'ptau', sections);
+  return powersFactsOf({ ...powers, sections });
+}
+
+export function powersFactsOf({ power, sections, chains }: Powers): PowersFacts {
+  const lists = forEachSecret((secret) => (chains === null ? [] : contributionsOf(chains[secret])));
+  const contributions = lists.tau.map(({ name }, index) => {
+    const hashes = secretNames.map((secret) => fromHex((lists[secret][index] as Contribution).hash));
+    return { name, hash: toHex(sha256(concatBytes(...hashes))) };
+  });
+  return { ...fileFactsOf('ptau', sections), power, isPublic: chains === null, isPrepared: isPrepared(sections), contributions };
+}
+
+/** Stockham's inverse Fourier transform, which needs no reordering. Missing points at the end count as infinity. */
+async function inverseTransform(arithmetic: Arithmetic, group: GroupName, input: Uint8Array, size: number): Promise<Uint8Array> {
+  const { Fr, r } = arithmetic.curve;
+  const roots = geometricSeries(arithmetic.curve, 1n, invert(Fr.toObject(Fr.w[Math.log2(size)] as Uint8Array), r), size / 2);
+  const [plus, minus] = [scalarBytes(1n), scalarBytes(r - 1n)];
+  const points = new Uint8Array(size * POINT_BYTES[group]);
+  points.set(input);
+  for (let stride = 1; stride < size; stride *= 2) {
+    // Each block of the input yields `stride` sums, then `stride` differences.
+    const blockOf = (index: number) => Math.floor(index / (2 * stride)) * stride;
+    const pairs = await arithmetic.combine(group, size, (index) => {
+      const source = blockOf(index) + (index % stride);
+      return [
+        [pointsAt(group, points, source), plus],
+        [pointsAt(group, points, source + size / 2), index & stride ? minus : plus],
+      ];
+    });
+    // The first round also divides by the size.
+    const factor = stride === 1 ? invert(BigInt(size), r) : 1n;
+    const scalarOf = (index: number) => scalarBytes(index & stride ? (factor * (roots[blockOf(index)] as bigint)) % r : factor);
+    points.set(await arithmetic.scale(group, pairs, scalarOf));
+  }
+  return points;
+}

@@ -1,0 +1,65 @@
+/** The layout of a phase 1 file (ptau) of snarkjs. A file that members made has three more sections, with their contributions. */
+import { blake2b } from '@noble/hashes/blake2.js';
+import type { Curve } from 'ffjavascript';
+import { utf8 } from '../../base/bytes.ts';
+import type { Chain } from './contribution-chain.ts';
+import { pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';
+import { type Sections, sectionOf, words } from './section-file.ts';
+
+export const powersSection = { header: 1, beta2: 6, snarkjsContributions: 7 } as const;
+
+/** Each series lists factor * tau^i. A prepared file also has each series in the Lagrange bases of sizes 1, 2, 4 and so on. */
+export const series = {
+  tau1: { group: 'G1', factor: null, section: 2, basesSection: 12 },
+  tau2: { group: 'G2', factor: null, section: 3, basesSection: 13 },
+  alpha: { group: 'G1', factor: 'alpha', section: 4, basesSection: 14 },
+  beta: { group: 'G1', factor: 'beta', section: 5, basesSection: 15 },
+} as const;
+export type Series = (typeof series)[keyof typeof series];
+export const allSeries: readonly Series[] = Object.values(series);
+
+export const secretNames = ['tau', 'alpha', 'beta'] as const;
+export type SecretName = (typeof secretNames)[number];
+export const chainSection = { tau: 101, alpha: 102, beta: 103 } as const;
+
+export interface Powers {
+  /** The file fits circuits of up to 2^power rows. */
+  readonly power: number;
+  readonly sections: Sections;
+  /** The members' contributions to each secret. Null for the public file. */
+  readonly chains: Readonly<Record<SecretName, Chain>> | null;
+}
+
+export function forEachSecret<Value>(valueFor: (secret: SecretName) => Value): Record<SecretName, Value> {
+  return { tau: valueFor('tau'), alpha: valueFor('alpha'), beta: valueFor('beta') };
+}
+
+export function powersHeader(curve: Curve, power: number): Uint8Array {
+  return Buffer.concat([words(SCALAR_BYTES), scalarBytes(curve.q), words(power, power)]);
+}
+
+export function seedOf(secret: SecretName, power: number): Uint8Array {
+  return blake2b(utf8(`vouchsafe/v3/powers/${power}/${secret}`));
+}
+
+export function isPrepared(sections: Sections): boolean {
+  return sections.has(series.tau1.basesSection);
+}
+
+/** Returns the number of points in a series. The quotient polynomial needs the longer series in G1. */
+export function lengthOf(one: Series, power: number): number {
+  return one === series.tau1 ? 2 ** (power + 1) - 1 : 2 ** power;
+}
+
+export function basisSizesOf(one: Series, power: number): number[] {
+  return Array.from({ length: power + (one === series.tau1 ? 2 : 1) }, (_, level) => 2 ** level);
+}
+
+/** Returns up to `count` points of a series. */
+export function pointsOf(sections: Sections, one: Series, index: number, count = 1): Uint8Array {
+  return pointsAt(one.group, sectionOf(sections, one.section), index, count);
+}
+
+export function basisOf(sections: Sections, one: Series, size: number): Uint8Array {
+  return pointsAt(one.group, sectionOf(sections, one.basesSection), size - 1, size);
+}

@@ -1,0 +1,32 @@
+/** A client's check of a ceremony. It needs the verifying key and the contributions, but no proving key. */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
+import type { VerifyingKey } from '../../proofs/verifying-key.ts';
+import { singleThreadedCurve } from '../proving/snarkjs-prover.ts';
+import { type Contribution, checkChain, contributionsOf, productOf } from './contribution-chain.ts';
+import { haveSameRatio, isGenerator } from './points.ts';
+
+interface CeremonyResult {
+  /** The fixed part of the first key. The caller must compute this hash itself, or use a pinned one. */
+  readonly fixedPart: Hex;
+  readonly transcript: Hex;
+  readonly verifyingKey: VerifyingKey;
+}
+
+/** Hashes the points of a verifying key that no contribution changes. */
+export function fixedPartOf(key: VerifyingKey): Hex {
+  return toHex(sha256(utf8(JSON.stringify([key.vk_alpha_1, key.vk_beta_2, key.vk_gamma_2, key.IC]))));
+}
+
+/** Returns the contributions that turned the first key into the verifying key. Returns null if they are invalid or missing. */
+export async function checkTranscript({ fixedPart, transcript, verifyingKey }: CeremonyResult): Promise<Contribution[] | null> {
+  if (!isHex(transcript) || fixedPartOf(verifyingKey) !== fixedPart) return null;
+  const curve = await singleThreadedCurve();
+  const { G1, G2 } = curve;
+  const coordinates = verifyingKey.vk_delta_2.map((pair) => pair.map(BigInt));
+  if (coordinates.flat().some((value) => value >= curve.q)) return null;
+  const delta = G2.toAffine(G2.fromObject(coordinates));
+  const chain = await checkChain(curve, fromHex(transcript));
+  if (chain === null || chain.links.length === 0 || !isGenerator(curve, 'G2', delta)) return null;
+  return (await haveSameRatio(curve, [G1.gAffine, productOf(curve, chain)], [G2.gAffine, delta])) ? contributionsOf(chain) : null;
+}

@@ -1,0 +1,299 @@
+/** Runs both phases on a tiny circuit, compares the files with those of snarkjs, and tries changed files. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { invert } from '@noble/curves/abstract/modular.js';
+import { bn254 } from '@noble/curves/bn254.js';
+import { blake2b } from 'hash-wasm';
+import { groth16, powersOfTau, zKey } from 'snarkjs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Arithmetic } from '../../../../../core/adapters/ceremony/arithmetic.ts';
+import { contribute, type FirstKey, type KeyFacts } from '../../../../../core/adapters/ceremony/ceremony.ts';
+import { checkChain, encodeChain, extendChain } from '../../../../../core/adapters/ceremony/contribution-chain.ts';
+import { jobs } from '../../../../../core/adapters/ceremony/jobs.ts';
+import { headerOffset, keySection } from '../../../../../core/adapters/ceremony/key-file.ts';
+import { extendKey, keyFactsOf, readCheckedKey } from '../../../../../core/adapters/ceremony/phase-two.ts';
+import {
+  type GroupName,
+  geometricSeries,
+  isGenerator,
+  multiply,
+  POINT_BYTES,
+  pointsAt,
+  scalarBytes,
+} from '../../../../../core/adapters/ceremony/points.ts';
+import { publicFile, readCheckedPowers } from '../../../../../core/adapters/ceremony/powers-check.ts';
+import { allSeries, chainSection, powersSection } from '../../../../../core/adapters/ceremony/powers-file.ts';
+import { piecesOf, readSections, sectionOf, words } from '../../../../../core/adapters/ceremony/section-file.ts';
+import { checkTranscript } from '../../../../../core/adapters/ceremony/transcript.ts';
+import { jsonOf } from '../../../../../core/adapters/proving/blinding.ts';
+import { singleThreadedCurve } from '../../../../../core/adapters/proving/snarkjs-prover.ts';
+import { fromHex, toHex } from '../../../../../core/base/bytes.ts';
+import { proofShape } from '../../../../../core/proofs/proof.ts';
+import { tinyWitness, writeKnownPowers, writeTinyCircuit } from '../../../../kit/ceremony-files.ts';
+
+type Change = (sections: Map<number, Uint8Array>) => unknown;
+
+const curve = await singleThreadedCurve();
+const arithmetic = new Arithmetic(curve);
+const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-ceremony-'));
+const file = (name: string) => join(folder, name);
+const [constraints, powers, first, latest, out] = [file('r1cs'), file('ptau'), file('first'), file('latest'), file('out')];
+let firstKey: FirstKey;
+let afterAda: KeyFacts;
+let afterBob: KeyFacts;
+
+beforeAll(async () => {
+  await writeTinyCircuit(constraints);
+  await writeKnownPowers(powers, 5);
+  firstKey = (await jobs.computeFirstKeys(arithmetic, { powers, circuits: [{ constraints, out: first }] })).keys[0] as FirstKey;
+  afterAda = await jobs.contribute(arithmetic, { first, latest: first, name: 'Ada', out: file('ada') });
+  afterBob = await jobs.contribute(arithmetic, { first, latest: file('ada'), name: 'Bob Müller', out: latest });
+});
+
+afterAll(async () => {
+  await arithmetic.close();
+  rmSync(folder, { recursive: true });
+});
+
+function written(...pieces: Uint8Array[]): string {
+  writeFileSync(file('changed'), Buffer.concat(pieces));
+  return file('changed');
+}
+
+async function changed(path: string, type: 'zkey' | 'ptau', change: Change): Promise<string> {
+  const sections = new Map(await readSections(path, type));
+  change(sections);
+  return written(...piecesOf(type, sections));
+}
+
+function overwriteEnd(id: number, bytes: Uint8Array): Change {
+  return (sections) => sectionOf(sections, id).subarray(-bytes.length).set(bytes);
+}
+
+const timesGenerator = (group: GroupName, factor: bigint) => multiply(curve, group, curve[group].gAffine, factor % curve.r);
+
+/** Returns a point of order 10069 on the curve of G2. */
+function smallOrderPoint(): Uint8Array {
+  const { Fp2 } = bn254.fields;
+  const y = Fp2.sqrt(Fp2.add(Fp2.ONE, bn254.G2.Point.CURVE().b));
+  const point = curve.G2.fromObject([
+    [1n, 0n],
+    [y.c0, y.c1],
+    [1n, 0n],
+  ]);
+  return multiply(curve, 'G2', multiply(curve, 'G2', point, curve.r), (2n * curve.q - curve.r) / 10069n);
+}
+
+describe('arithmetic', () => {
+  it.each(['G1', 'G2'] as const)('multiplies points of %s like ffjavascript', async (group) => {
+    const edges = [0n, 1n, 15n, 17n, 2n ** 127n - 1n, 2n ** 128n, 2n ** 253n, curve.r / 2n, curve.r / 2n + 1n, curve.r - 1n];
+    const scalars = [...edges, ...geometricSeries(curve, 3n ** 150n, 5n ** 100n, 20)];
+    const points = Buffer.concat(scalars.map(() => curve[group].gAffine));
+    const products = await arithmetic.scale(group, points, (index) => scalarBytes(scalars[index] as bigint));
+    expect(toHex(products)).toBe(toHex(Buffer.concat(scalars.map((scalar) => timesGenerator(group, scalar)))));
+  });
+
+  it('adds equal and opposite terms, no terms, and more terms than a batch holds', async () => {
+    const sums = [[7n, 7n], [7n, curve.r - 7n], [], Array.from({ length: 9000 }, (_, index) => BigInt(index)), [3n]];
+    const result = await arithmetic.combine('G1', sums.length, (index) =>
+      (sums[index] ?? []).map((k) => [curve.G1.gAffine, scalarBytes(k)]),
+    );
+    expect(toHex(result)).toBe(toHex(Buffer.concat([14n, 0n, 0n, 4500n * 8999n, 3n].map((sum) => timesGenerator('G1', sum)))));
+  });
+
+  it('refuses points that are off the curve, unreduced or outside the subgroup', async () => {
+    const unreduced = Buffer.concat([scalarBytes((2n ** 256n % curve.q) + curve.q), curve.G1.gAffine.subarray(32)]);
+    const mixed = curve.G2.toAffine(curve.G2.add(curve.G2.gAffine, smallOrderPoint()));
+    expect(curve.G2.isValid(mixed)).toBe(true);
+    for (const [group, point] of [
+      ['G1', Buffer.alloc(64, 1)],
+      ['G1', unreduced],
+      ['G2', Buffer.alloc(128, 1)],
+      ['G2', mixed],
+    ] as const) {
+      expect(await arithmetic.areInGroup(group, Buffer.concat([curve[group].gAffine, point]))).toBe(false);
+      expect(isGenerator(curve, group, point)).toBe(false);
+    }
+  });
+});
+
+describe('phase 1', () => {
+  const [empty, open, prepared] = [file('empty'), file('open'), file('prepared')];
+  const check = (path: string) => jobs.checkPowers(arithmetic, { powers: path });
+
+  beforeAll(async () => {
+    await writeTinyCircuit(file('smaller'), 2);
+    await jobs.beginPowers(arithmetic, { constraints: [file('smaller')], out: empty });
+    await jobs.contributeToPowers(arithmetic, { latest: empty, name: 'Ada', out: open });
+    await jobs.preparePowers(arithmetic, { latest: open, out: prepared });
+    await powersOfTau.preparePhase2(open, file('snarkjs.ptau'));
+  });
+
+  it('lists the contributions in order', async () => {
+    const facts = await jobs.contributeToPowers(arithmetic, { latest: open, name: 'Bob', out });
+    expect(facts).toMatchObject({ power: 2, isPublic: false, isPrepared: false, contributions: [{ name: 'Ada' }, { name: 'Bob' }] });
+    expect(await check(out)).toEqual(facts);
+  });
+
+  it('prepares the same file as snarkjs', async () => {
+    const withoutChains = await changed(prepared, 'ptau', (sections) => Object.values(chainSection).map((id) => sections.delete(id)));
+    expect(readFileSync(withoutChains, 'hex')).toBe(readFileSync(file('snarkjs.ptau'), 'hex'));
+  });
+
+  it('accepts a file of snarkjs only if its hash is pinned', async () => {
+    const pinned = { power: 2, blake2b: await blake2b(readFileSync(file('snarkjs.ptau'))) };
+    expect(await readCheckedPowers(arithmetic, file('snarkjs.ptau'), pinned)).toMatchObject({ power: 2, chains: null });
+    await expect(check(file('snarkjs.ptau'))).rejects.toThrow('differs from the public file');
+    const readme = readFileSync(new URL('README.md', import.meta.resolve('snarkjs')), 'utf8');
+    expect(readme).toContain(`final_${publicFile.power}.ptau)  | ${publicFile.blake2b} |`);
+  });
+
+  it.each([
+    ...allSeries.map(({ section, group }) => [section, group, empty] as const),
+    ...allSeries.map(({ basesSection, group }) => [basesSection, group, prepared] as const),
+    [powersSection.beta2, 'G2', empty] as const,
+  ])('refuses a replaced point in section %i', async (id, group, source) => {
+    await expect(check(await changed(source, 'ptau', overwriteEnd(id, timesGenerator(group, 2n))))).rejects.toThrow('do not match');
+  });
+
+  it("refuses consistent points under another file's contributions", async () => {
+    const honest = new Map(await readSections(open, 'ptau'));
+    const forged = await changed(empty, 'ptau', (sections) =>
+      Object.values(chainSection).map((id) => sections.set(id, sectionOf(honest, id))),
+    );
+    await expect(check(forged)).rejects.toThrow('do not match');
+  });
+
+  it('refuses a file that is missing, truncated or malformed', async () => {
+    await expect(check(file('missing'))).rejects.toMatchObject({ code: 'CEREMONY_FILE_UNREADABLE' });
+    await expect(check(written(readFileSync(powers).subarray(0, -1)))).rejects.toThrow('incomplete');
+    await expect(check(await changed(open, 'ptau', overwriteEnd(powersSection.header, words(255, 255))))).rejects.toThrow('malformed');
+    await expect(check(await changed(open, 'ptau', (sections) => sections.delete(chainSection.beta)))).rejects.toThrow('malformed');
+  });
+
+  it.each([
+    ['has no contribution', empty, 'No member has contributed'],
+    ['is not prepared', open, 'has not been prepared'],
+    ['is too small', prepared, 'fits 4 constraints, but the circuit needs 32'],
+  ])('computes no key from a file that %s', async (_, source, message) => {
+    await expect(jobs.computeFirstKeys(arithmetic, { powers: source, circuits: [{ constraints, out }] })).rejects.toThrow(message);
+  });
+});
+
+describe('phase 2', () => {
+  const expectRefusal = (path: string) =>
+    expect(jobs.contribute(arithmetic, { first, latest: path, name: 'Cy', out })).rejects.toMatchObject({ code: 'CEREMONY_KEY_INVALID' });
+
+  it('computes the same first key as snarkjs', async () => {
+    await zKey.newZKey(constraints, powers, out);
+    expect(readFileSync(first, 'hex')).toBe(readFileSync(out, 'hex'));
+    expect((await jobs.computeFixedParts(arithmetic, { powers, constraints: [constraints] })).fixedParts).toEqual([firstKey.fixedPart]);
+  });
+
+  it('makes a key that snarkjs accepts', async () => {
+    expect(await zKey.verifyFromR1cs(constraints, powers, latest)).toBe(true);
+    expect(await zKey.exportVerificationKey(latest)).toMatchObject(afterBob.verifyingKey);
+    expect(await jobs.checkKey(arithmetic, { first, latest })).toEqual(afterBob);
+  });
+
+  it.each(Object.entries(keySection))('refuses a key whose section %s is changed or missing', async (_, id) => {
+    await expectRefusal(await changed(first, 'zkey', overwriteEnd(id, words(2))));
+    await expectRefusal(await changed(first, 'zkey', (sections) => sections.delete(id)));
+  });
+
+  it.each<[string, Change]>([
+    ['a quotient point at infinity', overwriteEnd(keySection.quotient, new Uint8Array(64))],
+    ['a delta at infinity', overwriteEnd(keySection.header, new Uint8Array(128))],
+    ['a delta of small order', overwriteEnd(keySection.header, smallOrderPoint())],
+    ['another delta in G1', (key) => sectionOf(key, keySection.header).set(curve.G1.gAffine, headerOffset.delta1)],
+    ['another alpha', (key) => sectionOf(key, keySection.header).set(curve.G1.gAffine, headerOffset.alpha1)],
+    ['a contribution that was not applied', (key) => key.set(keySection.chain, fromHex(afterBob.transcript))],
+    ['an extra section', (key) => key.set(11, words(0))],
+  ])('refuses a key with %s', async (_, change) => {
+    await expectRefusal(await changed(file('ada'), 'zkey', change));
+  });
+
+  it('refuses a truncated key, trailing bytes and a repeated section', async () => {
+    const key = readFileSync(first);
+    await expectRefusal(written(key.subarray(0, -1)));
+    await expectRefusal(written(key, words(0)));
+    await expectRefusal(written(key, words(keySection.protocol, 4, 0, 1)));
+  });
+
+  it.each(['', 'two\nlines', 'ü'.repeat(128)])('refuses invalid name %#', async (name) => {
+    await expect(jobs.contribute(arithmetic, { first, latest: first, name, out })).rejects.toMatchObject({ code: 'CEREMONY_NAME_INVALID' });
+  });
+
+  it('refuses a key with a planted point, which would allow false proofs', async () => {
+    const planted = await readCheckedKey(arithmetic, { first, latest: first });
+    const inputPoint = pointsAt('G1', sectionOf(planted.sections, keySection.publicWires), 1);
+    overwriteEnd(keySection.privateWires, inputPoint)(new Map(planted.sections));
+    await expectRefusal(written(...piecesOf('zkey', planted.sections)));
+
+    // Without the check, an honest member divides the planted point by its secret. The transcript does not reveal this.
+    const unchecked = await extendKey(arithmetic, planted, 'Careless', 13n ** 60n);
+    const facts = keyFactsOf(curve, unchecked);
+    expect(await checkTranscript({ ...facts, fixedPart: firstKey.fixedPart })).toHaveLength(1);
+    const path = written(...piecesOf('zkey', unchecked.sections));
+    const proof = proofShape.parse((await groth16.prove(path, { type: 'mem', data: tinyWitness(5n) })).proof);
+    const divided = sectionOf(unchecked.sections, keySection.privateWires).subarray(-POINT_BYTES.G1);
+    const forged = { ...proof, pi_c: jsonOf(curve.G1, curve.G1.add(curve.G1.fromObject(proof.pi_c.map(BigInt)), divided)) };
+    expect(await groth16.verify(facts.verifyingKey, ['4'], forged)).toBe(true);
+    await expectRefusal(path);
+  });
+});
+
+describe('the transcript', () => {
+  const check = (change: Partial<KeyFacts>) => checkTranscript({ ...afterBob, fixedPart: firstKey.fixedPart, ...change });
+
+  it('lists the contributions to a verifying key', async () => {
+    expect(await check({})).toEqual([...afterAda.contributions, { name: 'Bob Müller', hash: afterBob.contributions[1]?.hash }]);
+  });
+
+  it('is refused if it is empty, drops a contribution or belongs to another key', async () => {
+    expect(await check({ transcript: '0x' })).toBeNull();
+    expect(await check(await jobs.checkKey(arithmetic, { first, latest: first }))).toBeNull();
+    expect(await check({ transcript: afterAda.transcript })).toBeNull();
+    expect(await check({ verifyingKey: { ...afterBob.verifyingKey, IC: afterBob.verifyingKey.IC.toReversed() } })).toBeNull();
+  });
+
+  const start = { seed: new Uint8Array(64), links: [] };
+  const chain = extendChain(curve, start, 'Ada', 5n);
+
+  it.each([
+    ['another name', { name: 'Eve' }],
+    ['another product', { product: timesGenerator('G1', 6n) }],
+    ['another scaled base', { scaledBase: timesGenerator('G1', 6n) }],
+    ['another challenge', { challenge: new Uint8Array(64) }],
+    ['another response', { response: timesGenerator('G2', 5n) }],
+    ['a response of small order', { response: smallOrderPoint() }],
+  ])('is refused if a contribution has %s', async (_, change) => {
+    expect(await checkChain(curve, encodeChain({ ...chain, links: chain.links.map((link) => ({ ...link, ...change })) }))).toBeNull();
+  });
+
+  it('is refused if a factor is 0, is 1 or cancels the others', async () => {
+    const checkFactor = (factor: bigint) => checkChain(curve, encodeChain(extendChain(curve, chain, 'Eve', factor)));
+    expect(await checkFactor(2n)).not.toBeNull();
+    for (const factor of [0n, 1n, invert(5n, curve.r)]) expect(await checkFactor(factor)).toBeNull();
+  });
+});
+
+describe('the process', () => {
+  it('contributes a new secret and reports progress', async () => {
+    const fractions: number[] = [];
+    const facts = await contribute({ first, latest: first, name: 'Ada', out }, { onProgress: (fraction) => fractions.push(fraction) });
+    expect(await jobs.checkKey(arithmetic, { first, latest: out })).toEqual(facts);
+    expect(facts.verifyingKey.vk_delta_2).not.toEqual(afterAda.verifyingKey.vk_delta_2);
+    expect(fractions).toEqual([expect.closeTo(0.4, 1), expect.closeTo(1, 1), 1]);
+  });
+
+  it('writes nothing if it is cancelled', async () => {
+    const before = readdirSync(folder);
+    const controller = new AbortController();
+    const running = contribute({ first, latest, name: 'Cy', out: file('cancelled') }, controller);
+    controller.abort(new Error('cancelled'));
+    await expect(running).rejects.toThrow('cancelled');
+    expect(readdirSync(folder)).toEqual(before);
+  });
+});
