@@ -5,6 +5,7 @@ import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities-commands.ts';
 import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
 import { catalogueCommands } from './catalogue-commands.ts';
+import { ceremonyCommand } from './ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { consumerCommands } from './consumer-commands.ts';
 import { demoCommand } from './demo-command.ts';
@@ -30,6 +31,7 @@ export function commandLine(): Command {
   program.addCommand(demoCommand());
   program.addCommand(networkCommand());
   program.addCommand(authoritiesCommand());
+  program.addCommand(ceremonyCommand());
   program.addCommand(verifyCommand());
   program.addCommand(backupCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])

@@ -152,7 +152,9 @@ export async function show(file: string): Promise<void> {
   const retired = retiredProxies(content).map(({ url }) => url);
   printFields({
     name: content.name,
-    kind: content.development ? 'DEVELOPMENT: proving keys by one party' : 'proving keys by a ceremony',
+    kind: content.markets.at(-1)?.ceremony
+      ? 'proving keys by a ceremony (not checked; see `ceremony check`)'
+      : 'DEVELOPMENT: proving keys by one party',
     signer,
     code: signerCode(signer),
     chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,

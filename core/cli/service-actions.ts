@@ -198,14 +198,14 @@ async function serveKind(kind: Running['name'], homes: readonly string[], option
 }
 
 /** Runs `work` as the network's operator. */
-export async function asOperator(
+export async function asOperator<Result>(
   options: { readonly networkHome: string; readonly lock: DocumentLock },
-  work: (operator: NetworkOperator) => Promise<void>,
-): Promise<void> {
+  work: (operator: NetworkOperator) => Promise<Result>,
+): Promise<Result> {
   const { network } = await networkOf(options.networkHome);
   const operator = await openNetworkOperator(options.networkHome, network, options.lock);
   try {
-    await work(operator);
+    return await work(operator);
   } finally {
     await operator.close();
   }

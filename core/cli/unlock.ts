@@ -63,6 +63,9 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
     participant = await openParticipant(config);
   }
   try {
+    const { isDroppedFromKeys } = await import('../services/ceremony/member.ts');
+    if (await isDroppedFromKeys(participant))
+      warn("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
     return await work(participant);
   } finally {
     await participant.close();

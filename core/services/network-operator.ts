@@ -36,6 +36,7 @@ import type { Network } from '../sharing/network-file.ts';
 import type { ApplicationList } from '../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../sharing/trade/messages.ts';
 import { ownDestination } from './authority/cards.ts';
+import { CeremonyOperator } from './ceremony/operator.ts';
 import { surveyNetwork } from './network-survey.ts';
 import { OperatorPowers } from './operator-powers.ts';
 import { ownAuthority } from './own-authority.ts';
@@ -84,6 +85,7 @@ export interface NetworkOperator {
   readonly authority: AuthorityOperatorClient;
   readonly startingCoins: StartingCoins;
   readonly settlement: Settlement;
+  readonly ceremony: CeremonyOperator;
   members(): Promise<Member[]>;
   /** Lists all applications, including the applicants' real names. */
   applications(): Promise<OperatedApplication[]>;
@@ -171,6 +173,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   return {
     ...booksOf(store, network, { provider, powers, members }),
     authority,
+    ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
     members,
     applications: () => pkg.applications(signer),
     async decide(applicationId, outcome, reason) {

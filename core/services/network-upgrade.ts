@@ -79,9 +79,6 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
         {
           provider,
           deployerKey: fromHex(treasuryKey),
-          enrolmentAccount: pkg.enrolmentAddress,
-          parametersHash: pkg.parametersHash,
-          development: network.development,
           verifyingKeys: Object.fromEntries(Object.entries(circuits).map(([name, entry]) => [name, entry.verifyingKey as VerifyingKey])),
           proxies: proxies.map(({ account }) => account),
           threshold,

@@ -4,6 +4,7 @@
  * Invariant: the recovery phrase and its derived keys stay in this process and in the sealed home.
  */
 
+import { join } from 'node:path';
 import type { z } from 'zod';
 import { BlockClock } from '../adapters/chain/block-clock.ts';
 import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
@@ -40,6 +41,7 @@ import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Prover } from '../proofs/proof.ts';
 import type { Admission } from '../sharing/authorities/admission.ts';
+import type { CeremonyWatch } from '../sharing/ceremony.ts';
 import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../sharing/chain-reader.ts';
 import { datasetDocument } from '../sharing/dataset-record.ts';
@@ -56,6 +58,9 @@ import { FirstDatasets } from '../version-1/dataset-files.ts';
 import type { FirstWorkshop } from '../version-1/dataset-work.ts';
 import { createEthersMarket } from '../version-1/ethers-market.ts';
 import type { MarketReader } from '../version-1/market.ts';
+import { checkContributions, type KeysOrigin } from './ceremony/checks.ts';
+import { keySources } from './ceremony/hosts.ts';
+import { Workspace } from './ceremony/workspace.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { renewNetworkFile } from './network-renewal.ts';
 import { type Identity, identityDocument, identitySchema, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
@@ -129,6 +134,7 @@ export class Participant {
   readonly #keys = new Map<number, PseudonymKeys>();
   /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
   readonly #enrolling = takeTurns();
+  readonly #checkingKeys = takeTurns();
   #identity: Identity;
   readonly #provider: ChainProvider;
   readonly #rpcUrl: string | undefined;
@@ -169,7 +175,7 @@ export class Participant {
     this.blockClock = new BlockClock(provider);
     this.proxies = (keys, listed = network.proxies) => proxyClients(network, listed, keys);
     this.#proxyClients = proxyClients(network, network.proxies);
-    const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, this.#proxyClients);
+    const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
     this.#workplace = config.workplace ?? {
       prover: (filesOf) => createProver(filesOf),
       openTables: async (home, datasetIds) => {
@@ -222,6 +228,11 @@ export class Participant {
       this.#checked = undefined;
       throw error;
     }
+  }
+
+  /** Checks the contributions to a market's proving keys. Defaults to the newest market. @throws AppError `CEREMONY_*` */
+  checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
+    return this.#checkingKeys(() => checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch));
   }
 
   /** Returns a sender that signs nothing until {@link checkNetwork} has passed. */

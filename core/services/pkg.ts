@@ -19,6 +19,9 @@ import { paymentPolicy, revocationPolicy, validatorPolicy } from './authority/op
 import { Proposals } from './authority/proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from './authority/server.ts';
 import { Signatures } from './authority/signatures.ts';
+import { CeremonyHost } from './ceremony/host.ts';
+import { proposedKeysCheck } from './ceremony/proposed-keys.ts';
+import { addCeremonyRoutes } from './ceremony/routes.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './pkg-enrolments.ts';
 import { addJudge } from './pkg-judgements.ts';
 import { Applications } from './pkg-state.ts';
@@ -48,8 +51,11 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const proposals = new Proposals(context, approvals, signatures);
   for (const module of [approvals, signatures, proposals]) module.addRoutes(app);
   for (const policy of [paymentPolicy, revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
-  signatures.addPolicy(networkFilePolicy(context));
-  tasks.push(proposals);
+  const ceremony = new CeremonyHost(context);
+  await ceremony.load();
+  addCeremonyRoutes(app, context, ceremony);
+  signatures.addPolicy(networkFilePolicy(context, proposedKeysCheck(ceremony)));
+  tasks.push(proposals, ceremony);
   tasks.push(addMemberChanges(app, context, approvals, signatures));
 
   new PkgEnrolments(context, config.limits).addRoutes(app);

@@ -31,6 +31,7 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { withJudges } from '../sharing/authorities/judges.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { authorityCard, serviceUrl } from '../sharing/network-file.ts';
+import { copyCeremonyFiles } from './ceremony/key-copies.ts';
 import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
 import { FollowedNetwork } from './network-following.ts';
@@ -318,7 +319,8 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
   followed.start('proxy', followLog);
-  return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => shutDown(proxy) };
+  const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
+  return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };
 }
 
 /** Returns undefined for invalid JSON. */

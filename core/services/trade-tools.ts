@@ -3,10 +3,14 @@
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
+import type { CeremonyWatch } from '../sharing/ceremony.ts';
 import type { ContractCall } from '../sharing/chain.ts';
 import type { TradeTools } from '../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
+
+/** The calls that begin a trade or lock money. Calls that return money work even if the keys fail their check. */
+const needCheckedKeys = ['publish', 'offer', 'buy'];
 
 /** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */
 export function tradeTools(participant: Participant, watch: Watch = {}, address = participant.network.contracts.tradeMarket): TradeTools {
@@ -17,12 +21,28 @@ export function tradeTools(participant: Participant, watch: Watch = {}, address 
   const transfer = transferOf(participant, watch);
   const trade = participant.trade.at(market.address);
   const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
-  const here = (call: ContractCall) => (call.contract === 'tradeMarket' ? { ...call, address: market.address } : call);
+  const here = async (call: ContractCall): Promise<ContractCall> => {
+    if (call.contract !== 'tradeMarket') return call;
+    if (needCheckedKeys.includes(call.method)) await participant.checkKeys(keysWatch(watch), market);
+    return { ...call, address: market.address };
+  };
   const outbox: TradeTools['outbox'] = {
-    perform: (name, account, call, ...rest) => participant.outbox.perform(name, account, here(call), ...rest),
-    performAgain: (name, account, call, ...rest) => participant.outbox.performAgain(name, account, here(call), ...rest),
+    perform: async (name, account, call, ...rest) => participant.outbox.perform(name, account, await here(call), ...rest),
+    performAgain: async (name, account, call, ...rest) => participant.outbox.performAgain(name, account, await here(call), ...rest),
   };
   return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, keysOf, random, transfer };
+}
+
+function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {
+  let isAnnounced = false;
+  return {
+    signal,
+    onProgress(_, fraction) {
+      if (!isAnnounced) onState?.('check-proving-keys');
+      isAnnounced = true;
+      onTransfer?.(Math.floor(100 * fraction), 100);
+    },
+  };
 }
 
 /** Whether the network has a market of version 2. */

@@ -13,6 +13,7 @@ import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../base/bytes.ts';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../base/limits.ts';
 import { type Sentence, say } from '../base/sentence.ts';
+import { ceremonySchema } from './ceremony.ts';
 import { type ContractAddresses, noContract } from './chain.ts';
 
 /** The newest version of the network file that this program reads. */
@@ -158,6 +159,8 @@ const market = z.object({
   circuits,
   threshold,
   proxies: proxiesOf(marketProxy),
+  /** Absent if the market has development keys. */
+  ceremony: ceremonySchema.optional(),
 });
 
 // Unknown fields are ignored, so later versions can add fields.

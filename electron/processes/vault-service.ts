@@ -3,12 +3,14 @@
  * files.
  * Invariant: no answer contains a key. Only main can ask for the recovery phrase, which it shows in the secret window.
  */
+
 import { z } from 'zod';
 import { onSlowService } from '../../core/adapters/http/slow-services.ts';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
 import { Agenda } from '../../core/services/agenda.ts';
+import { scheduleNewProofs } from '../../core/services/ceremony/new-keys.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { importPresets, removePreset } from '../../core/services/import-presets.ts';
 import { Matcher } from '../../core/services/matcher.ts';
@@ -168,6 +170,7 @@ async function serve(
   // Opening the tables cleans up after a crash, so it must finish before anything uses the files.
   await participant.tables;
   agenda.begin();
+  await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
   awaitAdmission(vault, main, log, closing.signal).catch(fault);
   const watched = await openWatched(vault, main, fault);
 

@@ -54,7 +54,10 @@ export async function deployRegisters(
 }
 
 /** Deploys a verifier and a market for the existing registry and records. */
-export async function deployNextMarket(deployment: Deployment, known: Registers): Promise<Record<'groth16Verifier' | 'tradeMarket', Hex>> {
+export async function deployNextMarket(
+  deployment: Deployer & Pick<Deployment, 'verifyingKeys' | 'proxies' | 'threshold'>,
+  known: Registers,
+): Promise<Record<'groth16Verifier' | 'tradeMarket', Hex>> {
   const groth16Verifier = await deployVerifier(deployment);
   return { groth16Verifier, tradeMarket: await deployMarket(deployment, { ...known, groth16Verifier }) };
 }
@@ -68,7 +71,7 @@ export function deployMarket(
 }
 
 /** Deploys a verifier, registers `verifyingKeys`, and seals the verifier so that no key can be added. */
-async function deployVerifier(deployment: Deployment): Promise<Hex> {
+async function deployVerifier(deployment: Deployer & Pick<Deployment, 'verifyingKeys'>): Promise<Hex> {
   const { provider, deployerKey, verifyingKeys, onStep } = deployment;
   const verifier = await deployerOf(deployment)('groth16Verifier');
   const { abi } = loadContractArtifact('groth16Verifier');

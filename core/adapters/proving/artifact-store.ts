@@ -94,7 +94,8 @@ export class ArtifactStore {
         return file;
       } catch (error) {
         if (!(error instanceof AppError)) throw error;
-        failure = error;
+        // A source may lack the file. The errors of the other sources say more.
+        if (failure === undefined || error.code !== 'NOT_FOUND') failure = error;
       }
     }
     throw failure;

@@ -1,0 +1,97 @@
+/** Implements `vouchsafe ceremony begin|contribute|check|finish|cancel`. */
+import { english } from '../base/sentence.ts';
+import { ceremonyState, checkOpenCeremony, contribute } from '../services/ceremony/member.ts';
+import type { CeremonyOperator } from '../services/ceremony/operator.ts';
+import { type CeremonyWatch, type Hosted, usesPublicFile } from '../sharing/ceremony.ts';
+import { addResult, print, tell, warn } from './output.ts';
+import { asOperator } from './service-actions.ts';
+import { type HomeOptions, lockOf, withParticipant } from './unlock.ts';
+
+const invitation = 'Each member now runs: vouchsafe ceremony contribute --home FOLDER --name NAME';
+
+export async function begin(file: string | undefined, options: HomeOptions & { readonly rehearsal?: boolean }): Promise<void> {
+  const open = await asHost(options, (ceremony) => ceremony.begin({ file, isRehearsal: options.rehearsal ?? false }, printedProgress()));
+  addResult({ phase: open.phase, rehearsal: open.isRehearsal, contributors: open.contributors });
+  print(stateLine(open));
+  printContributors(open);
+  if (!open.isClosed) print(invitation);
+}
+
+export async function addContribution(options: HomeOptions & { readonly name: string }): Promise<void> {
+  const own = await withParticipant(options, (participant) => contribute(participant, options.name, printedProgress()));
+  addResult(own);
+  print(`Your contribution to phase ${own.phase} was accepted. Its code is ${own.code}.`);
+  print('Tell the code to the operators and to your trading partners. Only the code shows that this contribution is yours.');
+  if (own.phase === 1) print('Contribute again when phase 2 has begun.');
+}
+
+export async function check(options: HomeOptions): Promise<void> {
+  await withParticipant(options, async (participant) => {
+    const watch = printedProgress();
+    await participant.checkNetwork();
+    const keys = await participant.checkKeys(watch);
+    const { open, mine, dropped } = await ceremonyState(participant);
+    if (open !== null) await checkOpenCeremony(participant, open, watch);
+    addResult({
+      keys,
+      mine,
+      dropped,
+      open: open && { host: open.host, phase: open.phase, rehearsal: open.isRehearsal, contributors: open.contributors },
+    });
+    if (keys.kind === 'development') print('The network uses development keys. The party that made them could forge proofs.');
+    else {
+      print("The network's keys result from these contributions. Proofs cannot be forged if each phase had one honest contributor.");
+      printContributors({ ...keys, phase: 2 }, mine);
+    }
+    if (open === null) return;
+    print(`\n${stateLine(open)} Its host is ${open.host}.`);
+    printContributors(open, mine);
+    if (dropped) warn('A contribution of yours is missing. Contribute again, and tell the operators.');
+  });
+}
+
+export async function finish(options: HomeOptions): Promise<void> {
+  const outcome = await asHost(options, (ceremony) => ceremony.finish(printedProgress()));
+  addResult({ outcome });
+  const lines = {
+    'phase-2': `Phase 1 is finished, and phase 2 is open.\n${invitation}`,
+    rehearsed: "The rehearsal is finished. The network's keys are unchanged.",
+    finished: 'The ceremony is finished, and new requests use its keys. Earlier requests keep their old keys.',
+  };
+  print(lines[outcome]);
+}
+
+export async function cancel(options: HomeOptions): Promise<void> {
+  await asHost(options, (ceremony) => ceremony.cancel());
+  addResult({ cancelled: true });
+  print("Your authority now hosts no ceremony. The network's keys are unchanged.");
+}
+
+async function asHost<Result>(options: HomeOptions, work: (ceremony: CeremonyOperator) => Promise<Result>): Promise<Result> {
+  return asOperator({ networkHome: options.home, lock: await lockOf(options) }, ({ ceremony }) => work(ceremony));
+}
+
+function stateLine({ phase, isRehearsal, isClosed }: Hosted): string {
+  return `Phase ${phase} of a ${isRehearsal ? 'rehearsal' : 'ceremony'} is ${isClosed ? 'closed' : 'open'}.`;
+}
+
+function printContributors(ceremony: Pick<Hosted, 'phase' | 'contributors'>, mine: readonly string[] = []): void {
+  if (ceremony.phase === 2 && usesPublicFile(ceremony)) print('phase 1  the public file');
+  for (const { phase, code, name } of ceremony.contributors)
+    print(`phase ${phase}  ${code}  "${name}"${mine.includes(code) ? '  (yours)' : ''}`);
+  if (ceremony.contributors.length > 0)
+    print('The names are self-chosen and not verified. To confirm a name, ask that member for the code.');
+}
+
+/** Prints each step once, and then its progress every ten seconds. */
+function printedProgress(): CeremonyWatch {
+  let last = { text: '', atMs: 0 };
+  return {
+    onProgress(step, fraction) {
+      const text = english(step);
+      if (text === last.text && Date.now() - last.atMs < 10_000) return;
+      tell(text === last.text ? `${text}: ${Math.floor(100 * fraction)}%` : text);
+      last = { text, atMs: Date.now() };
+    },
+  };
+}

@@ -1,0 +1,37 @@
+/** The demo's ceremony. It is a rehearsal with a small circuit, because the real circuits take many minutes. */
+import { english } from '../base/sentence.ts';
+import { ceremonyState, checkOpenCeremony, contribute } from '../services/ceremony/member.ts';
+import type { NetworkOperator } from '../services/network-operator.ts';
+import type { Participant } from '../services/participant.ts';
+import type { CeremonyWatch } from '../sharing/ceremony.ts';
+import type { StoryListener } from './story-parts.ts';
+
+interface CeremonyCast {
+  withOperator<Result>(work: (operator: NetworkOperator) => Promise<Result>): Promise<Result>;
+  readonly members: readonly { readonly name: string; readonly participant: Participant }[];
+}
+
+export async function tellCeremony({ withOperator, members }: CeremonyCast, listener: StoryListener): Promise<void> {
+  let shown = '';
+  const watch: CeremonyWatch = {
+    onProgress(step) {
+      if (english(step) !== shown) listener.progress(english(step));
+      shown = english(step);
+    },
+  };
+  await withOperator(({ ceremony }) => ceremony.begin({ isRehearsal: true }, watch));
+  listener.done('an authority hosts a ceremony for a small circuit');
+  do {
+    for (const { name, participant } of members) {
+      const { phase, code } = await contribute(participant, name, watch);
+      listener.done(`"${name}" (a self-chosen name) contributed to phase ${phase}: ${code}`);
+    }
+    for (const { name, participant } of members.slice(0, 1)) {
+      const { open, mine } = await ceremonyState(participant);
+      if (open !== null) await checkOpenCeremony(participant, open, watch);
+      const isIncluded = open?.contributors.some(({ phase, code }) => phase === open.phase && mine.includes(code)) ?? false;
+      listener.check(`the latest files are valid and include the contribution of "${name}"`, isIncluded);
+    }
+  } while ((await withOperator(({ ceremony }) => ceremony.finish(watch))) === 'phase-2');
+  listener.done('this was a rehearsal: the trades of this demo use development keys, whose maker could forge proofs');
+}

@@ -1,0 +1,69 @@
+/** Runs one long step at a time. A step takes longer than a request may, so callers poll for its progress. */
+import { say } from '../../base/sentence.ts';
+import type { CeremonyWatch, Progress } from '../../sharing/ceremony.ts';
+import { ceremonyBusy } from './errors.ts';
+
+interface Run {
+  readonly id: string;
+  readonly cancelled: AbortController;
+  progress: Progress;
+  failure?: { readonly error: unknown };
+  ended?: Promise<void>;
+}
+
+export class BackgroundStep {
+  #run: Run | undefined;
+
+  get isRunning(): boolean {
+    return this.#run !== undefined && this.#run.progress !== null;
+  }
+
+  has(id: string): boolean {
+    return this.#run?.id === id;
+  }
+
+  /** @throws AppError `CEREMONY_BUSY` while a step runs */
+  requireIdle(): void {
+    if (this.isRunning) throw ceremonyBusy(say`The host of the ceremony is busy with another step.`);
+  }
+
+  /** Returns the progress of the step `id`, or null if the step is not running. Throws the error of a failed step once. */
+  progressOf(id: string): Progress {
+    const run = this.#run;
+    if (run?.id !== id) return null;
+    if (run.progress === null) this.#run = undefined;
+    if (run.failure) throw run.failure.error;
+    return run.progress;
+  }
+
+  /** Like {@link progressOf}, but starts a step that is not known yet. @throws AppError `CEREMONY_BUSY` while another step runs */
+  poll(id: string, work: (watch: CeremonyWatch) => Promise<void>): Progress {
+    if (this.has(id)) return this.progressOf(id);
+    this.requireIdle();
+    const run: Run = { id, cancelled: new AbortController(), progress: { step: say`Waiting for the host`, fraction: 0 } };
+    this.#run = run;
+    run.ended = perform(run, work);
+    return run.progress;
+  }
+
+  /** Cancels the step and waits for its end. */
+  async cancel(): Promise<void> {
+    this.#run?.cancelled.abort();
+    await this.#run?.ended;
+    this.#run = undefined;
+  }
+}
+
+async function perform(run: Run, work: (watch: CeremonyWatch) => Promise<void>): Promise<void> {
+  try {
+    await work({
+      signal: run.cancelled.signal,
+      onProgress: (step, fraction) => {
+        run.progress &&= { step, fraction: Math.min(fraction, 1) };
+      },
+    });
+  } catch (error) {
+    run.failure = { error };
+  }
+  run.progress = null;
+}

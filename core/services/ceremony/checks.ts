@@ -1,0 +1,116 @@
+/** Checks the files of a ceremony as a whole, or only the chain of contributions in a network file. */
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { type Contribution, checkKey, checkPowers } from '../../adapters/ceremony/ceremony.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { marketCircuits } from '../../proofs/conditions/statements.ts';
+import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
+import { type CeremonyWatch, type Contributor, contributionCode, digestOf, type Hosted, type Outcome } from '../../sharing/ceremony.ts';
+import type { TradeMarket } from '../../sharing/network-file.ts';
+import { ceremonyInvalid } from './errors.ts';
+import { type FirstKeys, type FixedParts, firstKeysOf, fixedPartsOf, powersContributors, validContributors } from './first-keys.ts';
+import { during, type Workspace } from './workspace.ts';
+
+export type KeysOrigin = { readonly kind: 'development' } | { readonly kind: 'ceremony'; readonly contributors: Contributor[] };
+type CeremonyFiles = Omit<Hosted, 'replaces' | 'isClosed'>;
+
+const checkedSchema = z.object({ version: z.literal(1) });
+
+/** Checks every point of the latest files. Returns the contributors that the files prove. @throws AppError `CEREMONY_*` */
+export async function checkFiles(
+  space: Workspace,
+  ceremony: CeremonyFiles,
+  watch: CeremonyWatch,
+): Promise<{ contributors: Contributor[]; outcome: Outcome }> {
+  if (ceremony.phase === 1) {
+    const facts = await checkPowers({ powers: await space.fetch(ceremony.powers, watch) }, during(watch, say`Checking phase 1`));
+    return { contributors: powersContributors(facts), outcome: [] };
+  }
+  const first = await firstKeysOf(space, ceremony, watch);
+  const keys = [];
+  for (const [at, files] of (await fetchKeys(space, first, ceremony, watch)).entries())
+    keys.push(await checkKey(files, during(watch, say`Checking key ${at + 1} of ${first.keys.length}`)));
+  return {
+    contributors: allContributors(first, keys),
+    outcome: keys.map(({ verifyingKey, transcript }) => ({ verifyingKey, transcript })),
+  };
+}
+
+/** Returns the paths of the first and the latest key of each circuit. */
+export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: CeremonyFiles, watch: CeremonyWatch) {
+  const paths = [];
+  for (const [at, key] of first.keys.entries()) {
+    const latest = keys[at];
+    if (latest === undefined) throw ceremonyInvalid(say`a key is missing`);
+    paths.push({ first: await space.fetch(key, watch), latest: await space.fetch(latest, watch) });
+  }
+  return paths;
+}
+
+/** Lists the contributors of both phases. A code of phase 2 covers the contributions to all circuits, and their first keys. */
+export function allContributors(first: FixedParts, keys: readonly { readonly contributions: readonly Contribution[] }[]): Contributor[] {
+  const [names = [], ...others] = keys.map(({ contributions }) => contributions.map(({ name }) => name));
+  if (!others.every((other) => isDeepStrictEqual(other, names))) throw ceremonyInvalid(say`the keys have different contributors`);
+  const fixedParts = first.keys.map(({ fixedPart }) => fixedPart);
+  const second = names.map((name, at): Contributor => {
+    const hashes = keys.map(({ contributions }) => (contributions[at] as Contribution).hash);
+    return { phase: 2, name, code: contributionCode([...fixedParts, ...hashes]) };
+  });
+  return validContributors([...first.contributors, ...second]);
+}
+
+export function requireListed(proved: readonly Contributor[], listed: readonly Contributor[]): void {
+  if (!isDeepStrictEqual(proved, listed)) throw ceremonyInvalid(say`their contributions differ from the list of contributors`);
+}
+
+/** Checks that a market's verifying keys result from the listed contributions. Caches a success. @throws AppError `CEREMONY_*` */
+export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {
+  if (market?.ceremony === undefined) return { kind: 'development' };
+  const { ceremony, circuits } = market;
+  const cacheName = `keys-checked-${digestOf([ceremony, circuits]).slice(2)}`;
+  if ((await space.documents.load(cacheName, checkedSchema)) === undefined) {
+    // Import lazily, because most commands do not need the curve library.
+    const { checkTranscript } = await import('../../adapters/ceremony/transcript.ts');
+    const first = await fixedPartsOf(space, { ...ceremony, isRehearsal: false }, watch);
+    const keys = [];
+    for (const [at, { verifyingKey, transcript }] of listedKeys(market).entries()) {
+      const { fixedPart } = first.keys[at] as { fixedPart: Hex };
+      const contributions = await checkTranscript({ fixedPart, transcript, verifyingKey });
+      if (contributions === null) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
+      keys.push({ contributions });
+    }
+    requireListed(allContributors(first, keys), ceremony.contributors);
+    await space.documents.save(cacheName, checkedSchema, { version: 1 });
+    await space.clear();
+  }
+  return { kind: 'ceremony', contributors: ceremony.contributors };
+}
+
+/** Checks the whole keys of a market that is to follow `previous`. @throws AppError `CEREMONY_*` */
+export async function checkNewKeys(
+  space: Workspace,
+  previous: Pick<TradeMarket, 'circuits'>,
+  market: TradeMarket,
+  watch: CeremonyWatch,
+): Promise<void> {
+  const { ceremony } = market;
+  if (ceremony === undefined) throw ceremonyInvalid(say`they do not come from a ceremony`);
+  const calculators = ({ circuits }: typeof previous) =>
+    new Map(Object.entries(circuits).map(([name, entry]) => [name, entry.witnessCalculator]));
+  if (!isDeepStrictEqual(calculators(market), calculators(previous))) throw ceremonyInvalid(say`they come with different circuits`);
+  const listed = listedKeys(market);
+  const keys = listed.map(({ provingKey }) => provingKey);
+  const { contributors, outcome } = await checkFiles(space, { ...ceremony, keys, phase: 2, isRehearsal: false }, watch);
+  requireListed(contributors, ceremony.contributors);
+  const found = outcome.map((key, at) => ({ ...key, verifyingKey: parseVerifyingKey(key.verifyingKey), provingKey: keys[at] }));
+  if (!isDeepStrictEqual(found, listed)) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
+}
+
+function listedKeys({ circuits, ceremony }: TradeMarket) {
+  return marketCircuits.map((name) => {
+    const [entry, transcript] = [circuits[name], ceremony?.transcripts[name]];
+    if (entry === undefined || transcript === undefined) throw ceremonyInvalid(say`a key is missing`);
+    return { provingKey: entry.provingKey, verifyingKey: parseVerifyingKey(entry.verifyingKey), transcript };
+  });
+}

@@ -1,0 +1,93 @@
+/**
+ * Determines the first keys of a ceremony, to which members contribute in phase 2.
+ * Invariant: the hash of a first key is pinned in this program or computed here. It never comes from another party.
+ */
+import { z } from 'zod';
+import { computeFirstKeys, computeFixedParts, type FirstKey, type PowersFacts } from '../../adapters/ceremony/ceremony.ts';
+import { constraintsOf, pinnedFirstKey } from '../../adapters/ceremony/pinned-keys.ts';
+import type { ArtifactFile } from '../../adapters/proving/built-artifacts.ts';
+import { say } from '../../base/sentence.ts';
+import { marketCircuits } from '../../proofs/conditions/statements.ts';
+import {
+  type CeremonyFile,
+  type CeremonyWatch,
+  type Contributor,
+  ceremonyFile,
+  contributionCode,
+  contributorsSchema,
+  digestOf,
+  type Hosted,
+  usesPublicFile,
+} from '../../sharing/ceremony.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+import { ceremonyInvalid } from './errors.ts';
+import { during, type Workspace } from './workspace.ts';
+
+type Origin = Pick<Hosted, 'isRehearsal' | 'powers' | 'contributors'>;
+
+const firstKeysSchema = z.object({
+  /** The contributors of phase 1. */
+  contributors: contributorsSchema,
+  keys: z.array(ceremonyFile.extend({ fixedPart: hexOfLength(32) })),
+});
+export type FirstKeys = z.infer<typeof firstKeysSchema>;
+const fixedPartsSchema = firstKeysSchema.extend({ keys: z.array(z.object({ fixedPart: hexOfLength(32) })) });
+export type FixedParts = z.infer<typeof fixedPartsSchema>;
+
+/** Returns the constraint files of the ceremony's circuits. */
+export function circuitsOf({ isRehearsal }: Pick<Hosted, 'isRehearsal'>): Promise<ArtifactFile[]> {
+  return Promise.all((isRehearsal ? ['small-readings'] : marketCircuits).map((circuit) => constraintsOf(circuit)));
+}
+
+/** Returns pinned or cached first keys, and otherwise computes them. */
+export async function firstKeysOf(space: Workspace, origin: Origin, watch: CeremonyWatch): Promise<FirstKeys> {
+  return (await knownFirstKeys(space, origin)) ?? makeFirstKeys(space, origin, watch);
+}
+
+/** Computes the first keys into the workspace, and caches their hashes. */
+export async function makeFirstKeys(space: Workspace, origin: Omit<Origin, 'contributors'>, watch: CeremonyWatch): Promise<FirstKeys> {
+  const files = await circuitsOf(origin);
+  const circuits = await Promise.all(files.map(async ({ path }, at) => ({ constraints: path, out: await space.draft(`first-${at}`) })));
+  const powers = await space.fetch(origin.powers, watch);
+  const made = await computeFirstKeys({ powers, circuits }, during(watch, say`Computing the first keys`));
+  for (const [at, { out }] of circuits.entries()) await space.keep(out, made.keys[at] as FirstKey);
+  const first = { contributors: powersContributors(made.powers), keys: [...made.keys] };
+  await space.documents.save(cacheName(origin.powers, files), firstKeysSchema, first);
+  return first;
+}
+
+/** Returns only the hashes of the parts that no contribution changes. These are faster to compute than whole keys. */
+export async function fixedPartsOf(space: Workspace, origin: Origin, watch: CeremonyWatch): Promise<FixedParts> {
+  const circuits = await circuitsOf(origin);
+  const name = `${cacheName(origin.powers, circuits)}-fixed`;
+  const known = (await knownFirstKeys(space, origin)) ?? (await space.documents.load(name, fixedPartsSchema));
+  if (known !== undefined) return known;
+  const files = { powers: await space.fetch(origin.powers, watch), constraints: circuits.map(({ path }) => path) };
+  const { powers, fixedParts } = await computeFixedParts(files, during(watch, say`Checking phase 1`));
+  const parts = { contributors: powersContributors(powers), keys: fixedParts.map((fixedPart) => ({ fixedPart })) };
+  await space.documents.save(name, fixedPartsSchema, parts);
+  return parts;
+}
+
+/** Lists the members who contributed to a phase 1 file. The list is empty only for the public file. */
+export function powersContributors({ isPublic, contributions }: PowersFacts): Contributor[] {
+  if (isPublic) return [];
+  if (contributions.length === 0) throw ceremonyInvalid(say`phase 1 has no contribution`);
+  return validContributors(contributions.map(({ name, hash }) => ({ phase: 1, name, code: contributionCode([hash]) })));
+}
+
+export function validContributors(contributors: Contributor[]): Contributor[] {
+  if (contributorsSchema.safeParse(contributors).success) return contributors;
+  throw ceremonyInvalid(say`the list of contributors is too long or has an invalid name`);
+}
+
+async function knownFirstKeys({ documents }: Workspace, origin: Origin): Promise<FirstKeys | undefined> {
+  const circuits = await circuitsOf(origin);
+  const keys = circuits.map(({ sha256 }) => pinnedFirstKey(sha256));
+  if (usesPublicFile(origin) && keys.every((key) => key !== undefined)) return { contributors: [], keys };
+  return documents.load(cacheName(origin.powers, circuits), firstKeysSchema);
+}
+
+function cacheName(powers: CeremonyFile, circuits: readonly ArtifactFile[]): string {
+  return `first-keys-${digestOf([powers, ...circuits].map(({ sha256 }) => sha256)).slice(2)}`;
+}

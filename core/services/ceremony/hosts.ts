@@ -1,0 +1,47 @@
+/** Finds the authority that hosts a ceremony, and the services that have a ceremony's files. */
+import { authorityConnection } from '../../adapters/http/authority-client.ts';
+import { CeremonyClient } from '../../adapters/http/ceremony-client.ts';
+import type { RequestSigner } from '../../adapters/http/request-signature.ts';
+import type { ArtifactSource } from '../../adapters/proving/artifact-store.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { type Hosted, keysId } from '../../sharing/ceremony.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { proxyClients } from '../proxy-clients.ts';
+
+export interface OpenCeremony extends Hosted {
+  /** The name of the company that hosts the ceremony. */
+  readonly host: string;
+  /** The end of the current turn, or null if no member has the turn. */
+  readonly busyUntilMs: number | null;
+}
+
+function hostsOf(network: Network, signer?: RequestSigner) {
+  const cards = network.authorities?.members ?? [{ name: network.name, url: network.pkg.url }];
+  return cards.map((card) => ({ host: card.name, client: new CeremonyClient(authorityConnection(card, network), signer) }));
+}
+
+/** Asks all authorities for a ceremony, and skips those that do not answer. The first host in the network file wins. */
+export async function findCeremony(
+  network: Network,
+  signer?: RequestSigner,
+): Promise<{ open: OpenCeremony; isWorking: boolean; client: CeremonyClient } | null> {
+  const found = hostsOf(network, signer).map(async ({ host, client }) => {
+    try {
+      const { ceremony, busyUntilMs, isWorking } = await client.info();
+      return ceremony?.replaces === keysId(network) ? { open: { ...ceremony, host, busyUntilMs }, isWorking, client } : null;
+    } catch (error) {
+      if (isAppError(error)) return null;
+      throw error;
+    }
+  });
+  return (await Promise.all(found)).find((entry) => entry !== null) ?? null;
+}
+
+export function ceremonySources(network: Network): ArtifactSource[] {
+  return [...hostsOf(network).map(({ client }) => client), ...proxyClients(network, network.proxies)];
+}
+
+/** Returns the services that have proving keys. Right after a ceremony, only the authorities have the new keys. */
+export function keySources(network: Network): ArtifactSource[] {
+  return network.markets.some(({ ceremony }) => ceremony) ? ceremonySources(network) : proxyClients(network, network.proxies);
+}

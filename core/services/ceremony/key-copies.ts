@@ -1,0 +1,40 @@
+/** Copies the files of finished ceremonies to a proxy, which serves them to the members. */
+import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
+import type { CeremonyFile } from '../../sharing/ceremony.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { FOLLOW_MS } from '../network-following.ts';
+import { ceremonySources } from './hosts.ts';
+
+/** Lists the proving keys and phase 1 files of the network's ceremonies, newest first. */
+export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile[] {
+  return markets
+    .toReversed()
+    .flatMap(({ ceremony, circuits }) =>
+      ceremony ? [...Object.values(circuits).map(({ provingKey }) => provingKey), ceremony.powers] : [],
+    );
+}
+
+/** Downloads missing files into `folder` at intervals. Returns a function that stops the downloads. */
+export function copyCeremonyFiles(folder: string, followed: { readonly network: Network }, log: ServiceLog): () => Promise<void> {
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  let copying: Promise<void> | undefined;
+  const copy = async ({ network } = followed) => {
+    for (const file of servedFiles(network)) await new ArtifactStore(folder, network, ceremonySources(network)).file(file, { signal });
+  };
+  const timer = setInterval(() => {
+    copying ??= copy()
+      .catch((error: unknown) => {
+        if (!signal.aborted) log({ event: 'proving-keys-not-copied', data: { reason: String(error) } });
+      })
+      .finally(() => {
+        copying = undefined;
+      });
+  }, FOLLOW_MS);
+  return async () => {
+    clearInterval(timer);
+    stopped.abort();
+    await copying;
+  };
+}

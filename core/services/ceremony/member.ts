@@ -1,0 +1,161 @@
+/**
+ * A member's part in a ceremony: contribute, check, and notice a dropped contribution.
+ * Invariant: a contribution's code is stored before the upload. A repeated command then recognises an accepted contribution.
+ */
+
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { z } from 'zod';
+import { contribute as contributeToKey, contributeToPowers } from '../../adapters/ceremony/ceremony.ts';
+import { pseudonymSigner } from '../../adapters/http/request-signature.ts';
+import type { ArtifactFile } from '../../adapters/proving/built-artifacts.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import {
+  type CeremonyWatch,
+  CONTRIBUTOR_NAME_MAX,
+  type Contributor,
+  contributorName,
+  contributorSchema,
+  type Hosted,
+  hostedSchema,
+  keysId,
+  turnSchema,
+  usesPublicFile,
+} from '../../sharing/ceremony.ts';
+import type { Participant } from '../participant.ts';
+import { allContributors, checkFiles, fetchKeys, requireListed } from './checks.ts';
+import { ceremonyNotOpen } from './errors.ts';
+import { firstKeysOf, powersContributors } from './first-keys.ts';
+import { findCeremony, type OpenCeremony } from './hosts.ts';
+import { during, Workspace } from './workspace.ts';
+
+const ownPrefix = 'contribution-';
+const ownSchema = z.object({
+  ...contributorSchema.shape,
+  ...hostedSchema.pick({ replaces: true, isRehearsal: true }).shape,
+  isAccepted: z.boolean(),
+});
+
+export interface CeremonyState {
+  readonly open: OpenCeremony | null;
+  /** The codes of the member's contributions. */
+  readonly mine: string[];
+  /** Whether an accepted contribution is missing from the open ceremony or from the network's keys. */
+  readonly dropped: boolean;
+}
+
+export async function ceremonyState(participant: Participant): Promise<CeremonyState> {
+  const open = (await findCeremony(participant.network))?.open ?? null;
+  const mine = (await participant.records(ownPrefix, ownSchema)).map(({ code }) => code);
+  const dropped = (open?.isRehearsal === false && (await isMissingFrom(participant, open))) || (await isDroppedFromKeys(participant));
+  return { open, mine, dropped };
+}
+
+/** Whether the network's newest keys lack a contribution that their ceremony accepted from this member. Works offline. */
+export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {
+  const { network } = participant;
+  const ceremony = network.markets.at(-1)?.ceremony;
+  const replaces = network.markets.map(keysId).findLast((id) => id !== keysId(network));
+  return ceremony !== undefined && replaces !== undefined && isMissingFrom(participant, { ...ceremony, replaces, phase: 2 });
+}
+
+async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
+  const own = (await participant.records(ownPrefix, ownSchema)).filter(
+    ({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal,
+  );
+  const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? [2] : [1, 2];
+  return phases.some((phase) => {
+    const made = own.filter((contribution) => contribution.phase === phase);
+    return (
+      made.some(({ isAccepted }) => isAccepted) && !made.some(({ code }) => ceremony.contributors.some((listed) => listed.code === code))
+    );
+  });
+}
+
+/** Contributes to the open phase under a public name. Safe to repeat. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
+export async function contribute(participant: Participant, name: string, watch: CeremonyWatch = {}): Promise<Contributor> {
+  requireName(name.trim());
+  const signer = pseudonymSigner(participant.keysOf(participant.pseudonyms.at(-1)?.index ?? 0));
+  let found = await findCeremony(participant.network, signer);
+  // The host may still be checking the upload of an interrupted attempt.
+  while (found?.isWorking) {
+    watch.signal?.throwIfAborted();
+    watch.onProgress?.(say`Waiting for the host`, 0);
+    await wait(1000);
+    found = await findCeremony(participant.network, signer);
+  }
+  if (found === null) throw ceremonyNotOpen();
+  const { open, client } = found;
+  const { replaces, isRehearsal } = open;
+  const space = workspaceOf(participant);
+  const store = (own: Contributor, isAccepted: boolean) =>
+    participant.documents.save(`${ownPrefix}${own.code.toLowerCase()}`, ownSchema, { ...own, replaces, isRehearsal, isAccepted });
+  const known = await participant.records(ownPrefix, ownSchema);
+  let own = open.contributors.find(({ phase, code }) => phase === open.phase && known.some((made) => made.code === code));
+  if (own === undefined) {
+    if (open.isClosed) throw ceremonyNotOpen();
+    // The first keys can take minutes to compute, and other members need not wait for that.
+    if (open.phase === 2) await firstKeysOf(space, open, watch);
+    const { token, ceremony } = await client.post('turn', turnSchema);
+    try {
+      const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal }, name.trim(), watch);
+      requireListed(contributors.slice(0, -1), ceremony.contributors);
+      own = contributors.at(-1) as Contributor;
+      await store(own, false);
+      await client.upload(token, files, watch);
+      await client.complete('contribute', { files: files.map(({ sha256, bytes }) => ({ sha256, bytes })) }, watch);
+    } catch (error) {
+      // The turn expires by itself if the host is unreachable.
+      await client.complete('release').catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
+      await space.clear();
+      throw error;
+    }
+  }
+  await store(own, true);
+  await space.clear();
+  return own;
+}
+
+/** Downloads the latest files of an open ceremony and checks them as a whole. @throws AppError `CEREMONY_*` */
+export async function checkOpenCeremony(participant: Participant, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
+  if (open.phase === 1 && open.contributors.length === 0) return;
+  const space = workspaceOf(participant);
+  requireListed((await checkFiles(space, open, watch)).contributors, open.contributors);
+  await space.clear();
+}
+
+/** Checks the latest files, and applies a new secret to them. */
+async function addSecret(
+  space: Workspace,
+  ceremony: Hosted,
+  name: string,
+  watch: CeremonyWatch,
+): Promise<{ files: ArtifactFile[]; contributors: Contributor[] }> {
+  if (ceremony.phase === 1) {
+    const [latest, out] = [await space.fetch(ceremony.powers, watch), await space.draft('next')];
+    const facts = await contributeToPowers({ latest, name, out }, during(watch, say`Contributing to phase 1`));
+    return { files: [{ ...facts, path: out }], contributors: powersContributors(facts) };
+  }
+  const first = await firstKeysOf(space, ceremony, watch);
+  const files = [];
+  for (const [at, keys] of (await fetchKeys(space, first, ceremony, watch)).entries()) {
+    const out = await space.draft(`next-${at}`);
+    const facts = await contributeToKey({ ...keys, name, out }, during(watch, say`Contributing to key ${at + 1} of ${first.keys.length}`));
+    files.push({ ...facts, path: out });
+  }
+  return { files, contributors: allContributors(first, files) };
+}
+
+function workspaceOf(participant: Participant): Workspace {
+  return new Workspace(join(participant.home, 'ceremony'), participant.documents, participant);
+}
+
+function requireName(name: string): void {
+  if (contributorName.safeParse(name).success) return;
+  throw new AppError('CEREMONY_NAME_INVALID', {
+    what: say`A contributor's name must be one line of 1 to ${CONTRIBUTOR_NAME_MAX} characters, without quotation marks.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Correct it and try again.',
+  });
+}

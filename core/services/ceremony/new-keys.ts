@@ -1,0 +1,20 @@
+/** Finds the datasets whose readings need new proofs, because a ceremony has replaced the proving keys. */
+import { z } from 'zod';
+import type { Hex } from '../../base/bytes.ts';
+import { keysId } from '../../sharing/ceremony.ts';
+import { datasets } from '../datasets.ts';
+import type { Participant } from '../participant.ts';
+
+const seenDocument = 'keys-seen';
+const seenSchema = z.object({ version: z.literal(1), keys: z.string() });
+
+/** Calls `schedule` for each recorded dataset, once after each ceremony. */
+export async function scheduleNewProofs(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
+  const { network, documents } = participant;
+  if (network.markets.at(-1)?.ceremony === undefined) return;
+  const keys = keysId(network);
+  if ((await documents.load(seenDocument, seenSchema))?.keys === keys) return;
+  for (const { version, state, datasetId } of await datasets(participant))
+    if (version === 2 && state === 'ready') await schedule(datasetId);
+  await documents.save(seenDocument, seenSchema, { version: 1, keys });
+}

@@ -1,0 +1,65 @@
+/** A folder for the files of a ceremony. Each complete file is named by its SHA-256. */
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { DiskBlobStore } from '../../adapters/http/blob-store.ts';
+import { ArtifactStore, sha256OfFile } from '../../adapters/proving/artifact-store.ts';
+import { writing } from '../../adapters/system/atomic-file.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { CeremonyFile, CeremonyWatch } from '../../sharing/ceremony.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { ceremonySources } from './hosts.ts';
+
+export class Workspace {
+  /** Holds the results of long checks. */
+  readonly documents: Documents;
+  readonly blobs: DiskBlobStore;
+  readonly #folder: string;
+  readonly #holder: { readonly network: Network };
+
+  constructor(folder: string, documents: Documents, holder: { readonly network: Network }) {
+    this.documents = documents;
+    this.blobs = new DiskBlobStore(folder);
+    this.#folder = folder;
+    this.#holder = holder;
+  }
+
+  /** Returns the path of a file after checking its hash. Downloads a missing or damaged file. */
+  async fetch(file: CeremonyFile, { signal, onProgress }: CeremonyWatch): Promise<string> {
+    const path = join(this.#folder, file.sha256.slice(2));
+    if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) return path;
+    const { network } = this.#holder;
+    await new ArtifactStore(this.#folder, network, ceremonySources(network)).file(file, {
+      compare: true,
+      ...(signal && { signal }),
+      onProgress: (done, total) => onProgress?.(say`Downloading the files`, done / total),
+    });
+    return path;
+  }
+
+  /** Returns a path for a file whose hash is not known yet. */
+  async draft(name: string): Promise<string> {
+    await writing(this.#folder, () => mkdir(this.#folder, { recursive: true, mode: 0o700 }));
+    return join(this.#folder, name);
+  }
+
+  /** Renames a draft to its hash. */
+  async keep(draft: string, { sha256, bytes }: CeremonyFile): Promise<CeremonyFile> {
+    await writing(draft, () => this.blobs.adopt(sha256, draft));
+    return { sha256, bytes };
+  }
+
+  /** Deletes all files except `kept`. */
+  async clear(kept: readonly CeremonyFile[] = []): Promise<void> {
+    if (!existsSync(this.#folder)) return;
+    for (const name of await readdir(this.#folder))
+      if (!kept.some(({ sha256 }) => sha256 === `0x${name}`)) await rm(join(this.#folder, name), { recursive: true, force: true });
+  }
+}
+
+/** Announces a step, and returns the options for the call that performs the step. */
+export function during({ signal, onProgress }: CeremonyWatch, step: Sentence) {
+  onProgress?.(step, 0);
+  return { ...(signal && { signal }), onProgress: (fraction: number) => onProgress?.(step, fraction) };
+}

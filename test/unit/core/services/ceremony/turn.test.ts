@@ -1,0 +1,38 @@
+/** The turn that a ceremony's host lends to one member at a time. */
+import { beforeEach, expect, test } from 'vitest';
+import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
+import { Turn } from '../../../../../core/services/ceremony/turn.ts';
+import { TURN_MS } from '../../../../../core/sharing/ceremony.ts';
+
+let nowMs: number;
+let turn: Turn;
+let token: string;
+beforeEach(() => {
+  nowMs = 0;
+  turn = new Turn({ clock: { nowMs: () => nowMs }, random: systemRandom });
+  token = turn.take('ada');
+});
+
+test('passes to the next member after 30 minutes', () => {
+  nowMs = TURN_MS - 1;
+  expect(() => turn.take('carl')).toThrow('Another member is contributing');
+  turn.requireToken(token);
+  nowMs = TURN_MS;
+  expect(() => turn.requireToken(token)).toThrow('has ended');
+  turn.take('carl');
+  expect(() => turn.requireHolder('ada')).toThrow('has ended');
+});
+
+test('keeps its deadline and changes its token when the member takes it again', () => {
+  nowMs = 1000;
+  turn.requireToken(turn.take('ada'));
+  expect(turn.untilMs).toBe(TURN_MS);
+  for (const wrong of [token, '']) expect(() => turn.requireToken(wrong)).toThrow('has ended');
+});
+
+test('cannot be ended by another member', () => {
+  turn.end('carl');
+  expect(turn.untilMs).toBe(TURN_MS);
+  turn.end('ada');
+  expect(turn.untilMs).toBeNull();
+});
