@@ -6,8 +6,9 @@ import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
 import type { Participant } from '../services/participant.ts';
 import { createParticipant, openUnfinishedParticipant } from '../services/participant-home.ts';
+import type { Admission } from '../sharing/authorities/admission.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
-import { applicationRequestSchema, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
+import { type Applicant, applicationRequestSchema, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
 import type { TimelineEntry } from '../sharing/timeline.ts';
 import { type Ask, askingOthers } from './answers.ts';
 import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from './arguments.ts';
@@ -150,6 +151,7 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
     const { applicationId, state, roles, reason } = status;
     addResult({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
+    printCompanies(status);
     if (state === 'approved' && pseudonyms.length === 0) {
       const entity = await ask(() => chain.entity(participant.keysOf(0).account.address));
       if (entity instanceof AppError) print(`The pseudonyms of this recovery phrase could not be looked up. ${entity.text.what}`);
@@ -171,7 +173,13 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
   addResult({ pseudonyms: accounts });
 }
 
-type Applicant = Parameters<Participant['apply']>[0];
+/** Prints each company's decision, if the network has several authorities. */
+function printCompanies({ needed, companies }: Admission): void {
+  if (needed === 1) return;
+  addResult({ needed, companies });
+  print(`${needed} of these companies must approve:`);
+  for (const { name, state } of companies) print(`  ${(state ?? 'no answer').padEnd(9)}  ${name}`);
+}
 
 /** Validates the applicant's details before a home is created. */
 function applicantOf(options: ApplicantOptions): Applicant {
@@ -184,9 +192,11 @@ function applicantOf(options: ApplicantOptions): Applicant {
 }
 
 async function apply(participant: Participant, applicant: Applicant, home: string, restored = false): Promise<void> {
-  const { applicationId, state } = await participant.apply(applicant);
+  const admission = await participant.apply(applicant);
+  const { applicationId, state } = admission;
   addResult({ applicationId, state });
   print(`application ${applicationId} is ${state}`);
+  printCompanies(admission);
   if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);
   else if (state === 'approved') print(`Enrol pseudonyms with: ${commandLine('identity enrol', home)}`);
   else print(`When the operator has approved it: ${commandLine('identity enrol', home)}`);

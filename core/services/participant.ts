@@ -343,7 +343,8 @@ export class Participant {
   /** Asks the authorities for the status of the application. An enrolled member stays approved while new authorities decide. */
   async application(): Promise<Admission> {
     const admission = await this.pkg.admission(this.#applicationId());
-    return admission.state === 'pending' && this.pseudonyms.length > 0 ? { ...admission, state: 'approved' } : admission;
+    const isMember = this.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
+    return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;
   }
 
   /** Enrols a batch of fresh pseudonyms at the PKG and records them on chain. Needs an approved application. */

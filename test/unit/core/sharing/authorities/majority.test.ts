@@ -1,0 +1,64 @@
+/** Tests the judges' turns, the joint status of an application, and the error for a missing majority. */
+import { AbiCoder, keccak256 } from 'ethers';
+import { expect, test } from 'vitest';
+import { AppError } from '../../../../../core/base/app-error.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { jointStatus } from '../../../../../core/sharing/authorities/admission.ts';
+import { judgesOf, turnOf } from '../../../../../core/sharing/authorities/judges.ts';
+import { noMajority, panelOf } from '../../../../../core/sharing/authorities/panel.ts';
+import type { Network } from '../../../../../core/sharing/network-file.ts';
+import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
+import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
+import { paperNetwork, repeated } from '../../../../kit/network-file.ts';
+
+const HOUR = 3600n;
+const pkg = paperNetwork.pkg.enrolmentAddress;
+const accounts = [pkg, ...['0a', '0b', '0c', '0d'].map((byte) => repeated(byte, 20))];
+/** The offer was sold at time 0. */
+const offer = { offerId: 7n, market: repeated('44', 20), state: 'sold', dueAt: 168n * HOUR } as TradeOffer;
+const unsplit = { ...paperNetwork, markets: [{ address: offer.market }] } as unknown as Network;
+const network = {
+  ...unsplit,
+  authorities: { members: accounts.map((account, position) => ({ account, name: 'ABCDE'[position] })) },
+} as Network;
+
+test('judges take their turns in the order of their hashes', () => {
+  const hashOf = (account: Hex) => keccak256(AbiCoder.defaultAbiCoder().encode(['uint256', 'address'], [offer.offerId, account]));
+  const order = accounts.toSorted((left, right) => (hashOf(left) < hashOf(right) ? -1 : 1));
+  expect(order.map((judge) => turnOf(network, accounts, offer, judge))).toEqual([72n, 72n, 72n, 78n, 84n].map((hours) => hours * HOUR));
+  expect(turnOf(network, accounts.slice(1), offer, pkg)).toBeNull();
+  expect(judgesOf(network)).toEqual({ names: [...'ABCDE'], needed: 3, days: 3 });
+});
+
+test('a single authority judges after one day', () => {
+  expect([turnOf(network, [pkg], offer, pkg), turnOf(unsplit, [], offer, pkg)]).toEqual([24n * HOUR, 24n * HOUR]);
+  expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 1 });
+});
+
+test('a PKG that was split is the only judge of its earlier markets', () => {
+  const split = { ...network, earlier: { enrolmentAddress: pkg, markets: 1 } } as Network;
+  expect(accounts.map((judge) => turnOf(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
+  expect(turnOf(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);
+});
+
+test.each<[ApplicationState[], ApplicationState]>([
+  [['refused', 'approved', 'approved'], 'approved'],
+  [['approved', 'refused', 'pending'], 'pending'],
+  [['revoked', 'approved'], 'pending'],
+  [['approved', 'refused', 'refused'], 'refused'],
+  [['revoked', 'revoked'], 'revoked'],
+])('the decisions %j of three authorities count as %s', (states, joint) => {
+  const statuses = states.map((state) => ({ version: 1, applicationId: '0x01', state, roles: 1, reason: '' }) as const);
+  expect(jointStatus({ size: 3, threshold: 2 }, statuses).state).toBe(joint);
+});
+
+test.each([
+  [['LIE', 'LIE', 'SERVICE_BUSY', 'SERVICE_BUSY', 'SERVICE_BUSY'], 'SERVICE_UNREACHABLE'],
+  [['LIE', 'LIE', 'PKG_NOT_APPROVED', 'PKG_NOT_APPROVED', 'PKG_NOT_APPROVED'], 'PKG_NOT_APPROVED'],
+  [['LIE', 'LIE', 'AUTHORITIES_WAITING', 'AUTHORITIES_WAITING', 'AUTHORITIES_WAITING'], 'AUTHORITIES_WAITING'],
+])('a minority cannot choose the error: %j gives %s', (codes, code) => {
+  const panel = panelOf(network, null);
+  const text = { what: '', consequence: '', remedy: '' };
+  const failures = new Map(panel.members.map((member, position) => [member, new AppError(codes[position] as string, text)]));
+  expect(noMajority(panel, { values: new Map(), failures }).code).toBe(code);
+});
