@@ -8,8 +8,10 @@ import { textFile } from '../adapters/system/text-file.ts';
 import { isAppError } from '../base/app-error.ts';
 import { english, say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
+import { addressOf, hasJoined } from '../services/authority/home.ts';
 import { createNetwork, networkShape } from '../services/network-creation.ts';
 import { networkFolders } from '../services/network-folders.ts';
+import type { Founding } from '../services/network-founding.ts';
 import { isUpgraded, upgradeNetwork } from '../services/network-upgrade.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
 import { retiredProxies } from '../sharing/network-proxies.ts';
@@ -35,11 +37,14 @@ interface CreateOptions extends HomeOptions, ReachOptions {
   readonly threshold: string;
   readonly templates?: readonly string[];
   readonly firstPort: string;
+  readonly founders?: string;
+  readonly company?: string;
 }
 
 /** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
   const reach = reachOf(options);
+  const founding = foundingOf(options);
   warnIgnored('--templates', options.templates, 'every network supports all conditions');
   const created = await createNetwork({
     home: options.home,
@@ -51,6 +56,7 @@ export async function create(options: CreateOptions): Promise<void> {
     threshold: wholeNumber(options.threshold, '--threshold'),
     firstPort: wholeNumber(options.firstPort, '--first-port'),
     ...(reach === undefined ? {} : { reach }),
+    ...(founding && { founding }),
     ...(options.chain
       ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
       : {}),
@@ -62,15 +68,37 @@ export async function create(options: CreateOptions): Promise<void> {
   print(`Run its services with: ${command('network start', options.home)}`);
 }
 
+function foundingOf({ founders, company }: CreateOptions): Founding | undefined {
+  if (founders === undefined) {
+    if (company !== undefined) throw argumentInvalid('--company needs --founders');
+    return undefined;
+  }
+  return {
+    company,
+    founders: founders.split(',').map((address) => address.trim()),
+    onWaiting(names, code) {
+      tell(`Waiting for the approval of ${names.join(', ')}. Tell their operators the code ${code}, for example by phone.`);
+      tell('They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.');
+    },
+  };
+}
+
 /** Runs the services in a network's folder. A network of version 1 is upgraded as soon as its chain runs. */
 export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
   const { home } = options;
   const lock = await lockOf(options);
+  const address = await addressOf(home);
+  if (address !== null && !hasJoined(home)) {
+    tell(`This authority has not joined a network yet. Its address: ${address}`);
+    return serveUntilStopped([join(home, 'pkg')], options);
+  }
   const folders = networkFolders(home, await networkShape(home));
   const validators = folders.validators.flat();
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
   if (absent.length === all.length) return serveUntilStopped(all, options);
+  // The folder of an invited company holds only its authority.
+  if (address !== null && absent.length === all.length - 1) return serveUntilStopped([folders.pkg], options);
   // Homes can be missing after a validator was replaced, or after a partial restore.
   if (absent.length > 0) tell(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
   await serveUntilStopped(validators.filter(existsSync), options, async () => {

@@ -1,4 +1,5 @@
 /** Adds, removes and replaces authorities for an operator (docs/authorities.md, "Changing the list"). */
+
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Wallet } from 'ethers';
@@ -23,7 +24,7 @@ import { surveyAuthorities } from './authorities-survey.ts';
 import { cardAt, infoAt, ownDestination } from './authority/cards.ts';
 import { runChange } from './authority/run-change.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from './hand-over.ts';
-import { JUDGE_WEI } from './network-creation.ts';
+import { JUDGE_WEI } from './network-deployment.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { renewedNetwork } from './network-renewal.ts';
 

@@ -9,20 +9,28 @@ import { issueCertificate, makeAuthority } from '../adapters/http/certificate-au
 import type { CertificatePair } from '../adapters/http/service-certificate.ts';
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';
-import type { NetworkAuthority } from '../sharing/network-file.ts';
+import { authorityCard, type NetworkAuthority } from '../sharing/network-file.ts';
 
 const certificateDocument = 'certificate';
-const schema = z.strictObject({ version: z.literal(1), pair: z.strictObject({ cert: z.string().max(4096), key: z.string().max(4096) }) });
+const schema = z.strictObject({
+  version: z.literal(1),
+  pair: z.strictObject({ cert: z.string().max(4096), key: z.string().max(4096) }),
+  issuer: authorityCard.shape.authority,
+});
 
 /**
  * Creates a certificate authority and issues each service a certificate for `host`. The authority's key is discarded, so nobody can
- * steal it.
+ * steal it. A repeated call keeps the certificates, because founders may already have approved their issuer.
  */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
+  const stored = await Promise.all(services.map((home) => homeDocuments(home).load(certificateDocument, schema)));
+  const known = stored[0]?.issuer;
+  if (known?.host === host && stored.every((entry) => entry?.issuer?.certificate === known.certificate)) return known;
   const authority = makeAuthority();
+  const issuer = { host, certificate: authority.cert };
   for (const home of services)
-    await homeDocuments(home).save(certificateDocument, schema, { version: 1, pair: issueCertificate(authority, host) });
-  return { host, certificate: authority.cert };
+    await homeDocuments(home).save(certificateDocument, schema, { version: 1, pair: issueCertificate(authority, host), issuer });
+  return issuer;
 }
 
 /** @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */

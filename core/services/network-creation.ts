@@ -6,10 +6,8 @@
 import { existsSync } from 'node:fs';
 import { copyFile, link, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Wallet } from 'ethers';
-import { deployContracts } from '../adapters/chain/contract-deployment.ts';
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
-import { sendAndWait, waitUntilIncluded } from '../adapters/chain/ethers-transaction-sender.ts';
+import { waitUntilIncluded } from '../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
 import { addressFor } from '../adapters/http/http-service.ts';
@@ -32,30 +30,20 @@ import { requestKeyFrom } from '../crypto/request-key.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { chainIdMax, type GenesisDocument, genesisHash } from '../ledger/genesis.ts';
 import { marketCircuits } from '../proofs/conditions/statements.ts';
-import type { VerifyingKey } from '../proofs/verifying-key.ts';
-import type { Documents } from '../sharing/documents.ts';
-import {
-  type AuthorityCard,
-  type Network,
-  type NetworkCircuit,
-  type NetworkContent,
-  readNetworkFile,
-  signNetworkFile,
-} from '../sharing/network-file.ts';
+import { type Network, type NetworkCircuit, readNetworkFile } from '../sharing/network-file.ts';
 import { firstProxies } from '../sharing/network-proxies.ts';
-import { type AuthorityKeys, openAuthorityKeys, publicKeysOf } from './authority/keys.ts';
-import { type FoundedSecret, foundAlone } from './authority/sole-founding.ts';
+import { addressOf } from './authority/home.ts';
 import { certifyServices } from './network-certificates.ts';
+import { deployAlone, type NetworkSite } from './network-deployment.ts';
 import { type NetworkShape, networkFolders } from './network-folders.ts';
+import { type Founding, foundTogether, gatherFounders } from './network-founding.ts';
 import { openOperatorKeys } from './network-operator.ts';
-import { openProxyKeys, type ProxyKeys } from './proxy-state.ts';
+import { openProxyKeys } from './proxy-state.ts';
 import { type Running, readServiceDescription, type ServicePlace, startOpened, writeServiceDescription } from './service-home.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
 /** The treasury's genesis balance on our own chain: a billion coins. */
 const TREASURY_WEI = 10n ** 27n;
-/** Funds for the PKG's account, which pays the fees of verdicts. */
-export const JUDGE_WEI = 10n ** 18n;
 /** The amount that the treasury takes from a development chain's unlocked account. */
 const EXTERNAL_FUNDING_WEI = 10n ** 21n;
 
@@ -86,11 +74,13 @@ export interface NetworkPlan {
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
   /** The first port of the range for the PKG, the proxies and the validators. Each validator needs two ports. Pass 0 to pick free ports. */
   readonly firstPort: number;
+  /** Set if other companies found the network too. */
+  readonly founding?: Founding;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
   /** Reports progress while a source checkout builds missing proving keys, which takes minutes. */
   readonly onProvingKeys?: (text: string, fraction: number) => void;
-  /** Cancels the wait for the proving keys. */
+  /** Cancels the wait for the proving keys or for the founders' approvals. */
   readonly signal?: AbortSignal;
   /** Called when a stage begins or makes progress. */
   readonly onStage?: (stage: CreationStage, fraction: number) => void;
@@ -127,182 +117,141 @@ function genesisFile(home: string): string {
   return networkFolders(home, { proxies: 0, groups: [] }).genesis;
 }
 
-/** Creates the network and returns its file. @throws AppError `NETWORK_EXISTS`, `NETWORK_PLAN_INVALID`, `CHAIN_*` */
+type Folders = ReturnType<typeof networkFolders>;
+
+/** Creates the network and returns its file. @throws AppError `NETWORK_EXISTS`, `NETWORK_PLAN_INVALID`, `CHAIN_*`, `CHANGE_*` */
 export async function createNetwork(plan: NetworkPlan): Promise<Network> {
-  const { onStep = () => undefined, onStage = () => undefined, onProvingKeys = () => undefined, lock } = plan;
-  const enter = (stage: CreationStage): void => onStage(stage, stageBegins[stage]);
   checkPlan(plan);
-  const groups = plan.externalChain ? [] : plan.groups;
-  const folders = networkFolders(plan.home, { proxies: plan.proxies, groups });
+  const folders = networkFolders(plan.home, { proxies: plan.proxies, groups: plan.externalChain ? [] : plan.groups });
   if (existsSync(folders.networkFile))
     throw new AppError('NETWORK_EXISTS', {
       what: say`There is a network in ${plan.home} already.`,
       consequence: 'It was not changed.',
       remedy: 'Start it, or name another folder for a new one.',
     });
-  const made = await restoreNetworkFile(folders);
+  if (plan.founding === undefined && (await addressOf(plan.home)) !== null)
+    refuse(say`${plan.home} holds the authority of a company, so a network in this folder needs other founders.`);
+  const made = await restoreNetworkFile(plan, folders);
   if (made !== null) return made;
   const ports = await checkedPorts(plan);
+  enter(plan, 'keys');
+  const founders = plan.founding && (await gatherFounders(plan, plan.founding, ports.pkg));
   await writing(plan.home, () => mkdir(plan.home, { recursive: true, mode: 0o700 }));
 
-  enter('keys');
   const stores: HomeStore[] = [];
   /** Each home is opened only once, because hashing the passphrase is slow. */
   const open = async (folder: string): Promise<HomeStore> => {
-    const store = await HomeStore.openOrCreate(folder, lock);
+    const store = await HomeStore.openOrCreate(folder, plan.lock);
     stores.push(store);
     return store;
   };
   try {
-    const operator = await openOperatorKeys(await open(folders.operator));
-    const pkg = homeDocuments(await open(folders.pkg));
-    const card = soleCard(plan, ports, await openAuthorityKeys(pkg, systemRandom));
-    const proxyKeys: ProxyKeys[] = [];
-    for (const folder of folders.proxies) proxyKeys.push(await openProxyKeys(homeDocuments(await open(folder)), systemRandom));
-    onStep(say`keys and public parameters`);
-
-    await makeMissingCircuits(marketCircuits, onProvingKeys, plan.signal);
-    enter('circuits');
-    const circuits = await networkCircuits(folders.artifacts, onStep);
-    enter('chain');
-    const treasuryKey = fromHex(operator.treasuryKey);
-    const validators: HomeStore[][] = [];
-    for (const group of folders.validators) {
-      const members: HomeStore[] = [];
-      for (const folder of group) members.push(await open(folder));
-      validators.push(members);
-    }
-    const chain = await prepareChain(plan, validators, ports.validators, addressOfPrivateKey(treasuryKey));
-    const services = stores.filter(({ folder }) => folder !== folders.operator);
-    const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
-    const provider = new ChainProvider(chain.rpcUrls, plan.chainId, trusted);
-    const contracts = await withChain(validators.flat(), provider, async () => {
-      if (plan.externalChain) await fundFromUnlockedAccount(provider, addressOfPrivateKey(treasuryKey));
-      // For the progress bar, each of the five contracts and each verifying key counts as one equal part.
-      const parts = 5 + Object.keys(circuits).length;
-      let made = 0;
-      const onPart = (step: Sentence): void => {
-        onStep(step);
-        onStage('contracts', stageBegins.contracts + ((stageBegins.file - stageBegins.contracts) * ++made) / parts);
-      };
-      enter('contracts');
-      return deploy(plan, provider, treasuryKey, { pkg, card, proxyKeys, circuits }, onPart);
+    const site = await prepareSite(plan, folders, ports, open);
+    const file = await withServices([...site.validators, ...(founders ? [site.pkg] : [])], site.provider, async () => {
+      if (plan.externalChain) await fundFromUnlockedAccount(site.provider, addressOfPrivateKey(fromHex(site.keys.treasuryKey)));
+      enter(plan, 'contracts');
+      return founders ? foundTogether(site, founders, plan) : deployAlone(site, addressFor(placeAt(plan, ports.pkg)));
     });
-
-    enter('file');
-    const content = describeNetwork(plan, { ports, chain, contracts, card, proxyKeys, circuits });
-    const file = signNetworkFile({ ...content, ...trusted }, fromHex(operator.networkKey));
-    const text = utf8(file);
-    const operatorKey = toHex(requestKeyFrom(fromHex(operator.decisionKey)).publicKey);
-    await describeServices(plan, folders, ports, operatorKey, text);
-    await writeFileAtomically(folders.networkFile, text);
-    onStep(say`signed network file`);
+    enter(plan, 'file');
+    await describeServices(plan, site, file);
+    await writeFileAtomically(folders.networkFile, utf8(file));
+    plan.onStep?.(say`signed network file`);
     return readNetworkFile(file).network;
   } finally {
     for (const store of stores) await store.close();
   }
 }
 
+function enter({ onStage }: NetworkPlan, stage: CreationStage): void {
+  onStage?.(stage, stageBegins[stage]);
+}
+
 /**
  * Restores a lost network file from the PKG's copy. Returns null if the network was never completed. Without this step, `createNetwork`
  * would deploy new contracts, and members would lose access to their data and money.
  */
-async function restoreNetworkFile(folders: ReturnType<typeof networkFolders>): Promise<Network | null> {
-  const copy = join(folders.pkg, 'network.json');
-  if (!existsSync(copy)) return null;
-  const text = await textFile(copy, say`the file of the network`);
+async function restoreNetworkFile({ founding }: NetworkPlan, folders: Folders): Promise<Network | null> {
+  const hasCopy = (folder: string) => existsSync(join(folder, 'network.json'));
+  // In a founding, the PKG gets its copy before the proxies do.
+  if (!hasCopy(folders.pkg) || (founding && !folders.proxies.every(hasCopy))) return null;
+  const text = await textFile(join(folders.pkg, 'network.json'), say`the file of the network`);
   const { network } = readNetworkFile(text);
   await writeFileAtomically(folders.networkFile, utf8(text));
   return network;
 }
 
-async function deploy(
+/** Creates everything that needs no running chain: homes, keys, proving keys, the genesis document and certificates. */
+async function prepareSite(
   plan: NetworkPlan,
-  provider: ChainProvider,
-  deployerKey: Uint8Array,
-  { pkg, card, proxyKeys, circuits }: Pick<NetworkParts, 'card' | 'proxyKeys' | 'circuits'> & { readonly pkg: Documents },
-  onStep: (step: Sentence) => void,
-): Promise<NetworkParts['contracts']> {
-  const verifyingKeys = Object.fromEntries(
-    Object.entries(circuits).map(([circuit, entry]) => [circuit, entry.verifyingKey as VerifyingKey]),
-  );
-  await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: card.account, value: JUDGE_WEI }, 0);
-  const firstBlock = Math.max(0, (await provider.getBlockNumber()) - (plan.externalChain?.confirmations ?? 0));
-  const secret = await foundAlone({ provider, deployerKey, onStep }, pkg);
-  const { contract: enrolmentAccount, parametersHash } = secret;
-  const deployment = { provider, deployerKey, enrolmentAccount, parametersHash, development: true, verifyingKeys, onStep };
-  return {
-    firstBlock,
-    secret,
-    ...(await deployContracts({ ...deployment, proxies: proxyKeys.map(({ account }) => account.address), threshold: plan.threshold })),
-  };
-}
-
-/** The inputs of the network file. */
-interface NetworkParts {
-  readonly contracts: Awaited<ReturnType<typeof deployContracts>> & { readonly firstBlock: number; readonly secret: FoundedSecret };
-  readonly circuits: Network['circuits'];
-  readonly ports: Ports;
-  readonly chain: Pick<Network['chain'], 'genesisHash' | 'rpcUrls'>;
-  readonly card: AuthorityCard;
-  readonly proxyKeys: readonly ProxyKeys[];
-}
-
-/** Returns the card of a network's only authority. It has the network's name, without the characters that a card forbids. */
-function soleCard(plan: NetworkPlan, ports: Ports, keys: AuthorityKeys): AuthorityCard {
-  return { name: plan.name.replaceAll(/[\p{C}\p{Z}]/gu, ' '), url: addressFor(placeAt(plan, ports.pkg)), ...publicKeysOf(keys) };
-}
-
-function describeNetwork(plan: NetworkPlan, { ports, chain, contracts, card, proxyKeys, circuits }: NetworkParts): NetworkContent {
-  const { contract, parameters, parametersHash } = contracts.secret;
-  const common = {
-    format: 'vouchsafe-network' as const,
-    name: plan.name,
-    development: true,
-    chain: {
-      chainId: plan.chainId,
-      genesisHash: chain.genesisHash,
-      rpcUrls: chain.rpcUrls,
-      confirmations: plan.externalChain?.confirmations ?? 0,
-    },
-    pkg: { url: card.url, enrolmentAddress: contract, parameters, parametersHash },
-    authorities: { contract, members: [card] },
-  };
-  const { threshold } = plan;
-  const proxies = proxyKeys.map(({ signing, message }, position) => ({
-    index: position + 1,
-    url: addressFor(placeAt(plan, ports.proxies[position] as number)),
-    signingKey: toHex(signing.publicKey),
-    messageKey: toHex(message.publicKey),
-  }));
-  const { entityRegistry, dataRecords, groth16Verifier: verifier, tradeMarket: address } = contracts;
-  const signing = proxies.map((proxy, position) => ({ ...proxy, account: (proxyKeys[position] as ProxyKeys).account.address }));
-  const market = { version: 2 as const, address, verifier, circuits, threshold, proxies: signing };
-  return {
-    ...common,
-    version: 2,
-    serial: 1,
-    firstBlock: contracts.firstBlock,
-    contracts: { entityRegistry, dataRecords, markets: [market] },
-  };
-}
-
-/** Writes the files that the PKG and the proxies need to start. */
-async function describeServices(
-  plan: NetworkPlan,
-  folders: ReturnType<typeof networkFolders>,
+  folders: Folders,
   ports: Ports,
-  operatorKey: Hex,
-  networkFile: Uint8Array,
-): Promise<void> {
-  for (const [position, folder] of folders.proxies.entries()) {
-    const listen = placeAt(plan, ports.proxies[position] as number);
-    await writeServiceDescription(folder, { version: 1, service: 'proxy', listen, artifactsFolder: '../artifacts' });
-    await writeFileAtomically(join(folder, 'network.json'), networkFile);
+  open: (folder: string) => Promise<HomeStore>,
+): Promise<NetworkSite> {
+  const { onStep = () => undefined, onProvingKeys = () => undefined, name, chainId, threshold } = plan;
+  const operator = await open(folders.operator);
+  const keys = await openOperatorKeys(operator);
+  const pkg = await open(folders.pkg);
+  const proxyHomes = await mapInOrder(folders.proxies, open);
+  const proxies = await mapInOrder(proxyHomes, async (home, position) => {
+    const { signing, message, account } = await openProxyKeys(homeDocuments(home), systemRandom);
+    const url = addressFor(placeAt(plan, ports.proxies[position] as number));
+    return {
+      index: position + 1,
+      url,
+      signingKey: toHex(signing.publicKey),
+      messageKey: toHex(message.publicKey),
+      account: account.address,
+    };
+  });
+  onStep(say`keys and public parameters`);
+
+  await makeMissingCircuits(marketCircuits, onProvingKeys, plan.signal);
+  enter(plan, 'circuits');
+  const circuits = await networkCircuits(folders.artifacts, onStep);
+  enter(plan, 'chain');
+  const groups = await mapInOrder(folders.validators, (group) => mapInOrder(group, open));
+  const nodes = await prepareChain(plan, groups, ports.validators, addressOfPrivateKey(fromHex(keys.treasuryKey)));
+  const chain = { chainId, ...nodes, confirmations: plan.externalChain?.confirmations ?? 0 };
+  const validators = groups.flat();
+  // A founder's authority already has a certificate, which its card pins.
+  const services = [...(plan.founding ? [] : [pkg]), ...proxyHomes, ...validators];
+  const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
+
+  // For the progress bar, each of the five contracts and each verifying key counts as one equal part.
+  const parts = 5 + Object.keys(circuits).length;
+  let made = 0;
+  const onDeployed = (step: Sentence): void => {
+    onStep(step);
+    plan.onStage?.('contracts', stageBegins.contracts + ((stageBegins.file - stageBegins.contracts) * ++made) / parts);
+  };
+  const provider = new ChainProvider(chain.rpcUrls, chainId, trusted);
+  const network = { name, chain, ...trusted };
+  return { network, market: { circuits, threshold, proxies }, keys, operator, pkg, validators, provider, onDeployed };
+}
+
+/** Maps one item at a time, because opening a home needs much memory. */
+async function mapInOrder<Item, Result>(items: readonly Item[], map: (item: Item, position: number) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const [position, item] of items.entries()) results.push(await map(item, position));
+  return results;
+}
+
+/** Writes the files that the PKG and the proxies need to start. The ports come from `file`, which an earlier run may have signed. */
+async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: string): Promise<void> {
+  const { network } = readNetworkFile(file);
+  const { proxies } = firstProxies(network);
+  const folders = networkFolders(plan.home, { proxies: proxies.length, groups: [] });
+  const listenAt = (url: string) => placeAt(plan, Number(new URL(url).port) || (plan.reach ? 443 : 80));
+  for (const [position, { url }] of proxies.entries()) {
+    const folder = folders.proxies[position] as string;
+    await writeServiceDescription(folder, { version: 1, service: 'proxy', listen: listenAt(url), artifactsFolder: '../artifacts' });
+    await writeFileAtomically(join(folder, 'network.json'), utf8(file));
   }
+  if (plan.founding) return;
   // The PKG's files are written last, because its copy of the network file marks the network as complete.
-  await writeServiceDescription(folders.pkg, { version: 1, service: 'pkg', listen: placeAt(plan, ports.pkg), operatorKey });
-  await writeFileAtomically(join(folders.pkg, 'network.json'), networkFile);
+  const operatorKey = toHex(requestKeyFrom(fromHex(keys.decisionKey)).publicKey);
+  await writeServiceDescription(folders.pkg, { version: 1, service: 'pkg', listen: listenAt(network.pkg.url), operatorKey });
+  await writeFileAtomically(join(folders.pkg, 'network.json'), utf8(file));
 }
 
 function refuse(what: Sentence): never {
@@ -468,12 +417,12 @@ async function prepareChain(
   return { rpcUrls, genesisHash: genesisHash(genesis) };
 }
 
-/** Runs `work` against the chain. Our own chain is started first and stopped afterwards. */
-async function withChain<Result>(validators: readonly HomeStore[], provider: ChainProvider, work: () => Promise<Result>): Promise<Result> {
+/** Starts the services, runs `work`, and stops them again. */
+async function withServices<Result>(services: readonly HomeStore[], provider: ChainProvider, work: () => Promise<Result>): Promise<Result> {
   const running: Running[] = [];
   const failed = Promise.withResolvers<never>();
   try {
-    for (const store of validators) running.push(await startOpened(store, () => undefined, failed.reject));
+    for (const store of services) running.push(await startOpened(store, () => undefined, failed.reject));
     return await Promise.race([work(), failed.promise]);
   } finally {
     provider.destroy();

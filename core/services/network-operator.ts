@@ -54,7 +54,7 @@ const operatorSchema = z.strictObject({
   /** The secp256k1 key of the treasury account, which also deploys the contracts. */
   treasuryKey: hexOfLength(32),
 });
-type OperatorKeys = z.infer<typeof operatorSchema>;
+export type OperatorKeys = z.infer<typeof operatorSchema>;
 
 /** One application as the PKG's operator sees it. */
 export type OperatedApplication = ApplicationList['applications'][number];

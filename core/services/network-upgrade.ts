@@ -2,6 +2,7 @@
  * Adds a market of version 2 to a network of version 1. Deployed contracts do not change, and open trades end on the old market.
  * Invariant: the new network file is written last. An interrupted upgrade starts over, and at worst leaves unused contracts.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
@@ -25,7 +26,8 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { marketCircuits } from '../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../proofs/verifying-key.ts';
 import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../sharing/network-file.ts';
-import { JUDGE_WEI, networkCircuits } from './network-creation.ts';
+import { networkCircuits } from './network-creation.ts';
+import { JUDGE_WEI } from './network-deployment.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { openProxyKeys } from './proxy-state.ts';
 import { readServiceDescription, writeServiceDescription } from './service-home.ts';

@@ -1,31 +1,51 @@
 /** A test network with an owner and a buyer. Its services run in this process, and tests can advance the chain's clock. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
-import { createNetwork } from '../../core/services/network-creation.ts';
+import type { Hex } from '../../core/base/bytes.ts';
+import { createNetwork, type NetworkPlan } from '../../core/services/network-creation.ts';
 import { networkFolders } from '../../core/services/network-folders.ts';
 import { openNetworkOperator } from '../../core/services/network-operator.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/participant-home.ts';
 import { type Running, startService } from '../../core/services/service-home.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import type { Network } from '../../core/sharing/network-file.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 import { startAnvil } from './command-line.ts';
 
 const PROXIES = 4;
+export const STARTING_WEI = 100n * 10n ** 18n;
 const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 
 export type TradeNetwork = Awaited<ReturnType<typeof startTradeNetwork>>;
 
+export type TestLog = (event: string, data?: unknown) => void;
+
 /** Starts the chain and the services. `log` receives the services' events. */
-export async function startTradeNetwork(log: (event: string, data?: unknown) => void = () => undefined) {
+export async function startTradeNetwork(log: TestLog = () => undefined) {
+  const site = await startSite(log);
+  const network = await createNetwork(site.plan);
+  return runNetwork(site, network, async (applicationId, account) => {
+    const operator = await openNetworkOperator(site.plan.home, network, lock);
+    try {
+      await operator.decide(applicationId, 'approve', '');
+      await operator.fund(account, STARTING_WEI);
+    } finally {
+      await operator.close();
+    }
+  });
+}
+
+/** Starts the chain, and returns the plan of a network on it. */
+export async function startSite(log: TestLog) {
   const folder = mkdtempSync(join(tmpdir(), 'trade-'));
-  const home = join(folder, 'network');
   const anvil = await startAnvil();
-  const network = await createNetwork({
-    home,
+  const plan: NetworkPlan = {
+    home: join(folder, 'network'),
     lock,
     name: 'Trade network',
     externalChain: { rpcUrl: anvil.url, confirmations: 0 },
@@ -34,16 +54,39 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
     proxies: PROXIES,
     threshold: 2,
     firstPort: 0,
-  });
-  const folders = networkFolders(home, { proxies: PROXIES, groups: [] });
+  };
   const running = new Map<string, Running>();
+  const failures: unknown[] = [];
   const start = async (service: string): Promise<void> => {
-    running.set(service, await startService(service, lock, ({ event, data }) => log(event, data)));
+    running.set(
+      service,
+      await startService(
+        service,
+        lock,
+        ({ event, data }) => log(event, data),
+        (error) => failures.push(error),
+      ),
+    );
   };
   const stop = async (service: string): Promise<void> => {
     await running.get(service)?.stop();
     running.delete(service);
   };
+  const end = async (): Promise<void> => {
+    for (const service of [...running.keys()]) await stop(service);
+    await anvil.stop();
+    rmSync(folder, { recursive: true, force: true });
+    if (failures.length > 0) throw failures[0];
+  };
+  return { folder, anvil, plan, start, stop, end };
+}
+export type Site = Awaited<ReturnType<typeof startSite>>;
+
+/** Starts the services of a new network, and adds an owner and a buyer. `admit` approves an applicant and funds the account. */
+export async function runNetwork(site: Site, network: Network, admit: (applicationId: Hex, account: Hex) => Promise<void>) {
+  const { folder, anvil, start, stop } = site;
+  const { home } = site.plan;
+  const folders = networkFolders(home, site.plan);
   for (const service of [folders.pkg, ...folders.proxies]) await start(service);
   const provider = new ChainProvider([anvil.url], 31337);
   const people: Participant[] = [];
@@ -55,13 +98,7 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
     const { participant } = await createParticipant({ ...config, networkFile });
     people.push(participant);
     const { applicationId } = await participant.apply({ name, contact: name, roles });
-    const operator = await openNetworkOperator(home, network, lock);
-    try {
-      await operator.decide(applicationId, 'approve', '');
-      await operator.fund(participant.keysOf(0).account.address, 100n * 10n ** 18n);
-    } finally {
-      await operator.close();
-    }
+    await admit(applicationId, participant.keysOf(0).account.address);
     await participant.enrol(1);
     return participant;
   };
@@ -96,10 +133,8 @@ export async function startTradeNetwork(log: (event: string, data?: unknown) => 
     },
     async end(): Promise<void> {
       for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it.
-      for (const service of [...running.keys()]) await stop(service);
       provider.destroy();
-      await anvil.stop();
-      rmSync(folder, { recursive: true, force: true });
+      await site.end();
     },
   };
 }

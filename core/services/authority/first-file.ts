@@ -3,11 +3,10 @@
  * Invariant: a founder signs only if the file has the approved terms, the founded parameters and contracts with known code.
  */
 
-import { ZeroHash } from 'ethers';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
+import { nameEffect } from '../../adapters/chain/call-effects.ts';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
-import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
@@ -28,8 +27,7 @@ const signedSchema = z.strictObject({ version: z.literal(1), file: z.string() })
 
 /** Returns the call that records the first file of a network. */
 export function firstFileCall(contract: Hex, file: string, until: number): AuthoritiesCall {
-  const data = loadContractArtifact('authorities').abi.encodeFunctionData('name', [ZeroHash, networkFileHash(file)]) as Hex;
-  return { target: contract, value: '0', data, until };
+  return { ...nameEffect(contract, null, networkFileHash(file)), until };
 }
 
 export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes: Pick<NewcomerChanges, 'founded'>): void {

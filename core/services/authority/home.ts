@@ -56,7 +56,7 @@ export function hasJoined(home: string): boolean {
   return existsSync(join(home, 'network.json'));
 }
 
-async function storedAuthority(home: string): Promise<{ card: AuthorityCard; listen: ServicePlace } | undefined> {
+export async function storedAuthority(home: string): Promise<{ card: AuthorityCard; listen: ServicePlace } | undefined> {
   const pkg = join(home, 'pkg');
   if (!existsSync(join(pkg, 'service.json'))) return undefined;
   const description = await readServiceDescription(pkg);

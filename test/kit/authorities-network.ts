@@ -1,0 +1,87 @@
+/** A test network that several companies found. It has everything of the network in trade-network.ts. */
+
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { isAppError } from '../../core/base/app-error.ts';
+import { takeTurns } from '../../core/base/in-turn.ts';
+import { createAuthorityHome } from '../../core/services/authority/home.ts';
+import { createNetwork } from '../../core/services/network-creation.ts';
+import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../core/services/network-operator.ts';
+import { renewedNetwork } from '../../core/services/network-renewal.ts';
+import type { AuthorityCard, Network } from '../../core/sharing/network-file.ts';
+import { runNetwork, type Site, STARTING_WEI, startSite, type TestLog } from './trade-network.ts';
+
+export interface Company {
+  readonly name: string;
+  /** The company's folder. */
+  readonly home: string;
+  /** The home of its authority, for `start` and `stop`. */
+  readonly pkg: string;
+  readonly address: string;
+  readonly card: AuthorityCard;
+}
+
+export type AuthoritiesNetwork = Awaited<ReturnType<typeof startAuthoritiesNetwork>>;
+
+/** Founds a network of "Company A", "Company B" and so on. The first company also runs the storage nodes. */
+export async function startAuthoritiesNetwork(count: number, log: TestLog = () => undefined) {
+  const site = await startSite(log);
+  try {
+    const first = await createCompany(site, 'Company A', site.plan.home);
+    const others: Company[] = [];
+    for (const letter of 'BCDEFGHIJKLMNO'.slice(0, count - 1)) others.push(await startCompany(site, `Company ${letter}`));
+    return await runFounded(site, await found(site, others), [first, ...others]);
+  } catch (error) {
+    await site.end();
+    throw error;
+  }
+}
+
+async function runFounded(site: Site, network: Network, companies: [Company, ...Company[]]) {
+  const withOperator = async <Result>(work: (operator: NetworkOperator) => Promise<Result>, company = companies[0]): Promise<Result> => {
+    const operator = await openNetworkOperator(company.home, (await renewedNetwork(company.home)).network, site.plan.lock);
+    return work(operator).finally(() => operator.close());
+  };
+  const running = await runNetwork(site, network, async (applicationId, account) => {
+    for (const company of companies) await withOperator((operator) => operator.decide(applicationId, 'approve', ''), company);
+    await withOperator((operator) => operator.fund(account, STARTING_WEI)).catch(async (error: unknown) => {
+      if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
+      await approveAll(site, companies);
+    });
+  });
+  return {
+    ...running,
+    /** The companies that admit a new `person`. A test that changes the authorities must update this list. */
+    companies,
+    withOperator,
+    newCompany: (name: string) => startCompany(site, name),
+    approveAll: (approving: readonly Company[] = companies) => approveAll(site, approving),
+  };
+}
+
+/** Founds the site's network. The other founders approve as soon as they are invited. */
+export async function found(site: Site, others: readonly Company[]): Promise<Network> {
+  const failed = new AbortController();
+  const inTurn = takeTurns();
+  const onWaiting = () => void inTurn(() => approveAll(site, others)).catch((error: unknown) => failed.abort(error));
+  return createNetwork({ ...site.plan, founding: { founders: others.map(({ address }) => address), onWaiting }, signal: failed.signal });
+}
+
+/** Creates and starts an authority that has no network. */
+export async function startCompany(site: Site, name: string): Promise<Company> {
+  const company = await createCompany(site, name, mkdtempSync(join(site.folder, 'company-')));
+  await site.start(company.pkg);
+  return company;
+}
+
+/** Approves every proposal that waits for one of the companies. */
+export async function approveAll({ plan }: Site, companies: readonly Company[]): Promise<void> {
+  for (const { home } of companies) {
+    const authority = await openOwnAuthority(home, plan.lock);
+    for (const { id, state } of await authority.approvals()) if (state === 'waiting') await authority.decide(id, 'approved');
+  }
+}
+
+async function createCompany({ plan: { lock, reach } }: Site, name: string, home: string): Promise<Company> {
+  return { name, home, pkg: join(home, 'pkg'), ...(await createAuthorityHome({ home, lock, name, port: 0, reach })) };
+}
