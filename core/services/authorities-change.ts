@@ -18,7 +18,7 @@ import { say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { cardAddress } from '../sharing/authorities/address.ts';
 import { changeInvalid } from '../sharing/authorities/change-document.ts';
-import { contentWithList, hasCard, nextList } from '../sharing/authorities/change-list.ts';
+import { contentWithList, hasCard, nextList, requireDistinct } from '../sharing/authorities/change-list.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../sharing/network-file.ts';
 import { surveyAuthorities } from './authorities-survey.ts';
 import { cardAt, infoAt, ownDestination } from './authority/cards.ts';
@@ -129,7 +129,9 @@ export async function wantedList(
   if (!authorityCard.shape.name.safeParse(name.trim()).success)
     throw changeInvalid(say`A name must have 1 to ${networkNameMax} visible characters.`);
   const { account } = (await infoAt(await ownDestination(home), signal)).card;
-  return next.map((card) => (card.account === account ? { ...card, name: name.trim() } : card));
+  const renamed = next.map((card) => (card.account === account ? { ...card, name: name.trim() } : card));
+  requireDistinct(renamed);
+  return renamed;
 }
 
 /** Pays each authority without coins, as long as the operator holds the treasury. Returns the authorities that still have no coins. */
