@@ -17,7 +17,7 @@ import { addResult, print, printFields } from './output.ts';
 import { namesOfRoles, rolesText } from './service-actions.ts';
 import { byVersion, stateWord, turnWords } from './trade-words.ts';
 import { command as commandLine, turnOf } from './turns.ts';
-import { type HomeOptions, newLockOf, secretFrom, withParticipant } from './unlock.ts';
+import { type HomeOptions, newLockOf, secretFrom, withCurrentNetwork, withParticipant } from './unlock.ts';
 
 const roleNames = ['owner', 'consumer'] as const;
 
@@ -41,11 +41,13 @@ export async function join(options: JoinOptions): Promise<void> {
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
-  const participant = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
+  let participant = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
   try {
     addResult({ home: options.home, phrase: restored ? null : participant.phrase });
     if (!restored)
       print(`Write these 24 words down and keep them secret. They restore everything that is yours:\n\n  ${participant.phrase}\n`);
+    // An older file may list companies that have left. They must not receive the application.
+    participant = await withCurrentNetwork(participant, joining);
     await apply(participant, applicant, options.home, restored);
   } finally {
     await participant.close();

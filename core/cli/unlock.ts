@@ -4,7 +4,7 @@ import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../ad
 import { isAppError } from '../base/app-error.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import type { Participant } from '../services/participant.ts';
+import type { Participant, ParticipantConfig } from '../services/participant.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
@@ -51,17 +51,7 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
   const { openParticipant } = await import('../services/participant-home.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError, onFaultyAuthority };
-  let participant = await openParticipant(config);
-  const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
-    if (!isAppError(error)) throw error;
-    // If the new network file is unusable, continue with the old file. The user must still be able to reach money on the known markets.
-    printError(error);
-    return false;
-  });
-  if (isRenewed) {
-    await participant.close();
-    participant = await openParticipant(config);
-  }
+  const participant = await withCurrentNetwork(await openParticipant(config), config);
   try {
     const { isDroppedFromKeys } = await import('../services/ceremony/member.ts');
     if (await isDroppedFromKeys(participant))
@@ -70,4 +60,17 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
   } finally {
     await participant.close();
   }
+}
+
+/** Looks for a newer network file. If there is one, it closes the participant and returns a reopened one. */
+export async function withCurrentNetwork(participant: Participant, config: ParticipantConfig): Promise<Participant> {
+  const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
+    if (!isAppError(error)) throw error;
+    // If the new network file is unusable, continue with the old file. The user must still be able to reach money on the known markets.
+    printError(error);
+    return false;
+  });
+  if (!isRenewed) return participant;
+  await participant.close();
+  return (await import('../services/participant-home.ts')).openParticipant(config);
 }
