@@ -153,7 +153,7 @@ export async function networkAt(
 }
 
 /** @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE` */
-async function requireKnownContracts(network: Network, known: Network, rpcUrl: string | undefined): Promise<void> {
+export async function requireKnownContracts(network: Network, known: Network, rpcUrl: string | undefined): Promise<void> {
   const provider = providerOf(network, rpcUrl);
   try {
     await checkNetworkOnChain(provider, network);

@@ -47,7 +47,7 @@ export class ChangeAnswers {
     // A member receives its new share without approval. The document proves that a majority has consented.
     const onlyReceives = checked?.round === 'sealing-key' || checked?.round === 'part';
     if (decision !== 'approved' && !onlyReceives) return decision === 'waiting' ? 'waiting' : 'refused';
-    const change = checked ?? new ChangeRounds(engine, await this.#seat.state(terms), request);
+    const change = checked ?? new ChangeRounds(engine, await this.#seat.state(proposal), request);
     if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
       await storeNetworkFile(home, proposal.file);
     return this.#pieces.make(change, state === null);

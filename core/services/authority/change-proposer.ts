@@ -76,7 +76,7 @@ export class ChangeProposer {
   async #advance(proposal: Proposal, isByOperator: boolean): Promise<ChangeProgress> {
     const { seat, answers, engine } = this.#parts;
     const terms = termsOf(proposal);
-    let state = await seat.state(terms);
+    let state = await seat.state(proposal);
     if (state.changes < terms.number) {
       try {
         const change = new ChangeRounds(engine, state, { attempt: this.#newAttempt(proposal, terms, state), pieces: [] });
@@ -86,9 +86,9 @@ export class ChangeProposer {
         await seat.make(progress.call, progress.signatures);
       } catch (error) {
         // Another operator may have made the same change in the meantime.
-        if (!isAppError(error) || (await seat.state(terms)).changes < terms.number) throw error;
+        if (!isAppError(error) || (await seat.state(proposal)).changes < terms.number) throw error;
       }
-      state = await seat.state(terms);
+      state = await seat.state(proposal);
     }
     await answers.settle();
     const parameters = outcomeOf(state) === expectedOutcome(terms) ? await seat.parameters(terms) : undefined;

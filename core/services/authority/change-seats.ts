@@ -1,4 +1,6 @@
 /** The two roles in a change: a member checks proposals against its network, and a newcomer has only its operator's approval. */
+
+import { isDeepStrictEqual } from 'node:util';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
@@ -7,10 +9,18 @@ import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import { type Attempt, type ChangeTerms, changeInvalid, termsId, termsOf } from '../../sharing/authorities/change-document.ts';
+import {
+  type Attempt,
+  type ChangeTerms,
+  changeInvalid,
+  type Proposal,
+  termsId,
+  termsOf,
+} from '../../sharing/authorities/change-document.ts';
 import { hasCard, requireOnlyListChanged } from '../../sharing/authorities/change-list.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import { type AuthorityCard, networkFileHash } from '../../sharing/network-file.ts';
+import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
+import { requireKnownContracts } from '../network-renewal.ts';
 import type { AuthorityBase, AuthorityContext } from './context.ts';
 import { publicKeysOf } from './keys.ts';
 import type { Invitation } from './shares.ts';
@@ -21,7 +31,7 @@ export interface Seat {
   present(): readonly AuthorityCard[] | null;
   /** Checks an attempt before the operator sees it. A newcomer returns null, because it reads only approved chains. */
   check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
-  state(terms: ChangeTerms): Promise<AuthoritiesState>;
+  state(proposal: Proposal): Promise<AuthoritiesState>;
   /** Returns the public parameters after a final change. */
   parameters(terms: ChangeTerms): Promise<Hex | undefined>;
   /** Applies the final changes. A member returns the state that it read. */
@@ -41,8 +51,8 @@ export function memberSeat({ followed, authorities, shares }: AuthorityContext, 
     if (isBehind(now)) await followed.refresh();
     return now;
   };
-  const state = async ({ contract }: ChangeTerms) => {
-    const now = contract === followed.network.authorities?.contract ? await follow() : undefined;
+  const state = async (proposal: Proposal) => {
+    const now = termsOf(proposal).contract === followed.network.authorities?.contract ? await follow() : undefined;
     if (now === undefined) throw otherNetwork();
     return now;
   };
@@ -52,7 +62,7 @@ export function memberSeat({ followed, authorities, shares }: AuthorityContext, 
     follow,
     async check({ proposal, proposer }, terms) {
       if (proposal.kind === 'founding') throw otherNetwork();
-      const now = await state(terms);
+      const now = await state(proposal);
       if (isBehind(now)) throw changeInvalid(say`This authority cannot fetch the current network file.`);
       if (!hasCard(present(), proposer)) throw notProposer();
       requireOnlyListChanged(followed.text, proposal.file, terms.next);
@@ -64,7 +74,7 @@ export function memberSeat({ followed, authorities, shares }: AuthorityContext, 
 }
 
 export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => unknown): Seat {
-  let checked: Hex | undefined;
+  let checked: Proposal | undefined;
   return {
     present: () => null,
     async check(_, { next }) {
@@ -72,10 +82,10 @@ export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => un
         throw changeInvalid(say`The change does not involve this authority.`);
       return null;
     },
-    async state(terms) {
-      if (checked !== termsId(terms)) await requireKnownContract(terms, base);
-      checked = termsId(terms);
-      return invitedState(terms, base);
+    async state(proposal) {
+      if (!isDeepStrictEqual(checked, proposal)) await requireKnownCode(proposal, base);
+      checked = proposal;
+      return invitedState(termsOf(proposal), base);
     },
     parameters: async (terms) =>
       (await finalInvitations(base)).find(({ proposal }) => termsId(termsOf(proposal)) === termsId(terms))?.parameters,
@@ -109,7 +119,13 @@ function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityB
   return reader.state().finally(() => provider.destroy());
 }
 
-async function requireKnownContract({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityBase): Promise<void> {
+/** Checks every contract of an invitation. With a forged registry, the inviting company could request the keys of any owner. */
+async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {
+  if (proposal.kind === 'change') {
+    const { network } = readNetworkFile(proposal.file);
+    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, rpcUrl);
+  }
+  const { network, contract } = proposal;
   const provider = providerOf(network, rpcUrl);
   const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
   if (!isKnown) throw changeInvalid(say`The invitation names a contract that this program does not know.`);
