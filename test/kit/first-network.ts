@@ -23,7 +23,7 @@ import { cheapCost } from './cheap-passphrase.ts';
 const archive = new URL('../vectors/network-version-1.tar.gz', import.meta.url);
 /** The ports are hard-coded, because the archived homes contain them. */
 const CHAIN_PORT = 17_810;
-const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
+export const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 
 interface Contents {
   readonly datasetId: Hex;
@@ -49,19 +49,30 @@ export async function startFirstNetwork() {
   await provider.send('anvil_setTime', [contents.endedAt + 1]);
   await provider.send('evm_mine', []);
   const home = join(folder, 'network');
-  const running: Running[] = [];
+  const running = new Map<string, Running>();
+  const start = async (service: string): Promise<void> => {
+    running.set(service, await startService(service, lock, () => undefined));
+  };
+  const stop = async (service: string): Promise<void> => {
+    await running.get(service)?.stop();
+    running.delete(service);
+  };
   const startServices = async (proxies: number): Promise<void> => {
     const folders = networkFolders(home, { proxies, groups: [] });
-    for (const service of [folders.pkg, ...folders.proxies]) running.push(await startService(service, lock, () => undefined));
+    for (const service of [folders.pkg, ...folders.proxies]) await start(service);
   };
   const stopServices = async (): Promise<void> => {
-    for (const service of running.splice(0)) await service.stop();
+    for (const service of running.keys()) await stop(service);
   };
   await startServices(3);
   const people: Participant[] = [];
   return {
     folder,
+    home,
     contents,
+    provider,
+    start,
+    stop,
     /** Opens the home of `owner` or `buyer`. */
     async open(name: string): Promise<Participant> {
       const participant = await openParticipant({ home: join(folder, name), lock, artifactFolder: join(home, 'artifacts') });

@@ -9,6 +9,7 @@ import { type ChainReader, entityRoles } from '../chain-reader.ts';
 import type { Network } from '../network-file.ts';
 import type { TradeOffer } from '../trade/market.ts';
 import { panelOf } from './panel.ts';
+import { isEarlierMarket } from './split.ts';
 
 const DAY_SECONDS = 24 * 3600;
 /** A sale times out this long after the purchase. */
@@ -26,10 +27,10 @@ export function judgesOf(network: Network): { readonly names: string[]; readonly
 }
 
 /** Returns the PKG's account if that account alone judges `market`. Returns null if the contract `Authorities` is the judge. */
-export function soleJudgeOf({ authorities, earlier, markets, pkg }: Network, market: Hex): Hex | null {
+export function soleJudgeOf(network: Network, market: Hex): Hex | null {
+  const { authorities, earlier, pkg } = network;
   if (authorities === undefined) return pkg.enrolmentAddress;
-  const isEarlier = earlier !== undefined && markets.slice(0, earlier.markets).some(({ address }) => address === market);
-  return isEarlier ? earlier.enrolmentAddress : null;
+  return earlier !== undefined && isEarlierMarket(network, market) ? earlier.enrolmentAddress : null;
 }
 
 /** Returns the Unix time after which `judge` may read the data. Returns null if the offer is not sold, or has other judges. */
