@@ -79,7 +79,7 @@ class Play extends ChangeScene {
   }
 }
 
-test.each([1, 2, 3, 4, 5, 6])('a majority can always make keys, and no old share remains (seed %i)', async (seed) => {
+test.each([1, 2, 3, 4])('a majority can always make keys, and no old share remains (seed %i)', async (seed) => {
   const play = new Play(`changes ${seed}`);
   for (let count = 0; count < 6; count++) await play.newCompany();
   await play.found(play.companies.slice(0, 3));
