@@ -8,6 +8,9 @@ import type { PanelClient } from './panel-client.ts';
 import type { PkgClient } from './pkg-client.ts';
 import type { RequestSigner } from './request-signature.ts';
 
+/** Slow authorities should sign too. An operator needs a member's pseudonyms for starting coins, settlement and revocation. */
+const GRACE_MS = 5000;
+
 type Wanted = { readonly keys: PseudonymKeys; readonly roles: number };
 type Signed = SignedEnrolment & Pick<PanelMember, 'account'>;
 
@@ -29,6 +32,7 @@ export async function collectEnrolments(
         return signed.map((entry) => ({ ...entry, account }));
       },
       (values) => wanted.every((one) => joined(signaturesFor(one, values.flat()), panel.threshold) !== undefined),
+      GRACE_MS,
     );
     if (answers.values.size < panel.threshold) throw noMajority(panel, answers);
     return [...answers.values.values()].flat();

@@ -25,10 +25,11 @@ export class PanelClient {
     return new PkgClient({ url, authority, company, network, clock: systemClock, random: systemRandom });
   }
 
-  /** Returns when all members have answered, or shortly after `isEnough` holds. By default, a majority of successes is enough. */
+  /** Returns when all members have answered, or `graceMs` after `isEnough` holds. By default, a majority of successes is enough. */
   async ask<Value>(
     request: (client: PkgClient, member: PanelMember, signal: AbortSignal) => Promise<Value>,
     isEnough = (values: readonly Value[]) => values.length >= this.panel.threshold,
+    graceMs = GRACE_MS,
   ): Promise<PanelAnswers<Value>> {
     const [values, failures] = [new Map<PanelMember, Value>(), new Map<PanelMember, AppError>()];
     const ended = new AbortController();
@@ -36,7 +37,7 @@ export class PanelClient {
     const askOne = async (member: PanelMember) => {
       try {
         values.set(member, await request(this.clientOf(member), member, ended.signal));
-        if (isEnough([...values.values()])) grace ??= setTimeout(() => ended.abort(), GRACE_MS);
+        if (isEnough([...values.values()])) grace ??= setTimeout(() => ended.abort(), graceMs);
       } catch (error) {
         if (isAppError(error)) failures.set(member, error);
         else if (error !== ended.signal.reason) throw error;

@@ -1,0 +1,63 @@
+/** Times a key from 3 of 5 authorities, each in its own process, on anvil. The second series has one frozen authority. */
+import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { join } from 'node:path';
+import { ready, spawnService, stopService } from '../../core/cli/service-processes.ts';
+import { checkIdentityKey } from '../../core/crypto/identity-encryption.ts';
+import { advanceTable, importTable } from '../../core/services/selling.ts';
+import { identityOfDataset } from '../../core/sharing/trade/header-check.ts';
+import { startAuthoritiesNetwork } from '../kit/authorities-network.ts';
+import { writeReadings } from '../kit/trade-network.ts';
+
+const ROUNDS = 21;
+
+const net = await startAuthoritiesNetwork(5);
+const { owner } = net;
+const services: ChildProcess[] = [];
+try {
+  const { datasetId } = await importTable(owner, writeReadings(join(net.folder, 'readings.csv'), 50), {
+    pseudonymIndex: 0,
+    units: new Map(),
+  });
+  await advanceTable(owner, datasetId);
+  // Only the requester stays in this process, so the process's processor time is the requester's work.
+  for (const proxy of net.services.proxies) await net.stop(proxy);
+  for (const { pkg } of net.companies) {
+    await net.stop(pkg);
+    const service = spawnService('pkg', [pkg], net.lock.passphrase);
+    services.push(service);
+    await ready(service, 'authority');
+  }
+  const { chain, contracts } = net.network;
+  const identity = identityOfDataset(
+    { chainId: BigInt(chain.chainId), ...contracts },
+    { datasetId, owner: owner.keysOf(0).account.address },
+  );
+  process.stdout.write(`median (least to most) of ${ROUNDS} keys, in milliseconds\n`);
+  await measure('all five answer (goals: 300 in total, 50 for the requester)', identity);
+  services[0]?.kill('SIGSTOP');
+  await measure('one is frozen (goal: at most 1000 more)', identity);
+} finally {
+  services[0]?.kill('SIGCONT');
+  await Promise.all(services.map(stopService));
+  await net.end();
+}
+
+async function measure(title: string, identity: string): Promise<void> {
+  const total: number[] = [];
+  const own: number[] = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    const [begunMs, usage] = [performance.now(), process.cpuUsage()];
+    const key = await owner.pkg.identityKey(owner.keysOf(0), identity);
+    const { user, system } = process.cpuUsage(usage);
+    total.push(performance.now() - begunMs);
+    own.push((user + system) / 1000);
+    assert(checkIdentityKey(owner.engine, owner.parameters, identity, key));
+  }
+  process.stdout.write(`${title}\n  total time                 ${spread(total)}\n  requester's processor time ${spread(own)}\n`);
+}
+
+function spread(times: readonly number[]): string {
+  const sorted = times.map(Math.round).sort((left, right) => left - right);
+  return `${String(sorted[ROUNDS >> 1]).padStart(5)}  (${sorted[0]} to ${sorted.at(-1)})`;
+}
