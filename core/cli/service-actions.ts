@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { type NetworkOperator, openNetworkOperator } from '../services/network-operator.ts';
+import { renewedNetwork } from '../services/network-renewal.ts';
 import { type Running, readServiceDescription, startService } from '../services/service-home.ts';
 import { createValidator, genesisAt } from '../services/validator-creation.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
@@ -202,7 +203,9 @@ export async function asOperator<Result>(
   options: { readonly networkHome: string; readonly lock: DocumentLock },
   work: (operator: NetworkOperator) => Promise<Result>,
 ): Promise<Result> {
-  const { network } = await networkOf(options.networkHome);
+  let { network } = await networkOf(options.networkHome);
+  // Another company may have published a newer file.
+  if ((network.authorities?.members.length ?? 1) > 1) ({ network } = await renewedNetwork(options.networkHome));
   const operator = await openNetworkOperator(options.networkHome, network, options.lock);
   try {
     return await work(operator);

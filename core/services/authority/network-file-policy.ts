@@ -19,7 +19,7 @@ type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
 
-export function networkFilePolicy(context: AuthorityContext, checkKeys?: KeysCheck): CallPolicy {
+export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck): CallPolicy {
   const { followed, home } = context;
   const isNaming = (call: AuthoritiesCall) => argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
   return {
@@ -42,7 +42,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys?: KeysChe
   };
 }
 
-async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck | undefined): Promise<Ruling> {
+async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
   const known = followed.network;
   const { network: next } = readNetworkFile(text);
   if (!addsOnlyMarket(followed.text, text)) return refuse(say`its network file must differ only by one new market`);
@@ -56,7 +56,7 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   await checkNetworkOnChain(provider, next);
   const words = marketWords(present, market);
   if (isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) return { kind: 'ask', words };
-  const keys = (await checkKeys?.(known, next)) ?? refuse(say`this program cannot describe its effect`);
+  const keys = await checkKeys(known, next);
   if (keys.kind === 'refuse' || keys.kind === 'wait') return keys;
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
 }

@@ -1,0 +1,272 @@
+/** Tests the powers of a majority with three authorities on our own chain: treasury, revocations, network file and validators. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type CallEffect, nameEffect, orderEffect, paymentEffect, revocationEffect } from '../../core/adapters/chain/call-effects.ts';
+import { type ChainProvider, providerOf } from '../../core/adapters/chain/ethers-provider.ts';
+import { sendOrder } from '../../core/adapters/chain/membership-orders.ts';
+import { isRevokedIn } from '../../core/adapters/chain/revocation-check.ts';
+import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
+import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { authorityConnection } from '../../core/adapters/http/authority-client.ts';
+import { keySigner, type RequestSigner } from '../../core/adapters/http/request-signature.ts';
+import { systemRandom } from '../../core/adapters/system/system-random.ts';
+import { fromHex, type Hex } from '../../core/base/bytes.ts';
+import { english } from '../../core/base/sentence.ts';
+import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
+import { encodeMembershipOrder } from '../../core/ledger/system-transactions.ts';
+import type { ListedValidator } from '../../core/ledger/validators.ts';
+import { changeAuthorities } from '../../core/services/authorities-change.ts';
+import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
+import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
+import { handOver } from '../../core/services/hand-over.ts';
+import { createNetwork } from '../../core/services/network-creation.ts';
+import { networkFolders, smallestGroups } from '../../core/services/network-folders.ts';
+import { type NetworkOperator, openNetworkOperator, openOperatorKeys, openOwnAuthority } from '../../core/services/network-operator.ts';
+import { networkIn, renewedNetwork, renewNetworkFile } from '../../core/services/network-renewal.ts';
+import { createParticipant, openParticipant } from '../../core/services/participant-home.ts';
+import { changeProxies, servicesBehind } from '../../core/services/proxy-change.ts';
+import { type Running, startService } from '../../core/services/service-home.ts';
+import { deadlineAfter, signatureAnswerSchema } from '../../core/sharing/authorities/approvals.ts';
+import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { type AuthorityCard, type Network, networkFileHash, readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';
+import { cheapCost } from '../kit/cheap-passphrase.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { repeated } from '../kit/network-file.ts';
+import { codeOf, freshKeySigner } from '../kit/services-scene.ts';
+
+const COIN = 10n ** 18n;
+const patient = { timeout: 120_000, interval: 500 };
+const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
+const folder = mkdtempSync(join(tmpdir(), 'majority-'));
+const [alder, birch, cedar] = [join(folder, 'alder'), join(folder, 'birch'), join(folder, 'cedar')];
+const running = new Map<string, Running>();
+let network: Network;
+let provider: ChainProvider;
+let contract: Hex;
+let firstFile: string;
+/** Signs as Alder's authority, to propose calls that an honest authority would not send. */
+let liar: RequestSigner;
+
+async function start(home: string): Promise<void> {
+  running.set(home, await startService(home, lock, () => undefined));
+}
+
+async function stop(home: string): Promise<void> {
+  await running.get(home)?.stop();
+  running.delete(home);
+}
+
+async function inHome<Result>(home: string, work: (store: HomeStore) => Promise<Result>): Promise<Result> {
+  const store = await HomeStore.open(home, lock);
+  return work(store).finally(() => store.close());
+}
+
+async function as<Result>(home: string, work: (operator: NetworkOperator) => Promise<Result>): Promise<Result> {
+  const operator = await openNetworkOperator(home, (await networkIn(home)).network, lock);
+  return work(operator).finally(() => operator.close());
+}
+
+const keysOf = (home: string) => inHome(join(home, 'operator'), openOperatorKeys);
+const fund = (home: string, account: Hex) => as(home, (operator) => operator.fund(account, COIN));
+
+/** Waits for a proposal that contains `text`, decides it, and returns it with its words in English. */
+async function decide(home: string, text: string, outcome: 'approved' | 'refused' = 'approved') {
+  const authority = await openOwnAuthority(home, lock);
+  const find = async () =>
+    (await authority.approvals()).findLast(({ state, words }) => state === 'waiting' && english(words).includes(text));
+  await expect.poll(find, patient).toBeDefined();
+  const decided = await authority.decide((await find())?.id as Hex, outcome);
+  return { ...decided, words: english(decided.words) };
+}
+
+function askBirch(effect: CallEffect & { until?: number }, support?: string, signer = liar) {
+  const card = network.authorities?.members.find(({ name }) => name === 'Birch') as AuthorityCard;
+  const value = { version: 3, call: { until: deadlineAfter(Date.now() / 1000), ...effect }, support, signatures: [] };
+  return authorityConnection(card).requestJson({ method: 'POST', path: '/v3/signatures', signer, value }, signatureAnswerSchema);
+}
+
+beforeAll(async () => {
+  const shape = { proxies: 4, groups: smallestGroups };
+  network = await createNetwork({ ...shape, home: alder, lock, name: 'Alder', chainId: 7331, threshold: 2, firstPort: 0 });
+  const { validators, pkg, proxies, networkFile } = networkFolders(alder, shape);
+  liar = keySigner((await inHome(pkg, (store) => openAuthorityKeys(homeDocuments(store), systemRandom))).requestKey);
+  for (const home of [...validators.flat(), pkg, ...proxies]) await start(home);
+  provider = providerOf(network);
+  contract = network.authorities?.contract as Hex;
+  firstFile = readFileSync(networkFile, 'utf8');
+}, 600_000);
+
+afterAll(async () => {
+  provider?.destroy();
+  for (const home of [...running.keys()].reverse()) await stop(home);
+  rmSync(folder, { recursive: true, force: true });
+}, 120_000);
+
+describe('one authority', { timeout: 300_000 }, () => {
+  test('takes over the treasury and the validators, and the hand-over can be repeated', async () => {
+    const keys = await keysOf(alder);
+    const operator = addressOfPrivateKey(fromHex(keys.treasuryKey));
+    const wei = await provider.getBalance(operator);
+    await handOver(alder, keys);
+    await handOver(alder, keys);
+    await expect.poll(() => provider.getBalance(contract), patient).toBe(wei - COIN);
+    const { number: epoch, validators, authorities } = await as(alder, (acting) => acting.validators());
+    expect([epoch, authorities]).toEqual([1, contract]);
+    const order = encodeMembershipOrder({ genesisHash: network.chain.genesisHash as Hex, epoch, validators });
+    await expect(sendOrder(provider, keys.treasuryKey, order)).rejects.toThrow('has not approved it');
+  });
+
+  test('pays the same amount twice if its operator asks twice', async () => {
+    await fund(alder, repeated('a0', 20));
+    await fund(alder, repeated('a0', 20));
+    await expect.poll(() => provider.getBalance(repeated('a0', 20)), patient).toBe(2n * COIN);
+  });
+});
+
+describe('three authorities', { timeout: 300_000 }, () => {
+  test('are formed by adding two companies', async () => {
+    const add: string[] = [];
+    for (const [name, home] of Object.entries({ Birch: birch, Cedar: cedar })) {
+      add.push((await createAuthorityHome({ home, lock, name, port: 0 })).address);
+      await start(join(home, 'pkg'));
+    }
+    expect(await codeOf(changeAuthorities(alder, lock, { add, remove: [] }))).toBe('AUTHORITIES_WAITING');
+    for (const home of [birch, cedar]) await decide(home, 'Cedar');
+    await expect.poll(() => hasJoined(birch) && hasJoined(cedar), patient).toBe(true);
+    ({ network } = await renewedNetwork(alder));
+    await expect.poll(() => servicesBehind(network), patient).toEqual([]);
+  });
+
+  test('pay after the second approval, although one company refuses', async () => {
+    const account = repeated('a1', 20);
+    await expect(fund(birch, account)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING', data: { missing: 'Alder, Cedar' } });
+    const words = `Pay 1 coins from the treasury to the unknown account ${account}.`;
+    expect(await decide(alder, account, 'refused')).toMatchObject({ words, proposer: 'Birch', signed: ['Birch'], needed: 2 });
+    expect(await codeOf(fund(birch, account))).toBe('AUTHORITIES_WAITING');
+    expect(await provider.getBalance(account)).toBe(0n);
+    const approve = async (...words: string[]) => (await vouchsafe(['authorities', 'approve', ...words, '--home', cedar], lock)).output;
+    const list = await approve();
+    expect(list).toContain(`waits for you\n  ${words}\n  Proposed by Birch. It needs 2 approvals`);
+    const id = /(0x\w+) {2}waits for you/.exec(list)?.[1] as string;
+    expect(JSON.parse(await approve(id, '--json'))).toMatchObject({ state: 'done', signed: ['Birch', 'Cedar'] });
+    await expect.poll(() => provider.getBalance(account), patient).toBe(COIN);
+  });
+
+  test('finish a payment without a command after both approving authorities were offline', async () => {
+    const account = repeated('a2', 20);
+    await stop(join(cedar, 'pkg'));
+    expect(await codeOf(fund(birch, account))).toBe('AUTHORITIES_WAITING');
+    await stop(join(birch, 'pkg'));
+    await start(join(cedar, 'pkg'));
+    expect(await codeOf(fund(cedar, account))).toBe('AUTHORITIES_WAITING');
+    await start(join(birch, 'pkg'));
+    await expect.poll(() => provider.getBalance(account), patient).toBe(COIN);
+  });
+
+  test('refuse strangers, and calls with hidden effects', async () => {
+    const payment = paymentEffect(repeated('a3', 20), 1n);
+    const revocation = revocationEffect(network.contracts.entityRegistry, repeated('a3', 20));
+    expect(await askBirch(payment)).toMatchObject({ signature: null });
+    await expect(askBirch(payment, undefined, freshKeySigner())).rejects.toThrow('is not an authority');
+    await expect(askBirch({ ...payment, until: 1 })).rejects.toThrow('has expired');
+    await expect(askBirch({ ...payment, value: String(COIN ** 2n) })).rejects.toThrow('does not hold enough');
+    const hidden: CallEffect[] = [
+      { ...payment, data: '0x00' },
+      { ...revocation, value: '1' },
+      { ...revocation, target: network.contracts.dataRecords },
+      { ...revocation, data: `${revocation.data}00` },
+      orderEffect(contract, '0x0102'),
+    ];
+    for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('cannot describe');
+  });
+
+  test('pay equal starting coins once, and revoke all pseudonyms of a member with one approval', async () => {
+    const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
+    const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
+    const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
+    try {
+      await participant.apply({ name: 'Mia', contact: 'mia', roles: entityRoles.owner });
+      for (const home of [alder, birch, cedar])
+        await as(home, async (operator) => {
+          await operator.startingCoins.promise(await idAt(operator), COIN);
+          await operator.decide(await idAt(operator), 'approve', '');
+        });
+      await participant.enrol(2);
+    } finally {
+      await participant.close();
+    }
+    const send = (home: string) => as(home, ({ startingCoins }) => startingCoins.send(new AbortController().signal));
+    for (let round = 0; round < 2; round++) await Promise.all([alder, birch, cedar].map(send));
+    await expect.poll(() => provider.getBalance(pseudonyms[0] as Hex), patient).toBe(COIN);
+
+    const revoked = () => Promise.all(pseudonyms.map((pseudonym) => isRevokedIn(provider, network.contracts.entityRegistry, pseudonym)));
+    expect(await codeOf(as(birch, async (operator) => operator.decide(await idAt(operator), 'revoke', '')))).toBe('AUTHORITIES_WAITING');
+    expect(await revoked()).toEqual([false, false]);
+    await decide(cedar, 'Revoke the membership of Mia');
+    await expect.poll(revoked, patient).toEqual([true, true]);
+    await expect.poll(() => as(alder, (operator) => operator.applications()), patient).toMatchObject([{ state: 'revoked' }]);
+  });
+
+  test('refuse a network file with other changes than a genuine new market', async () => {
+    const known = await networkIn(alder);
+    const content = JSON.parse(known.text).network;
+    const key = fromHex((await keysOf(alder)).networkKey);
+    const file = (market: object, change: object = {}) => {
+      const contracts = { ...content.contracts, markets: [...network.markets, { ...network.markets[0], ...market }] };
+      return signNetworkFile({ ...content, serial: content.serial + 1, contracts, ...change }, key);
+    };
+    const propose = (text: string, support = text, previous = known.text) =>
+      askBirch(nameEffect(contract, networkFileHash(previous), networkFileHash(text)), support);
+    await expect(propose(file({}), known.text)).rejects.toThrow('is missing');
+    await expect(propose(file({}), file({}), firstFile)).rejects.toThrow('not based on the present file');
+    for (const change of [{ name: 'Other' }, { serial: 99 }, { chain: { ...content.chain, confirmations: 9 } }])
+      await expect(propose(file({}, change))).rejects.toThrow('only by one new market');
+    for (const market of [{}, { address: contract }]) await expect(propose(file(market))).rejects.toThrow('was not deployed from code');
+
+    const text = file({}, { contracts: content.contracts });
+    const stored = { ...readNetworkFile(text), text };
+    for (const held of [known, { ...readNetworkFile(firstFile), text: firstFile }])
+      expect(((await renewNetworkFile(folder, held, { stored })) ?? held).text, "the first operator's signature").toBe(known.text);
+  });
+
+  test("publish another operator's network file, which services and a member with the first file follow", async () => {
+    const url = network.proxies[3]?.url as string;
+    const retire = () => changeProxies(birch, lock, { join: [], retire: [url] });
+    const keys = await keysOf(birch);
+    const deployer = addressOfPrivateKey(fromHex(keys.treasuryKey));
+    await expect(retire()).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS', data: { account: deployer } });
+    expect(await codeOf(fund(birch, deployer))).toBe('AUTHORITIES_WAITING');
+    await fund(alder, deployer);
+    for (let round = 0; round < 2; round++) expect(await codeOf(retire())).toBe('AUTHORITIES_WAITING');
+    expect(await provider.getTransactionCount(deployer)).toBe(1);
+    const words = `Open a new market, in which a delivery needs 2 of 3 storage nodes. Remove the storage node at ${url}/.`;
+    expect(await decide(cedar, 'new market')).toMatchObject({ words, state: 'done' });
+    const { network: next, isNew } = await retire();
+    expect([isNew, next.proxies.length, await servicesBehind(next)]).toEqual([false, 3, []]);
+
+    const config = { home: join(folder, 'late'), lock };
+    const { participant } = await createParticipant({ ...config, networkFile: firstFile });
+    expect(await participant.renewNetwork(true).finally(() => participant.close())).toBe(true);
+    const reopened = await openParticipant(config);
+    await reopened.close();
+    expect(reopened.network).toEqual(next);
+    const content = JSON.parse((await networkIn(birch)).text).network;
+    writeFileSync(join(config.home, 'network.json'), signNetworkFile({ ...content, name: 'Other' }, fromHex(keys.networkKey)));
+    expect(await codeOf(openParticipant(config))).toBe('NETWORK_FILE_OTHER_SIGNER');
+  });
+
+  test('replace a validator after the second approval', async () => {
+    const epoch = () => as(cedar, (operator) => operator.validators());
+    const gone = (await epoch()).validators[3]?.[2] as ListedValidator;
+    const by = { ...gone, key: freshKeySigner().keyId, transportKey: freshKeySigner().keyId };
+    const replace = () => as(cedar, (operator) => operator.changeValidators({ kind: 'replace', key: gone.key as Hex, by }));
+    expect(await codeOf(replace())).toBe('AUTHORITIES_WAITING');
+    expect((await epoch()).number).toBe(1);
+    expect((await decide(birch, by.key)).words).toContain(`(key ${gone.key}) from group 4.`);
+    await expect.poll(async () => (await epoch()).validators[3]?.[2], patient).toEqual(by);
+    expect(await replace()).toMatchObject({ number: 2, authorities: contract });
+  });
+});
