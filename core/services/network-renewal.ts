@@ -40,6 +40,8 @@ interface Asking {
   readonly rpcUrl?: string | undefined;
   /** Set if the caller is an authority. It must not rely on the answer of a sole PKG, which may be the caller itself. */
   readonly isPkg?: boolean;
+  /** Asks the chain even if the known file has one authority, whose copy can be some seconds behind. */
+  readonly asksChain?: boolean;
   /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
   /** A further candidate: a file that the operator has put into the home of a running service. */
@@ -51,7 +53,7 @@ interface Asking {
 /** Updates the network file in `home` if possible, and returns it. */
 export async function renewedNetwork(home: string): Promise<HeldNetwork> {
   const known = await networkIn(home);
-  return (await renewNetworkFile(home, known)) ?? known;
+  return (await renewNetworkFile(home, known, { asksChain: true })) ?? known;
 }
 
 /**
@@ -70,7 +72,10 @@ export async function renewNetworkFile(home: string, known: HeldNetwork, asking:
 async function newerFile(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
   const { stored = known } = asking;
-  let named = network.authorities && (asking.isPkg || network.authorities.members.length > 1) ? await namedHash(network, asking) : null;
+  const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
+  let named = hasSeveral || asking.asksChain || asking.isPkg ? await namedHash(network, asking) : null;
+  // A lagging node must not make one operator's signature count again.
+  if (named === null && hasSeveral) return undefined;
   let files = [stored];
   if (named === null) {
     if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, asking)));
@@ -82,7 +87,9 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
   if (named === undefined || named === networkFileHash(known.text)) return undefined;
-  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? (await storedNetworkFile(home, named));
+  // The own authority has stored the file if it signed the hash.
+  const pkgHome = asking.isPkg ? home : join(home, 'pkg');
+  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? (await storedNetworkFile(pkgHome, named));
   const services = [...(network.authorities?.members ?? []), ...network.proxies];
   const next = text === undefined ? await fileNamed(named, services, network, asking.signal) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
