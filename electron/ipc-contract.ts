@@ -7,7 +7,7 @@
 
 import { z } from 'zod';
 import { TERMS_LENGTH_MAX } from '../core/base/licences.ts';
-import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
+import { authoritiesMax, networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { readingAnswers } from '../core/dataset/import/answers.ts';
 import { COLUMNS_MAX } from '../core/dataset/table/constants.ts';
 import { exportFormats } from '../core/dataset/table/exported.ts';
@@ -21,10 +21,13 @@ import {
   applicationIdText,
   applicationView,
   appView,
+  authoritiesView,
   blockDetailView,
   blockProofView,
   blockView,
+  ceremonyView,
   checksView,
+  contributorView,
   datasetView,
   dryRunView,
   fileView,
@@ -57,6 +60,7 @@ import {
   presetView,
   progressView,
   proofEngine,
+  proposalView,
   proxyStorageView,
   receivedView,
   requirementView,
@@ -128,6 +132,14 @@ const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('remove'), key: id32 }),
   z.strictObject({ kind: z.literal('replace'), key: id32, by: listedValidatorView }),
 ]);
+const authorityAddresses = z.array(line(400)).max(authoritiesMax);
+/** `name` renames this company's authority, and `renew` deals new shares to an unchanged list. */
+const authoritiesChange = z.strictObject({
+  add: authorityAddresses,
+  remove: z.array(line(80)).max(authoritiesMax),
+  name: name.exactOptional(),
+  renew: z.boolean(),
+});
 const settledMonth = z.string().regex(monthPattern);
 const blockRef = z.strictObject({ networkId: localId, number: z.int().min(0) });
 
@@ -189,7 +201,11 @@ export const contract = {
 
   // Files
   /** Returns an empty list if the user cancels. Only the kind `data` allows several files. */
-  'file.choose': call('main', z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'pem', 'backup']) }), z.array(fileView)),
+  'file.choose': call(
+    'main',
+    z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'pem', 'backup', 'powers']) }),
+    z.array(fileView),
+  ),
   /**
    * Only the preload script may call this channel, so a page cannot pass a path of its choice. Electron supplies the dropped file's
    * `path`.
@@ -354,6 +370,12 @@ export const contract = {
   'identity.enrol': task('vault', z.strictObject({ count: z.int().min(1).max(enrolmentBatchMax) }), identityView),
   'identity.withdraw': task('vault', z.strictObject({ pseudonymIndex: z.int().min(0), to: address }), final, false),
   'network.status': call('vault', nothing, networkStatusView),
+  'network.dismissWarning': call('vault', z.strictObject({ company: line(80) }), done),
+  /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
+  'network.checkKeys': call('vault', nothing, done),
+  /** `mine` has the codes of this profile's contributions. `dropped` is true if one of them is missing from the keys. */
+  'ceremony.get': call('vault', nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
+  'ceremony.contribute': task('vault', z.strictObject({ name }), contributorView),
 
   // Operating a network
   'ownNetwork.create': task(
@@ -366,6 +388,8 @@ export const contract = {
       host: line(253).trim().min(1).exactOptional(),
       /** A certificate for `host`. Without it the network creates its own certificate authority. */
       tls: z.strictObject({ certificate: token, privateKey: token }).exactOptional(),
+      /** This company's name, and the addresses of the other founders' authorities. */
+      founding: z.strictObject({ company: name, founders: authorityAddresses.min(1) }).exactOptional(),
     }),
     networkRef,
   ),
@@ -427,6 +451,36 @@ export const contract = {
   ),
   'ownNetwork.proxies': call('operator', networkRef, z.array(proxyStorageView)),
 
+  // Authorities. A call that needs other companies' approval fails with `AUTHORITIES_WAITING`, and its proposal stays open.
+  /** Creates and starts a company's authority, which joins a network later. Port 0 picks a free port. */
+  'ownNetwork.createAuthority': task(
+    'main',
+    z.strictObject({ name, host: line(253).trim().min(1), port: z.int().min(0).max(65_535) }),
+    networkRef,
+    false,
+  ),
+  /** Returns the address with which other companies invite this authority. */
+  'ownNetwork.address': call('operator', networkRef, line(400).nullable()),
+  'ownNetwork.authorities': call('operator', networkRef, authoritiesView),
+  /** Returns the names of the companies at these addresses. */
+  'ownNetwork.companies': call('operator', networkRef.extend({ addresses: authorityAddresses }), z.array(line(80))),
+  /** Splits the master secret first if the network has one. */
+  'ownNetwork.changeAuthorities': task(
+    'operator',
+    networkRef.extend({ change: authoritiesChange }),
+    z.strictObject({ faulty: z.array(line(80)) }),
+    false,
+  ),
+  /** Sets the chain node that the authority reads, and restarts the authority. */
+  'ownNetwork.setNode': call('main', networkRef.extend({ url: line(300).nullable() }), done),
+  'ownNetwork.proposals': call('operator', networkRef, z.array(proposalView)),
+  'ownNetwork.decideProposal': task('operator', networkRef.extend({ id: id32, outcome: z.enum(['approved', 'refused']) }), done, false),
+  'ownNetwork.ceremony': call('operator', networkRef, ceremonyView.nullable()),
+  /** `file` is the result of phase 1. Without it the members contribute to both phases. */
+  'ownNetwork.beginCeremony': task('operator', networkRef.extend({ file: token.exactOptional() }), done),
+  'ownNetwork.finishCeremony': task('operator', networkRef, done),
+  'ownNetwork.cancelCeremony': call('operator', networkRef, done),
+
   // Running a validator in an existing network
   'validator.list': call('main', nothing, z.array(joinedValidatorView).max(100)),
   /**
@@ -442,8 +496,8 @@ export const contract = {
     }),
     z.strictObject({ validatorId: localId, listed: listedValidatorView }),
   ),
-  /** Waits until the validator has reached `height`. */
-  'validator.follow': task('main', z.strictObject({ validatorId: localId, height: z.int().min(0) }), done),
+  /** Waits until the validator has reached `height`. Returns the URL at which it answers this computer. */
+  'validator.follow': task('main', z.strictObject({ validatorId: localId, height: z.int().min(0) }), z.strictObject({ url: line(300) })),
   'validator.start': task('main', validatorRef, done, false),
   'validator.stop': task('main', validatorRef, done, false),
   /** Stops the validator and deletes its folder, including its keys. */
@@ -479,6 +533,7 @@ export const events = {
         'network',
         'outbox',
         'operator',
+        'ceremony',
       ]),
     ),
   }),

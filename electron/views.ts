@@ -52,8 +52,8 @@ export const roleName = z.enum(['owner', 'consumer']);
 export type RoleName = z.infer<typeof roleName>;
 /** The item that a task, notification or link refers to, and the user's side of the trade. The window chooses the screen. */
 export const aboutView = z.strictObject({
-  kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership']),
-  /** The item's id. Received data uses the offer's id, and an application uses the network's id. */
+  kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership', 'proposal', 'network']),
+  /** The item's id. Received data uses the offer's id, and applications and proposals use the network's id. */
   id: line(80),
   side: roleName,
 });
@@ -104,11 +104,13 @@ export const profileView = z.strictObject({
 export type ProfileView = z.infer<typeof profileView>;
 /** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';
-/** A network that this installation made and can run. */
+/** A network whose services run here. If only a company's authority runs here, `groups` is empty and `proxies` is 0. */
 export const ownNetworkView = z.strictObject({
   id: localId,
   name: line(80),
   state: z.enum(['stopped', 'starting', 'running', 'partly-running']),
+  /** `unjoined` is an authority without a network, named after its company. `founding` is a network whose founding is unfinished. */
+  stage: z.enum(['unjoined', 'founding', 'ready']),
   development: z.boolean(),
   /** The number of validators in each group. */
   groups: z.array(z.int().min(1)).max(64),
@@ -166,7 +168,7 @@ export const taskView = z.strictObject({
   /** The name or id of the item that the task works on. */
   subject: line(300),
   about: aboutView.nullable(),
-  state: z.enum(['running', 'waiting-for-network', 'done', 'failed', 'cancelled']),
+  state: z.enum(['running', 'waiting-for-network', 'done', 'proposed', 'failed', 'cancelled']),
   progress: progressView.nullable(),
   error: errorView.nullable(),
   cancellable: z.boolean(),
@@ -179,6 +181,20 @@ export const logLineView = z.strictObject({ atMs: z.int(), service: line(100), t
 /** A file that the user chose or dropped. A window's calls refer to it by `token`, never by `path`. */
 export const fileView = z.strictObject({ token: localId, name: line(255), path: line(4096), bytes: z.int() });
 export type FileView = z.infer<typeof fileView>;
+/** A contributor to the proving keys. Contributors choose their own names, so only `code` identifies a contribution. */
+export const contributorView = z.strictObject({ name: line(255), code: line(80), phase: z.int().min(1).max(2) });
+export type ContributorView = z.infer<typeof contributorView>;
+/** The parties that the members of a network rely on, according to the network file. */
+const trustView = z.strictObject({
+  authorities: z.array(line(80)),
+  /** The size of a majority. */
+  needed: z.int(),
+  /** The time that a buyer has to confirm before the authorities check the data. */
+  days: z.number(),
+  /** Empty for development keys. */
+  contributors: z.array(contributorView),
+});
+export type TrustView = z.infer<typeof trustView>;
 /** The content of a network file whose signature is valid. */
 export const networkFileView = z.strictObject({
   name: line(80),
@@ -191,6 +207,7 @@ export const networkFileView = z.strictObject({
   proxies: z.int(),
   threshold: z.int(),
   templates: z.array(line(80)),
+  trust: trustView,
   /** The host and ports that other computers connect to. Null if the network serves only one computer. */
   reach: z.strictObject({ host: line(300), firstPort: z.int(), lastPort: z.int() }).nullable(),
 });
@@ -554,6 +571,8 @@ export const noteWordsView = z.strictObject({ language: languageName, conditions
 export const identityView = z.strictObject({
   state: z.enum(['not-applied', 'pending', 'approved', 'refused', 'revoked', 'enrolled']),
   reason: line(500),
+  /** The companies that have not decided a pending application. Absent if the network has one authority. */
+  undecided: z.array(line(80)).exactOptional(),
   roles: z.array(roleName),
   pseudonyms: z.array(z.strictObject({ index: z.int(), address, balance: wei.nullable(), credit: wei.nullable() })),
 });
@@ -573,6 +592,9 @@ export const networkStatusView = z.strictObject({
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
   threshold: z.int(),
   contracts: z.record(z.string(), address),
+  trust: trustView,
+  /** Reports of authorities whose key part was false or missing, since the profile was unlocked. */
+  warnings: z.array(z.strictObject({ company: line(80), warning: said, atMs: z.int() })),
 });
 export type NetworkStatusView = z.infer<typeof networkStatusView>;
 
@@ -779,3 +801,43 @@ export const proxyStorageView = z.strictObject({
   freeBytes: z.int(),
 });
 export type ProxyStorageView = z.infer<typeof proxyStorageView>;
+
+// Authorities and the ceremony
+
+export const authoritiesView = z.strictObject({
+  threshold: z.int(),
+  /** The number of further authorities that may fail. It is negative if no majority works. */
+  mayFail: z.int(),
+  /** Whether the next change splits the master secret of a version 1 network. */
+  needsSplit: z.boolean(),
+  /** The chain node that this company's authority reads, or null for the nodes in the network file. */
+  ownNode: line(300).nullable(),
+  /** The paths of backups from the time when this authority held the whole secret. */
+  wholeBackups: z.array(line(4096)),
+  members: z.array(z.object({ name: line(80), url: line(300), answers: z.boolean(), hasShare: z.boolean(), isOwn: z.boolean() })),
+});
+export type AuthoritiesView = z.infer<typeof authoritiesView>;
+/** A proposal and this operator's decision (core/sharing/authorities/approvals.ts). */
+export const proposalView = z.object({
+  id: id32,
+  words: saidShape(line(20_000), sentenceDepth),
+  proposer: line(80),
+  signed: z.array(line(80)),
+  needed: z.int(),
+  untilMs: z.int(),
+  state: z.enum(['waiting', 'approved', 'refused', 'done']),
+});
+export type ProposalView = z.infer<typeof proposalView>;
+/** A ceremony that has begun and has not finished. */
+export const ceremonyView = z.object({
+  /** The company whose authority stores the files. */
+  host: line(80),
+  phase: contributorView.shape.phase,
+  isRehearsal: z.boolean(),
+  /** Whether the ceremony has stopped taking contributions. */
+  isClosed: z.boolean(),
+  /** The end of the current contributor's turn, or null if the turn is free. */
+  busyUntilMs: z.int().min(0).max(secondsMax).nullable(),
+  contributors: z.array(contributorView),
+});
+export type CeremonyView = z.infer<typeof ceremonyView>;

@@ -74,6 +74,23 @@ export async function changeAuthorities(
   }
 }
 
+/** Completes the hand-over after a change that became final while no command was running. Safe to repeat. */
+export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
+  const { network } = await renewedNetwork(home);
+  if (network.authorities === undefined) return;
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const keys = await openOperatorKeys(operator).finally(() => operator.close());
+  const provider = providerOf(network);
+  try {
+    if ((await createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations).state()).networkFile === null)
+      return;
+    await fundAuthorities(provider, keys.treasuryKey, network);
+    await handOver(home, keys, signal);
+  } finally {
+    provider.destroy();
+  }
+}
+
 interface Operating {
   readonly home: string;
   readonly operator: HomeStore;

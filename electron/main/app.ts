@@ -134,6 +134,7 @@ function openParts(frame: WindowFrame) {
   const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked });
   const key = () => lock.key();
   const networks = new Networks({
+    changed: () => window.tell('app.changed', {}),
     ...{ services, installation, places, key, onEvent, log },
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });

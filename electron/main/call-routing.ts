@@ -129,7 +129,8 @@ export class CallRouting {
     if (answeredBy === 'main') return this.#answerHere(name, request, context);
     if (answeredBy === 'operator') {
       const service = await this.#ports.operatorOf(request.networkId as string);
-      return this.#ports.ask(service, name, request, context);
+      const chosen = typeof request.file === 'string' && { path: this.#ports.fileOf(request.file).path };
+      return this.#ports.ask(service, name, { ...request, ...chosen }, context);
     }
     const service = await this.#ports.serviceFor(answeredBy);
     const suggestion = savedAs[name];

@@ -3,9 +3,11 @@
  * validated on every read.
  * Invariant: the file holds no unencrypted secret (sealing-key.ts).
  */
+
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { z } from 'zod';
 import { assert } from '../../core/base/assert.ts';
+import { contract } from '../ipc-contract.ts';
 import { joinedValidatorView, localId, ownNetworkView, profileView, settingsView } from '../views.ts';
 
 const sealedText = z.base64().max(16_384);
@@ -24,6 +26,12 @@ const profileRecord = profileView.extend({
 });
 export type ProfileRecord = z.infer<typeof profileRecord>;
 const networkRecord = ownNetworkView.omit({ state: true }).extend({
+  /** Older files lack this field. */
+  stage: ownNetworkView.shape.stage.default('ready'),
+  /** The plan of an unfinished founding. `tls` holds paths. */
+  plan: contract['ownNetwork.create'].request
+    .extend({ tls: z.strictObject({ certificate: z.string(), privateKey: z.string() }).exactOptional() })
+    .optional(),
   /** Whether the network was running when the app last quit. */
   wanted: z.boolean(),
   /** Older files lack this field. */

@@ -20,7 +20,7 @@ import { whileForgetting, whileMaking } from './unfinished.ts';
 /** Interval for polling a validator's height. */
 const followMs = 500;
 
-export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 'log'> {
+export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 'changed' | 'log'> {
   readonly networks: Networks;
   /** Reads the network file that a token refers to. */
   networkText(token: string): Promise<string>;
@@ -71,12 +71,15 @@ export class JoinedValidators {
   }
 
   /** @throws AppError `VALIDATOR_UNKNOWN`, `SERVICE_*` */
-  async follow({ validatorId, height }: RequestOf<'validator.follow'>, { signal, onProgress }: CallContext): Promise<void> {
+  async follow(
+    { validatorId, height }: RequestOf<'validator.follow'>,
+    { signal, onProgress }: CallContext,
+  ): Promise<ResponseOf<'validator.follow'>> {
     this.#record(validatorId);
     for (;;) {
       const standing = await this.#ports.services.call<JoinedValidatorView['standing']>(serviceId(validatorId), 'standing', {});
       const reached = standing?.height ?? 0;
-      if (reached >= height) return;
+      if (reached >= height) return { url: (await this.#ports.services.call<{ url: string }>(serviceId(validatorId), 'status', {})).url };
       onProgress({ step: 'follow-chain', fraction: reached / height });
       await setTimeout(followMs, undefined, { signal });
     }

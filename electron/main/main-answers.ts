@@ -60,6 +60,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
     { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'key'] },
     { name: '*', extensions: ['*'] },
   ],
+  powers: [{ name: 'Powers of Tau', extensions: ['ptau'] }],
   backup: [{ name: 'Vouchsafe', extensions: ['vouchsafe-backup'] }],
 };
 
@@ -189,6 +190,11 @@ function networkAnswers(parts: AnsweringParts): MainAnswers {
       const paths = tls && { tls: { certificate: files.get(tls.certificate).path, privateKey: files.get(tls.privateKey).path } };
       return { networkId: await networks.create({ ...plan, ...paths }, context) };
     },
+    'ownNetwork.createAuthority': async (plan) => ({ networkId: await networks.createAuthority(plan) }),
+    'ownNetwork.setNode': async ({ networkId, url }) => {
+      await networks.setNode(networkId, url);
+      return {};
+    },
     'ownNetwork.file': async ({ networkId }) => viewOfNetworkFile(await networks.networkFile(networkId)),
     'ownNetwork.start': async ({ networkId }, context) => {
       await networks.start(networkId, context);
@@ -230,10 +236,7 @@ function validatorAnswers(parts: AnsweringParts): MainAnswers {
   return {
     'validator.list': () => validators.views(),
     'validator.join': (request, context) => validators.join(request, context),
-    'validator.follow': async (request, context) => {
-      await validators.follow(request, context);
-      return {};
-    },
+    'validator.follow': (request, context) => validators.follow(request, context),
     'validator.start': async ({ validatorId }) => {
       await validators.start(validatorId);
       return {};

@@ -18,10 +18,10 @@ export async function networkOf(text: string) {
   return (await reader()).readNetworkFile(text);
 }
 
-/** Identifies a network by its signer and chain, which are the same in every version of its file. @throws AppError `NETWORK_FILE_*` */
+/** Identifies a network by its public parameters and chain, which are the same in every version of its file. @throws AppError `NETWORK_FILE_*` */
 export async function networkIdentity(text: string): Promise<string> {
-  const { network, signer } = await networkOf(text);
-  return JSON.stringify([signer, network.chain.chainId, network.chain.genesisHash]);
+  const { network } = await networkOf(text);
+  return JSON.stringify([network.pkg.parametersHash, network.chain.chainId, network.chain.genesisHash]);
 }
 
 /**
@@ -55,6 +55,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
     proxies: network.proxies.length,
     threshold: network.threshold,
     templates: network.templates,
+    trust: (await import('../trust-view.ts')).trustOf(network),
     reach: reachOf(network),
   };
 }

@@ -2,13 +2,14 @@
  * Manages the networks that this installation runs. Each validator group, the PKG, each proxy and the operator has its own process. A
  * network starts on unlock and runs until it is stopped or the app quits.
  */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { textFile } from '../../core/adapters/system/text-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
-import { networkFolders } from '../../core/services/network-folders.ts';
+import { networkFolders, smallestGroups } from '../../core/services/network-folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { viewOfError } from '../link.ts';
@@ -29,6 +30,8 @@ export interface NetworkPorts {
   onEvent(service: string, event: string, value: unknown): void;
   /** Called once a network's services use its upgraded network file. */
   onUpgraded(id: string): void;
+  /** Called when {@link Networks.views} changes without a change to the installation or a service. */
+  changed(): void;
   log(line: string): void;
 }
 
@@ -37,6 +40,8 @@ const created = ownNetworkView.pick({ name: true, development: true, groups: tru
 
 export class Networks {
   readonly #ports: NetworkPorts;
+  /** The running creations, by network id. */
+  readonly #builds = new Map<string, Promise<void>>();
 
   constructor(ports: NetworkPorts) {
     this.#ports = ports;
@@ -44,7 +49,8 @@ export class Networks {
 
   views(): OwnNetworkView[] {
     const { installation, services } = this.#ports;
-    return installation.state.networks.map(({ wanted: _, ...network }) => {
+    return installation.state.networks.map(({ wanted: _, plan, ...network }) => {
+      if (plan !== undefined) return { ...network, state: this.#builds.has(network.id) ? 'starting' : 'stopped' };
       const states = this.#servers(network).map(({ id }) => services.stateOf(id));
       const running = states.filter((state) => state === 'running').length;
       const isStarting = states.some((state) => state === 'starting' || state === 'restarting');
@@ -54,31 +60,95 @@ export class Networks {
     });
   }
 
-  /** Creates and starts a network. `plan.tls` holds paths, not tokens. A failed creation leaves no files. */
+  /**
+   * Creates and starts a network. `plan.tls` holds paths, not tokens. A failed creation leaves no files, unless other founders are
+   * already invited. In that case {@link start} continues the founding.
+   */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
-    const { services, installation, places } = this.#ports;
+    const { services, places } = this.#ports;
     const id = newLocalId();
-    const making = scaled(context, 0, 0.85);
-    const make = async () => {
-      await services.start(this.#operator(id, plan.proxies));
-      const network = created.parse(await services.call(operatorId(id), 'create', plan, making));
-      // Stop the operator's process, because creating the network left the keys of all services in its memory. After a restart it loads
-      // only its own keys.
-      await services.stop(operatorId(id));
-      const record: NetworkRecord = { id, ...network, wanted: true, lastBackupAtMs: null };
-      installation.update({ networks: [...installation.state.networks, record] });
+    const invited = Promise.withResolvers<void>();
+    let building: Promise<void> | undefined;
+    const make = () => {
+      building = this.#build(id, plan, scaled(context, 0, 0.85), invited.resolve);
+      return Promise.race([building, invited.promise]);
     };
     await whileMaking(places.network(id), make, () => services.stop(operatorId(id)));
+    await building;
     await this.start(id, scaled(context, 0.85, 1));
     return id;
+  }
+
+  /** Creates or completes a network's folder. Registers the network when it is complete, or as soon as other founders are invited. */
+  #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext, onInvited?: () => void): Promise<void> {
+    const { services } = this.#ports;
+    const { name, proxies, threshold } = plan;
+    const onProgress = (progress: unknown) => {
+      context.onProgress(progress);
+      if (progressView.safeParse(progress).data?.step !== 'network-founders') return;
+      this.#register({ id, name, proxies, threshold, groups: [...smallestGroups], development: true, stage: 'founding', plan });
+      onInvited?.();
+    };
+    const build = async () => {
+      let network: unknown;
+      try {
+        await services.start(this.#operator(id, proxies));
+        network = await services.call(operatorId(id), 'create', plan, { ...context, onProgress });
+      } finally {
+        // Creating the network left the keys of all services in the process's memory. After a restart it loads only its own keys.
+        await services.stop(operatorId(id));
+        this.#builds.delete(id);
+        this.#ports.changed();
+      }
+      this.#register({ id, ...created.parse(network), stage: 'ready' });
+    };
+    const building = this.#builds.get(id) ?? build();
+    this.#builds.set(id, building);
+    return building;
+  }
+
+  #register(network: Omit<NetworkRecord, 'wanted' | 'lastBackupAtMs'>): void {
+    const { installation } = this.#ports;
+    const others = installation.state.networks.filter(({ id }) => id !== network.id);
+    installation.update({ networks: [...others, { ...network, wanted: network.stage !== 'founding', lastBackupAtMs: null }] });
+  }
+
+  /** Creates and starts a company's authority. A failure leaves no files. */
+  async createAuthority(plan: RequestOf<'ownNetwork.createAuthority'>): Promise<string> {
+    const { services, places } = this.#ports;
+    const id = newLocalId();
+    const make = async () => {
+      await services.start(this.#operator(id, 0));
+      await services.call(operatorId(id), 'createAuthority', plan);
+      // The process still has the authority's keys in its memory.
+      await services.stop(operatorId(id));
+      await services.start(this.#authority(id));
+      this.#register({ id, name: plan.name, stage: 'unjoined', development: false, groups: [], proxies: 0, threshold: 0 });
+    };
+    await whileMaking(places.network(id), make, () => Promise.all([operatorId(id), `pkg-${id}`].map((service) => services.stop(service))));
+    return id;
+  }
+
+  /** Sets the chain node that the authority reads, and restarts the authority. */
+  async setNode(id: string, url: string | null): Promise<void> {
+    const { services } = this.#ports;
+    await services.call(await this.operatorOf(id), 'setNode', { url });
+    await services.stop(`pkg-${id}`);
+    await services.start(this.#authority(id));
+  }
+
+  #authority(id: string): ServicePlan {
+    return this.#servers({ id, groups: [], proxies: 0 })[0] as ServicePlan;
   }
 
   /**
    * Starts the validators, then the PKG and the proxies. If one service fails, the others still start.
    * @throws the AppError of the first service that failed
    */
-  async start(id: string, { onProgress }: CallContext = silent): Promise<void> {
+  async start(id: string, { signal, onProgress }: CallContext = silent): Promise<void> {
     const { services, installation } = this.#ports;
+    const { plan } = this.#record(id);
+    if (plan !== undefined) await this.#build(id, plan, { signal, onProgress });
     const servers = this.#servers(this.#record(id));
     installation.updateNetwork(id, { wanted: true });
     const failures: unknown[] = [];
@@ -109,22 +179,30 @@ export class Networks {
       tell('proxy');
     });
     if (isNew) this.#ports.onUpgraded(id);
-    this.#sendStartingCoins(id);
+    this.#catchUp(id);
     if (failures.length > 0) throw failures[0];
   }
 
-  #sendStartingCoins(id: string): void {
-    const { services, log } = this.#ports;
-    if (services.stateOf(`pkg-${id}`) === 'stopped') return;
-    this.operatorOf(id)
-      .then((operator) => services.call(operator, 'sendStartingCoins', {}))
-      .catch((error: unknown) =>
-        log(`sending the starting coins failed, retrying at the next unlock: ${english(viewOfError(error).what)}`),
-      );
+  /** Registers a network that the authority has joined. Then lets the operator follow the network file and send starting coins. */
+  #catchUp(id: string): void {
+    const { services, installation, places, log } = this.#ports;
+    if (services.stateOf(`pkg-${id}`) === 'stopped' || !existsSync(networkFileIn(places.network(id)))) return;
+    const work = async () => {
+      if (this.#record(id).stage === 'unjoined') {
+        const { name, development } = (await networkOf(await this.networkFile(id))).network;
+        installation.updateNetwork(id, { name, development, stage: 'ready' });
+      }
+      const operator = await this.operatorOf(id);
+      for (const method of ['followNetwork', 'sendStartingCoins']) await services.call(operator, method, {});
+    };
+    work().catch((error: unknown) =>
+      log(`the operator's background work failed, retrying at the next unlock: ${english(viewOfError(error).what)}`),
+    );
   }
 
   /** Upgrades a version 1 network by adding a version 2 market. The chain must be running. Returns false if no upgrade was needed. */
   async #upgrade(id: string): Promise<boolean> {
+    if (this.#record(id).stage === 'unjoined') return false;
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
@@ -182,7 +260,7 @@ export class Networks {
   startWanted(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) {
-      for (const { id } of installation.state.networks) this.#sendStartingCoins(id);
+      for (const { id } of installation.state.networks) this.#catchUp(id);
       return;
     }
     for (const { id, wanted } of installation.state.networks) if (wanted) this.start(id).catch(() => undefined); // each service's state shows its error
@@ -218,7 +296,15 @@ export class Networks {
     const { name, development } = network;
     const { proxies, threshold } = firstProxies(network);
     const record: NetworkRecord = {
-      ...{ id, name, development, threshold, proxies: proxies.length, groups: [...groups] },
+      ...{
+        id,
+        name,
+        development,
+        threshold,
+        proxies: existsSync(join(places.network(id), 'proxy-1')) ? proxies.length : 0,
+        groups: [...groups],
+      },
+      stage: 'ready',
       ...{ wanted: true, lastBackupAtMs: Date.now() },
     };
     // Link the profiles that were restored before their network.
@@ -290,7 +376,7 @@ export class Networks {
       configuration: () => ({ homes, key: this.#ports.key() }),
       peers: [],
       onEvent: (event, value) => {
-        if (event === 'pseudonyms-enrolled') this.#sendStartingCoins(id);
+        if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
         this.#ports.onEvent(name, event, value);
       },
     });

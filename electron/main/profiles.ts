@@ -314,7 +314,10 @@ export class Profiles {
       const { applicationId } = summaryAnswer.parse(await services.call(vault, 'summary', {}));
       // Approve by id, because anybody can apply under the same name.
       const decision = { networkId: ownNetwork, applicationId, outcome: 'approve', reason: '' };
-      await services.call(operator, 'ownNetwork.decide', decision);
+      // With several authorities, the enrolment and the coins follow once a majority has approved.
+      const needsOthers = ((await networkOf(profile.networkFile)).network.authorities?.members.length ?? 1) > 1;
+      await services.call(operator, 'ownNetwork.decide', { ...decision, ...(needsOthers && { startingCoins: welcomeWei }) });
+      if (needsOthers) return;
       tell('enrol', 0.7);
       await services.call(vault, 'enrolFirst', {});
       tell('fund', 0.9);

@@ -38,6 +38,15 @@ export function eventsOfServices({ installation, services, tasks, window, words,
       body: say`An application to ${network.name} waits for your decision.`,
     });
   };
+  const announceProposal = (pkg: string): void => {
+    const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
+    if (network === undefined) return;
+    showNotice(notices, null, {
+      about: { kind: 'proposal', id: network.id, side: 'owner' },
+      title: say`A proposal needs your approval`,
+      body: say`A proposal for ${network.name} waits for your decision.`,
+    });
+  };
   return (service: string, event: string, value: unknown): void => {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
@@ -47,6 +56,7 @@ export function eventsOfServices({ installation, services, tasks, window, words,
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
     if (event === 'application-received') tellOperator(service);
+    if (event === 'approval-needed') announceProposal(service);
     if (event !== 'changed' && event !== 'data.changed') return;
     const told = topicsEvent.safeParse(value).data;
     if (told !== undefined && (profile === undefined || profile === installation.state.activeProfile)) window.tell('data.changed', told);

@@ -89,6 +89,7 @@ export class Tasks {
     } catch (error) {
       const view = viewOfError(error);
       if (view.code === 'CANCELLED') end('cancelled', null);
+      else if (view.code === 'AUTHORITIES_WAITING') end('proposed', null);
       else end('failed', view);
       throw error;
     }

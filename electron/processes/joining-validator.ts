@@ -1,8 +1,10 @@
 /** Creates a validator for an existing network, and reads its status. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ValidatorClient } from '../../core/adapters/chain/validator-client.ts';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { createValidator, genesisOf } from '../../core/services/validator-creation.ts';
 import { type NetworkAuthority, readNetworkFile } from '../../core/sharing/network-file.ts';
 import type { JoinedValidatorView } from '../views.ts';
@@ -23,7 +25,8 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
     genesis: await genesisOf(readNetworkFile(networkFile).network),
     host,
     port: 0,
-    rpcPort: 0,
+    // The port must stay the same after a restart, because the company's authority may read this validator.
+    rpcPort: (await freePorts(1))[0] as number,
   });
 }
 

@@ -16,6 +16,9 @@ const configSchema = z.strictObject({
   joining: z.unknown().optional(),
 });
 
+/** The events of the PKG that main and the operator's screens react to. */
+const operatorEvents = ['application-received', 'pseudonyms-enrolled', 'approval-needed', 'network-joined', 'network-file-renewed'];
+
 /** Runs the services of this kind in this process. */
 export function runNetworkService(kind: ServiceName): void {
   runService((config, surroundings) => startNetworkService(kind, config, surroundings));
@@ -55,7 +58,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
           { key },
           ({ event, data }) => {
             log(`${event} ${JSON.stringify(data)}`);
-            if (event !== 'application-received' && event !== 'pseudonyms-enrolled') return;
+            if (kind !== 'pkg' || !operatorEvents.includes(event)) return;
             main.tell('data.changed', { topics: ['operator'] });
             main.tell(event, {});
           },

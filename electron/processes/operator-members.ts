@@ -1,58 +1,42 @@
 /** The operator's handlers for applications, starting coins and settlement. */
+
 import type { Hex } from '../../core/base/bytes.ts';
-import { english } from '../../core/base/sentence.ts';
-import type { Member, NetworkOperator } from '../../core/services/network-operator.ts';
+import type { Member } from '../../core/services/network-operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import type { SettlementLine } from '../../core/sharing/settlement.ts';
 import type { RequestOf, ResponseOf } from '../ipc-contract.ts';
-import { viewOfError } from '../link.ts';
 import type { ApplicationView, SettlementLineView } from '../views.ts';
-
-const RETRY_MS = 15_000;
-
-interface MemberPorts {
-  operator(): Promise<NetworkOperator>;
-  changed(): void;
-  log(line: string): void;
-  /** Aborts when the process stops. */
-  readonly signal: AbortSignal;
-}
+import { type Operating, retried } from './operator-context.ts';
 
 /** Main calls `sendStartingCoins` after each start or unlock, and when a member has enrolled. */
-export function memberHandlers({ operator, changed, log, signal }: MemberPorts) {
-  let retry: NodeJS.Timeout | undefined;
-  signal.addEventListener('abort', () => clearTimeout(retry));
-  const sendStartingCoins = async (): Promise<void> => {
-    try {
-      if ((await (await operator()).startingCoins.send(signal)) > 0) changed();
-    } catch (error) {
-      if (signal.aborted) return;
-      log(`sending the starting coins failed, will retry: ${english(viewOfError(error).what)}`);
-      clearTimeout(retry);
-      retry = setTimeout(() => void sendStartingCoins(), RETRY_MS);
-    }
-  };
-  const applications = async () => (await (await operator()).members()).map(viewOfMember);
+export function memberHandlers(operating: Operating) {
+  const { operator, changed, signal } = operating;
+  const sendStartingCoins = retried(operating, 'sending the starting coins', async () => {
+    if ((await operator.use(({ startingCoins }) => startingCoins.send(signal))) > 0) changed();
+  });
+  const applications = async () => (await operator.use((working) => working.members())).map(viewOfMember);
   return {
     sendStartingCoins,
     'ownNetwork.applications': applications,
     'ownNetwork.decide': async ({ applicationId, outcome, reason, startingCoins }: RequestOf<'ownNetwork.decide'>) => {
-      const working = await operator();
-      if (outcome === 'approve' && startingCoins !== undefined)
-        await working.startingCoins.promise(applicationId as Hex, BigInt(startingCoins));
-      await working.decide(applicationId as Hex, outcome, reason);
-      changed();
+      await operator.use(async (working) => {
+        if (outcome === 'approve' && startingCoins !== undefined)
+          await working.startingCoins.promise(applicationId as Hex, BigInt(startingCoins));
+        await working.decide(applicationId as Hex, outcome, reason).finally(changed);
+      });
       return (await applications()).find((application) => application.applicationId === applicationId);
     },
     'ownNetwork.fund': async ({ address, amount }: RequestOf<'ownNetwork.fund'>) => {
-      await (await operator()).fund(address as Hex, BigInt(amount));
-      changed();
+      await operator.use((working) => working.fund(address as Hex, BigInt(amount))).finally(changed);
       return {};
     },
     'ownNetwork.settlement': async (): Promise<ResponseOf<'ownNetwork.settlement'>> =>
-      (await (await operator()).settlement.statements()).map((statement) => ({ ...statement, lines: statement.lines.map(viewOfLine) })),
+      (await operator.use(({ settlement }) => settlement.statements())).map((statement) => ({
+        ...statement,
+        lines: statement.lines.map(viewOfLine),
+      })),
     'ownNetwork.markPaid': async ({ month, applicationId, outside }: RequestOf<'ownNetwork.markPaid'>) => {
-      await (await operator()).settlement.mark(month, applicationId as Hex, outside);
+      await operator.use(({ settlement }) => settlement.mark(month, applicationId as Hex, outside));
       changed();
       return {};
     },

@@ -3,27 +3,31 @@
  * start before the network exists.
  */
 
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { readGenesisFile } from '../../core/adapters/ledger/genesis-file.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { AppError } from '../../core/base/app-error.ts';
-import { takeTurns } from '../../core/base/in-turn.ts';
-import { english, type Sentence } from '../../core/base/sentence.ts';
+import { english, type Sentence, say } from '../../core/base/sentence.ts';
+import type { GenesisDocument } from '../../core/ledger/genesis.ts';
 import { paceSeries } from '../../core/ledger/pace.ts';
 import { createNetwork, ownChainId } from '../../core/services/network-creation.ts';
 import { smallestGroups } from '../../core/services/network-folders.ts';
 import { inspectNetwork, type NetworkInspection } from '../../core/services/network-inspection.ts';
-import { type NetworkOperator, openNetworkOperator, type ValidatorChange } from '../../core/services/network-operator.ts';
+import { openNetworkOperator, type ValidatorChange } from '../../core/services/network-operator.ts';
 import { upgradeNetwork } from '../../core/services/network-upgrade.ts';
-import { readNetworkFile } from '../../core/sharing/network-file.ts';
+import { genesisOf } from '../../core/services/validator-creation.ts';
+import { type Network, readNetworkFile } from '../../core/sharing/network-file.ts';
 import { contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
 import type { ProgressView } from '../views.ts';
+import { authoritiesHandlers, ceremonyHandlers, ownAuthorityHandlers } from './operator-authorities.ts';
 import { memberHandlers } from './operator-members.ts';
 import { storageViews } from './operator-storage.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
+import { SharedResource } from './shared-resource.ts';
 import { path } from './work-shapes.ts';
 
 /** If proving keys must be created first, that step takes this fraction of the progress bar. */
@@ -43,46 +47,31 @@ const createSchema = contract['ownNetwork.create'].request.extend({
 export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
   const { home, key } = configSchema.parse(config);
   const lock = { key };
-  let opened: Promise<{ readonly operator: NetworkOperator; readonly inspection: NetworkInspection }> | undefined;
-
-  // An upgrade opens the operator's home itself, so it must not overlap with a window's status call.
-  const inTurn = takeTurns();
-  const open = async () => {
-    const { network } = readNetworkFile(await networkFileText(home));
-    const inspection = inspectNetwork(network, await readGenesisFile(join(home, 'genesis.json')));
-    return { inspection, operator: await openNetworkOperator(home, network, lock) };
-  };
-  /** Opens on first use. After a failure, the next call retries. */
-  const operating = () => {
-    opened ??= inTurn(open).catch((error: unknown) => {
-      opened = undefined;
-      throw error;
-    });
-    return opened;
-  };
-  const close = async () => {
-    const working = opened?.catch(() => undefined); // the call that opened it has the error
-    opened = undefined;
-    await (await working)?.operator.close();
+  const networkHere = async () => readNetworkFile(await networkFileText(home)).network;
+  const operator = new SharedResource(async () => openNetworkOperator(home, await networkHere(), lock));
+  let genesis: GenesisDocument | undefined;
+  const inspecting = async () => {
+    const network = await networkHere();
+    genesis ??= await genesisIn(home, network);
+    return inspectNetwork(network, genesis);
   };
   const changed = () => main.tell('data.changed', { topics: ['operator'] });
 
   const stopping = new AbortController();
+  const operating = { home, lock, operator, changed, log, signal: stopping.signal };
 
   const changeValidators = async (
     { change }: RequestOf<'ownNetwork.changeValidators'>,
     { onProgress }: CallContext,
   ): Promise<ResponseOf<'ownNetwork.changeValidators'>> => {
-    const { operator } = await operating();
     onProgress({ step: 'change-validators', fraction: null });
-    const { startHeight } = await operator.changeValidators(change as ValidatorChange);
+    const { startHeight } = await operator.use((working) => working.changeValidators(change as ValidatorChange));
     changed();
     return { blockNumber: startHeight };
   };
 
   const misbehaviour = async (): Promise<ResponseOf<'ownNetwork.misbehaviour'>> => {
-    const { operator } = await operating();
-    const records = await operator.misbehaviour();
+    const records = await operator.use((working) => working.misbehaviour());
     return records.map(({ epoch, height, view, recordedAt: _, ...record }) => ({
       ...record,
       ...{ epoch: Number(epoch), height: Number(height), view: Number(view) },
@@ -90,16 +79,14 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
 
   const blocks = async ({ before }: RequestOf<'ownNetwork.blocks'>): Promise<ResponseOf<'ownNetwork.blocks'>> => {
-    const { operator } = await operating();
-    const found = await operator.blocks(before, blocksPage);
+    const found = await operator.use((working) => working.blocks(before, blocksPage));
     return found.map((block) => ({ ...block, gasUsed: Number(block.gasUsed) }));
   };
 
   const pace = async ({ minutes }: RequestOf<'ownNetwork.pace'>) => {
-    const { inspection } = await operating();
     const toMs = systemClock.nowMs();
     const fromMs = toMs - minutes * 60_000;
-    const remembered = await inspection.pace(fromMs);
+    const remembered = await (await inspecting()).pace(fromMs);
     if (remembered === null) return null;
     return { fromMs, toMs, sinceMs: remembered.sinceMs, ...paceSeries(remembered, { fromMs, toMs, parts: paceParts }) };
   };
@@ -109,30 +96,38 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       create: (value: unknown, context: CallContext) => create(home, key, log, value, context),
       upgrade: async (): Promise<{ readonly proxies: number }> => {
         const onStep = (step: Sentence) => log(`made: ${english(step)}`);
-        const closed = close();
-        const { proxies } = await inTurn(() => closed.then(() => upgradeNetwork({ home, lock, onStep, onProvingKeys: log })));
+        const { proxies } = await operator.whileClosed(() => upgradeNetwork({ home, lock, onStep, onProvingKeys: log }));
         return { proxies: proxies.length };
       },
       'ownNetwork.blocks': blocks,
-      'ownNetwork.block': async ({ number }: RequestOf<'ownNetwork.block'>) => blockView((await operating()).inspection, number),
-      'ownNetwork.checkBlock': async ({ number }: RequestOf<'ownNetwork.checkBlock'>) => checkBlock((await operating()).inspection, number),
-      'ownNetwork.validators': async () => (await operating()).inspection.survey(),
+      'ownNetwork.block': async ({ number }: RequestOf<'ownNetwork.block'>) => blockView(await inspecting(), number),
+      'ownNetwork.checkBlock': async ({ number }: RequestOf<'ownNetwork.checkBlock'>) => checkBlock(await inspecting(), number),
+      'ownNetwork.validators': async () => (await inspecting()).survey(),
       'ownNetwork.changeValidators': changeValidators,
       'ownNetwork.misbehaviour': misbehaviour,
       'ownNetwork.pace': pace,
-      ...memberHandlers({ operator: async () => (await operating()).operator, changed, log, signal: stopping.signal }),
-      'ownNetwork.proxies': async () => storageViews(peer, readNetworkFile(await networkFileText(home)).network),
+      ...memberHandlers(operating),
+      ...ownAuthorityHandlers(operating),
+      ...authoritiesHandlers(operating),
+      ...ceremonyHandlers(operating),
+      'ownNetwork.proxies': async () => storageViews(existsSync(join(home, 'proxy-1')) ? peer : null, await networkHere()),
     },
     async stop() {
       stopping.abort();
-      await close();
+      await operator.close();
     },
   };
 }
 
+/** The folder of a company that only runs an authority may have no genesis document. */
+function genesisIn(home: string, network: Network): Promise<GenesisDocument> {
+  const file = join(home, 'genesis.json');
+  return existsSync(file) ? readGenesisFile(file) : genesisOf(network);
+}
+
 /** Creates the network, or resumes an interrupted creation. */
 async function create(home: string, key: Uint8Array, log: Surroundings['log'], value: unknown, { signal, onProgress }: CallContext) {
-  const { name, proxies, threshold, host, tls } = createSchema.parse(value);
+  const { name, proxies, threshold, host, tls, founding } = createSchema.parse(value);
   let stage: ProgressView = { step: 'network-keys', fraction: 0 };
   let begun = 0;
   const tell = (next: ProgressView) => {
@@ -140,7 +135,12 @@ async function create(home: string, key: Uint8Array, log: Surroundings['log'], v
     stage = next;
     onProgress(stage);
   };
+  const onWaiting = (names: readonly string[], code: string) => {
+    const detail = say`These companies have not approved yet: ${names.join(', ')}. Tell them this code by phone: ${code}.`;
+    onProgress({ ...stage, step: 'network-founders', detail });
+  };
   const network = await createNetwork({
+    ...(founding && { founding: { ...founding, onWaiting } }),
     home,
     lock: { key },
     groups: smallestGroups,

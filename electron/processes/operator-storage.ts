@@ -10,13 +10,14 @@ import type { Surroundings } from './service-process.ts';
 const ANSWER_MS = 5000;
 const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
 
-/** Lists the nodes of the newest market, then the retired nodes. */
-export function storageViews(peer: Surroundings['peer'], network: Network): Promise<ProxyStorageView[]> {
+/** Lists the nodes of the newest market, then the retired nodes. `peer` is null if no node runs on this computer. */
+export function storageViews(peer: Surroundings['peer'] | null, network: Network): Promise<ProxyStorageView[]> {
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
       // Each market numbers its nodes from 1. Local processes are named by their number in the first market, so look that number up.
-      const index = firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null;
-      const state = index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);
+      const index = peer && (firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null);
+      const state =
+        peer === null || index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);
       return { index, url: proxy.url, retired: !network.proxies.includes(proxy), ...state };
     }),
   );

@@ -23,7 +23,7 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
   const approved: Notice = {
     about: { kind: 'membership', id: '', side: 'owner' },
     title: say`You are a member`,
-    body: say`The operator of ${participant.network.name} has approved you. You can trade now.`,
+    body: say`Your application to ${participant.network.name} is approved. You can trade now.`,
   };
   let known = 'pending';
   let lastFailure = '';
@@ -31,8 +31,8 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
     try {
       await delay(known === 'pending' || known === 'approved' ? LOOK_MS : LOOK_REFUSED_MS, undefined, { signal });
       if (participant.applied.applicationId === null) continue;
-      const { state } = await participant.application();
-      if (state !== known) vault.changed('identity');
+      const { state, companies } = await participant.application();
+      if (state !== known || companies.length > 1) vault.changed('identity');
       known = state;
       if (state === 'approved' && (await enrolFirst(vault))) main.tell('notice', approved);
     } catch (error) {

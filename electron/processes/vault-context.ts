@@ -10,7 +10,7 @@ import type { DatasetPlace } from '../../core/version-1/dataset-work.ts';
 import type { EventOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
 import { viewOfError } from '../link.ts';
-import { type ErrorView, secondsMax } from '../views.ts';
+import { type ErrorView, type NetworkStatusView, secondsMax } from '../views.ts';
 import type { ChainMemory } from './vault-memory.ts';
 
 export type Topic = EventOf<'data.changed'>['topics'][number];
@@ -23,6 +23,10 @@ export interface Vault {
   readonly chain: ChainMemory;
   /** Returns a dataset's `dataset.json`, which never changes. Returns undefined if the dataset's files are missing. */
   readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
+  /** The latest warning about each company's authority. */
+  readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
+  /** Aborts when the vault stops. */
+  readonly closing: AbortSignal;
   /** Tells windows which topics to reload. */
   readonly changed: (...topics: Topic[]) => void;
 }

@@ -25,10 +25,7 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'consumer no-verdict': [say`You have your price back`, say`Nobody confirmed or checked the data in time.`],
   'consumer refunded': [say`You have your price back`, say`The owner did not deliver in time.`],
   'consumer revoked': [say`An offer was taken back`, say`The owner has taken the offer back. Your locked price is back in your balance.`],
-  'owner sold': [
-    say`Your data was bought`,
-    say`You are paid after the buyer or the network's operator has checked the data. You need not be online.`,
-  ],
+  'owner sold': [say`Your data was bought`, say`You are paid once the data is checked. You need not be online.`],
   'owner accepted': [say`Your data was bought`, say`Vouchsafe gives the buyer access automatically while it is running and unlocked.`],
   'owner paid': [say`You were paid`, say`The price and your deposit are in your balance.`],
   'owner at-fault': [say`A sale ended without payment`, say`The data was not as recorded. The buyer got a refund and your deposit.`],

@@ -15,6 +15,7 @@ import { requirements } from '../../core/version-1/buying.ts';
 import { offers } from '../../core/version-1/offers.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
 import type { CallContext } from '../link.ts';
+import { trustOf } from '../trust-view.ts';
 import type { ActivityView, IdentityView, NetworkStatusView, PersonView, RoleName } from '../views.ts';
 import { activityCsv } from './activity-csv.ts';
 import { clipped } from './data-columns.ts';
@@ -30,6 +31,7 @@ const statusSchema = z.strictObject({
   version: z.literal(1),
   state: z.enum(['pending', 'approved', 'refused', 'revoked']),
   reason: z.string().max(500),
+  undecided: z.array(z.string()).exactOptional(),
 });
 
 /** Lists the chain events of this profile's datasets, requests and trades, newest first. */
@@ -155,6 +157,7 @@ export async function identityGet(vault: Vault): Promise<IdentityView> {
   return {
     state,
     reason: status?.reason ?? '',
+    ...(state === 'pending' && status?.undecided && { undecided: status.undecided }),
     roles: roleNames(roles),
     pseudonyms: await Promise.all(
       participant.pseudonyms.map(async ({ index, address }) => ({
@@ -179,8 +182,9 @@ async function applicationStatus({ participant }: Vault, isRevoked: boolean): Pr
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   try {
-    const { state, reason } = await participant.application();
-    const status = { version: 1, state, reason } as const;
+    const { state, reason, companies } = await participant.application();
+    const undecided = companies.filter((company) => (company.state ?? 'pending') === 'pending').map(({ name }) => name);
+    const status = { version: 1, state, reason, ...(companies.length > 1 && { undecided }) } as const;
     if (JSON.stringify(status) !== JSON.stringify(known)) await participant.documents.save(statusDocument, statusSchema, status);
     return status;
   } catch (error) {
@@ -217,7 +221,7 @@ export function roleNames(roles: number): RoleName[] {
   return (['owner', 'consumer'] as const).filter((role) => (roles & entityRoles[role]) !== 0);
 }
 
-export async function networkStatus({ participant }: Vault): Promise<NetworkStatusView> {
+export async function networkStatus({ participant, warnings }: Vault): Promise<NetworkStatusView> {
   const { network, clock } = participant;
   const block = await whileOnline(() => participant.blockClock.newest(), undefined);
   const askedMs = clock.nowMs();
@@ -240,6 +244,8 @@ export async function networkStatus({ participant }: Vault): Promise<NetworkStat
     pkg: answering.pkg ? 'reachable' : 'unreachable',
     proxies: network.proxies.map(({ index, url }, position) => ({ index, url, reachable: answering.proxies[position] === true })),
     threshold: network.threshold,
+    trust: trustOf(network),
+    warnings: [...warnings.values()],
     contracts: Object.fromEntries(Object.entries(network.contracts).filter(([, address]) => address !== noContract)),
   };
 }

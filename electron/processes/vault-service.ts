@@ -24,6 +24,7 @@ import { serviceWords } from '../service-words.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { awaitAdmission, enrolFirst } from './vault-admission.ts';
 import { tradeAnswers } from './vault-answers.ts';
+import { authorityAnswers, warnOfAuthority } from './vault-authorities.ts';
 import { catalogueAnswers } from './vault-catalogue.ts';
 import type { Topic, Vault } from './vault-context.ts';
 import { datasetCopy, datasetGet, datasetImport, datasetList, datasetPause, datasetPublish, datasetRemove } from './vault-datasets.ts';
@@ -76,11 +77,13 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
   const { home, key, artifactFolder, create } = configShape.parse(config);
   const { main, log } = surroundings;
   onSlowService((notice) => log(english(notice)));
+  const warnings: Vault['warnings'] = new Map();
   const place = {
     home,
     lock: { key },
     artifactFolder,
     workplace: remoteWorkplace((kind) => connected(surroundings, kind)),
+    onFaultyAuthority: warnOfAuthority(warnings, main),
     onUnreadable: ({ code, text }: AppError) => log(`${code} ${text.what}`),
   };
   let participant = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
@@ -89,7 +92,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
     participant = await openParticipant(place);
   }
   try {
-    return await serve(participant, main, log, () => connected(surroundings, 'data'));
+    return await serve(participant, warnings, surroundings);
   } catch (error) {
     await participant.close();
     throw error;
@@ -107,12 +110,8 @@ async function renewed(participant: Participant, log: (line: string) => void): P
   }
 }
 
-async function serve(
-  participant: Participant,
-  main: Link,
-  log: (line: string) => void,
-  peer: () => Promise<Link>,
-): Promise<StartedService> {
+async function serve(participant: Participant, warnings: Vault['warnings'], surroundings: Surroundings): Promise<StartedService> {
+  const { main, log } = surroundings;
   const chain = new ChainMemory(participant);
   const descriptions = new Map<string, DatasetDocument>();
   const changed = (...topics: Topic[]) => {
@@ -159,8 +158,7 @@ async function serve(
     participant,
     agenda,
     matcher: new Matcher(participant),
-    chain,
-    changed,
+    ...{ chain, changed, warnings, closing: closing.signal },
     description: async (which: DatasetPlace) => {
       const known = descriptions.get(JSON.stringify(which)) ?? (await (await participant.firstFiles).description(which));
       if (known !== undefined) descriptions.set(JSON.stringify(which), known);
@@ -185,7 +183,7 @@ async function serve(
         enrolled: participant.pseudonyms.length > 0,
         applicationId: participant.applied.applicationId,
       }),
-      leaveReadings: () => leaveReadings(participant, agenda, peer),
+      leaveReadings: () => leaveReadings(participant, agenda, () => connected(surroundings, 'data')),
       cancelWork: async (value: unknown) => {
         const { id } = z.strictObject({ id: z.string().max(40) }).parse(value);
         const entry = agenda.views().find((view) => workId(participant, view.entry) === id)?.entry;
@@ -266,6 +264,7 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
     },
     ...tradeAnswers(vault),
     ...catalogueAnswers(vault),
+    ...authorityAnswers(vault),
     'activity.list': () => activityList(vault),
     'activity.export': ({ path: target }) => activityExport(vault, target),
     'person.list': () => personList(vault),

@@ -63,6 +63,11 @@ export function errorViewOf(error: unknown): ErrorView {
   };
 }
 
+/** Returns whether a call ended as a proposal that other companies must approve. */
+export function isProposed(error: unknown): boolean {
+  return errorViewOf(error).code === 'AUTHORITIES_WAITING';
+}
+
 function bridge(): Bridge {
   if (window.vouchsafe === undefined) {
     throw new CallError({
@@ -135,6 +140,7 @@ const channelsOf: Record<Topic, readonly string[]> = {
   identity: ['identity.'],
   network: ['network.'],
   outbox: ['outbox.'],
+  ceremony: ['ceremony.'],
   operator: ['ownNetwork.'],
 };
 

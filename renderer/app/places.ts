@@ -13,6 +13,10 @@ export function routeOf({ kind, id, side }: AboutView): string {
       return side === 'owner' ? `/grants/${id}` : `/requirements/offers/${id}`;
     case 'application':
       return `/network/${id}/members`;
+    case 'proposal':
+      return `/network/${id}/authorities`;
+    case 'network':
+      return '/settings/network';
     case 'membership':
       return '/';
     case 'received':

@@ -1,6 +1,8 @@
 /** The navigation rail on the left. Each link shows how many items on its screen need the user's attention. */
+
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
+import type { OwnNetworkView } from '../../electron/views.ts';
 import { call } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
 import { waitingItems } from '../features/home/waiting.ts';
@@ -16,9 +18,10 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   const t = useTexts('app');
   const trader = useTrader();
   const { forMe } = waitingItems(useUnderWay().world);
-  const applications = usePendingApplications();
+  const { applications, proposals } = usePendingDecisions();
   const countOf = ({ name, group }: Screen) => {
     if (name === 'members') return applications;
+    if (name === 'authorities') return proposals;
     return group === 'bottom' || group === 'operate' ? 0 : forMe.filter(({ to }) => screenOf(to)?.name === name).length;
   };
   const list = (...groups: RouteGroup[]) => (
@@ -46,18 +49,26 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   );
 }
 
-/** Counts the pending membership applications in all running networks. */
-function usePendingApplications(): number {
+/** Counts the applications and proposals that wait for the operator, in all running networks. */
+function usePendingDecisions() {
   const { networks } = useApp();
-  const asked = useTrader() === null ? networks.filter(({ state }) => state === 'running' || state === 'partly-running') : [];
+  const running = useTrader() === null ? networks.filter(({ state }) => state === 'running' || state === 'partly-running') : [];
+  const ready = running.filter(({ stage }) => stage === 'ready');
+  return {
+    applications: useCount('ownNetwork.applications', ready, 'pending'),
+    proposals: useCount('ownNetwork.proposals', running, 'waiting'),
+  };
+}
+
+function useCount(channel: 'ownNetwork.applications' | 'ownNetwork.proposals', networks: readonly OwnNetworkView[], state: string): number {
   const answers = useQueries({
-    queries: asked.map(({ id: networkId }) => ({
-      queryKey: ['ownNetwork.applications', { networkId }],
-      queryFn: () => call('ownNetwork.applications', { networkId }),
+    queries: networks.map(({ id: networkId }) => ({
+      queryKey: [channel, { networkId }],
+      queryFn: (): Promise<{ state: string }[]> => call(channel, { networkId }),
       refetchInterval: 10_000,
     })),
   });
-  return answers.flatMap(({ data }) => data ?? []).filter(({ state }) => state === 'pending').length;
+  return answers.flatMap(({ data }) => data ?? []).filter((entry) => entry.state === state).length;
 }
 
 function RailItem({ screen, count, isCurrent }: { readonly screen: Screen; readonly count: number; readonly isCurrent: boolean }) {

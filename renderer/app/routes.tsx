@@ -12,6 +12,7 @@ import {
   History,
   House,
   KeyRound,
+  Landmark,
   ListChecks,
   type LucideIcon,
   Network,
@@ -63,6 +64,7 @@ export const screens: readonly Screen[] = [
   ...screen('validators', 'operate', Network),
   ...screen('storage', 'operate', Server),
   ...screen('settlement', 'operate', Scale),
+  ...screen('authorities', 'operate', Landmark),
   ...screen('advanced', 'operate', Wrench),
   ...screen('settings', 'bottom', Settings),
 ];

@@ -2,8 +2,9 @@
 
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
-import { useEvent } from '../api/client.ts';
+import { useCall, useEvent } from '../api/client.ts';
 import { Guide } from '../features/home/checklist.tsx';
+import { useOwnNetwork } from '../features/network/network-choice.tsx';
 import { OperatorLink } from '../features/network/operator-link.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, Skeleton } from '../ui/index.ts';
@@ -14,7 +15,7 @@ import { Rail } from './rail.tsx';
 import { operatorPath, pathOf, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
-import { useTexts } from './texts.ts';
+import { SeveralAuthorities, useTexts } from './texts.ts';
 import { TitleBar } from './title-bar.tsx';
 import { TraderState, useTrader, useTraderAt } from './trader.ts';
 
@@ -23,13 +24,19 @@ const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 export function Shell() {
   const [path] = useLocation();
   const trader = useTraderAt(path);
+  const { network } = useOwnNetwork();
+  const joined = useCall('network.status', {}, { enabled: trader !== null });
+  const operated = useCall('ownNetwork.file', { networkId: network?.id ?? '' }, { enabled: trader === null && network?.stage === 'ready' });
+  const trust = (trader === null ? operated : joined).data?.trust;
   const who = trader?.id;
   // Toasts belong to one profile, so clear them when the profile changes or the app locks.
   // biome-ignore lint/correctness/useExhaustiveDependencies: the cleanup must run when the profile changes.
   useEffect(() => clearToasts, [who]);
   return (
     <TraderState value={trader}>
-      <Frame />
+      <SeveralAuthorities value={(trust?.authorities.length ?? 1) > 1}>
+        <Frame />
+      </SeveralAuthorities>
     </TraderState>
   );
 }

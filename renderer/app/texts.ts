@@ -1,5 +1,7 @@
 /** Loads the UI texts from `texts/<language>/<area>.json`. Keys are not nested. A missing translation falls back to English. */
+
 import i18next, { type TFunction } from 'i18next';
+import { createContext, useCallback, useContext } from 'react';
 import { initReactI18next, useTranslation } from 'react-i18next';
 import type { Said } from '../../electron/language.ts';
 import { inLanguage } from '../../electron/language.ts';
@@ -37,9 +39,14 @@ export async function changeLanguage(language: Language): Promise<void> {
   if (i18next.language !== language) await i18next.changeLanguage(language);
 }
 
+/** Whether the current network has several authorities. If so, a text `<key>_several` replaces the text `<key>`. */
+export const SeveralAuthorities = createContext(false);
+
 /** Returns the translation function for one area. */
 export function useTexts(area: string): TFunction {
-  return useTranslation(area).t as TFunction;
+  const { t } = useTranslation(area);
+  const several = useCallback((key: string, values?: object) => t(key, { ...values, context: 'several' }), [t]);
+  return (useContext(SeveralAuthorities) ? several : t) as TFunction;
 }
 
 export function useLanguage(): Language {

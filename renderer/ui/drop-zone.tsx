@@ -14,7 +14,7 @@ import { ErrorPanel } from './feedback.tsx';
 export interface DropZoneProps {
   readonly title: string;
   readonly detail?: ReactNode;
-  readonly kind: 'data' | 'network' | 'validator' | 'backup';
+  readonly kind: 'data' | 'network' | 'validator' | 'backup' | 'powers';
   /** Receives several files only if `kind` is `data`, which also accepts folders. */
   readonly onFile: (file: FileView, ...others: readonly FileView[]) => void;
   readonly compact?: boolean;

@@ -18,13 +18,19 @@ export interface ErrorPanelProps {
   readonly compact?: boolean;
 }
 
-/** Shows an error with its consequence, remedy and code. Renders nothing if there is no error. */
+/** Shows an error with its consequence, remedy and code. Missing approvals are normal, so they appear as a notice. */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
   const inWords = useSaid();
   if (error === null || error === undefined) return null;
   const view = error instanceof Error ? errorViewOf(error) : error;
   const { code, what, consequence, remedy, data } = view;
+  if (code === 'AUTHORITIES_WAITING')
+    return (
+      <div role="status">
+        <Notice title={t('proposed')}>{t('proposed.text', { names: data.missing })}</Notice>
+      </div>
+    );
   // The copied report is in English, because support staff may not speak the user's language.
   const report = { code, what: english(what), consequence: english(consequence), remedy: english(remedy), data };
   const copy = () => call('app.copy', { text: JSON.stringify(report, null, 2).slice(0, 4096) });

@@ -45,6 +45,7 @@ const screens: readonly Screen[] = [
   { name: 'operator-validators', route: '/validators', as: 'operator' },
   { name: 'operator-storage', route: '/storage', as: 'operator' },
   { name: 'operator-settlement', route: '/settlement', as: 'operator' },
+  { name: 'operator-authorities', route: '/authorities', as: 'operator' },
   { name: 'operator-blocks', route: '/advanced/blocks', as: 'operator' },
   { name: 'operator-block', route: '/advanced/blocks/:newest', as: 'operator' },
   { name: 'operator-pace', route: '/advanced/pace', as: 'operator' },

@@ -1,45 +1,29 @@
 /** An operator makes a network for others. A buyer joins from another installation over 127.0.0.2 and buys. The operator settles the month. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
-import { launch, newFolder, type RunningApp } from './app.ts';
+import { newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
-import { lookAt } from './look.ts';
+import { looksRight, patience, says, setUpProfile, start } from './installations.ts';
 import { paid } from './sample-trade.ts';
-import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
+import { choosePassphrase } from './secret-page.ts';
 import { givePassphrase } from './secret-window.ts';
 import { importFewRows, offered, record, requireFewRows } from './small-trade.ts';
 import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 import { hearShell } from './system-words.ts';
 
-const patience = { timeout: 280_000, interval: 1_000 };
 const folder = newFolder();
 const networkFile = join(folder, 'network.json');
 let operator: RunningApp;
 let buyer: RunningApp;
 let code: string;
 
-async function start(): Promise<RunningApp> {
-  const running = await launch();
-  running.window.setDefaultTimeout(120_000);
-  await ask(running.window, 'lock.begin', { withPassphrase: false });
-  return running;
-}
-const says = ({ window }: RunningApp, words: string | RegExp) => window.getByText(words, { exact: true }).first().waitFor(patience);
-const looksRight = async (running: RunningApp, name: string) => expect.soft(await lookAt(running, name)).toEqual([]);
 const identity = () => ask(buyer.window, 'identity.get', {});
 const balance = async () => (await identity()).pseudonyms[0]?.balance;
 const coins = (count: bigint) => String(count * 10n ** 18n);
-
-async function setUpProfile(running: RunningApp, name: string, company: string): Promise<void> {
-  const { type, press } = handsAt(running.window);
-  await type({ 'Name on this computer': name, 'Your real name': company, 'How to reach you': `${name.toLowerCase()}@example.org` });
-  await press('Set up the profile');
-  await confirmNewPhrase(running.app);
-  await says(running, `Hello, ${name}`);
-}
 
 beforeAll(async () => {
   operator = await start();

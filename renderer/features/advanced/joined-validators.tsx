@@ -157,7 +157,7 @@ function Standing({ standing }: Pick<JoinedValidatorView, 'standing'>) {
 
 function NewValidator() {
   const t = useTexts('network');
-  const { networks } = useApp();
+  const networks = useApp().networks.filter(({ stage }) => stage === 'ready');
   const joining = useTask('validator.join');
   const [chosen, setChosen] = useState(networks[0]?.id ?? 'file');
   const [file, setFile] = useState<string | null>(null);

@@ -2,6 +2,7 @@
  * The setup screen for the first start and for each further profile. The user can try the sample, run a network, join a network or
  * restore a profile. Key protection is set up first, because later steps store encrypted data.
  */
+
 import { ArchiveRestore, ArrowLeft, FlaskConical, type LucideIcon, Network, Waypoints } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { Button as AriaButton } from 'react-aria-components';
@@ -16,10 +17,11 @@ import styles from './first-start.module.css';
 import { JoinNetwork } from './join-network.tsx';
 import { KeepKeys } from './keep-keys.tsx';
 import { RestoreProfile } from './restore-profile.tsx';
+import { RunAuthority } from './run-authority.tsx';
 import { RunNetwork } from './run-network.tsx';
 import { TrySample } from './try-sample.tsx';
 
-type Way = 'sample' | 'run' | 'join' | 'restore';
+type Way = 'sample' | 'run' | 'join' | 'restore' | 'authority';
 const ways: readonly { readonly id: Way; readonly icon: LucideIcon }[] = [
   { id: 'sample', icon: FlaskConical },
   { id: 'run', icon: Network },
@@ -77,6 +79,11 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
                 </li>
               ))}
             </ul>
+            <div className={styles.center}>
+              <Button kind="quiet" onPress={() => setWay('authority')}>
+                {t('way.authority')}
+              </Button>
+            </div>
             {!isFirst && (
               <div className={styles.center}>
                 <Button kind="quiet" onPress={finish}>
@@ -102,6 +109,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
               <>
                 {way === 'sample' && <TrySample onDone={finish} />}
                 {way === 'run' && <RunNetwork onDone={finishAt} />}
+                {way === 'authority' && <RunAuthority onDone={finishAt} />}
                 {way === 'join' && <JoinNetwork onDone={finish} />}
                 {way === 'restore' && <RestoreProfile onDone={finish} />}
               </>

@@ -2,11 +2,13 @@
 
 import { useState } from 'react';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
-import type { FileView, InvitationView } from '../../../electron/views.ts';
+import type { FileView, InvitationView, TrustView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Copyable, DropZone, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
+import { Judges } from '../authorities/trust.tsx';
+import { Keys } from '../ceremony/contributors.tsx';
 import { Disclosure } from '../requirements/disclosure.tsx';
 
 export interface NetworkFileProps {
@@ -57,11 +59,7 @@ function Contents({ file, onAccept, onOther }: NetworkFileProps & { readonly fil
                 {t('join.other-signer.text', { name: invitation?.name ?? network.name })}
               </Notice>
             )}
-            {network.development && (
-              <Notice kind="warning" title={t('network.development')}>
-                {t('network.development.text')}
-              </Notice>
-            )}
+            <Trust trust={network.trust} />
             <Row justify="end">
               <Button onPress={onOther}>{t('join.other')}</Button>
               <Button kind="primary" isDisabled={isOther(invitation, network)} onPress={() => onAccept(file.token)}>
@@ -77,6 +75,25 @@ function Contents({ file, onAccept, onOther }: NetworkFileProps & { readonly fil
         </Row>
       )}
     </Stack>
+  );
+}
+
+function Trust({ trust }: { readonly trust: TrustView }) {
+  const t = useTexts('first-start');
+  const hasCeremony = trust.contributors.length > 0;
+  if (trust.authorities.length === 1 && !hasCeremony)
+    return (
+      <Notice kind="warning" title={t('network.development')}>
+        {t('network.development.text')}
+      </Notice>
+    );
+  return (
+    <Notice kind={hasCeremony ? 'info' : 'warning'}>
+      <Stack gap={2}>
+        <Judges trust={trust} />
+        {hasCeremony ? <Text>{t('join.ceremony')}</Text> : <Keys contributors={[]} />}
+      </Stack>
+    </Notice>
   );
 }
 

@@ -1,4 +1,4 @@
-/** The form for a new network: its name, who can use it, its storage nodes and its TLS certificate. */
+/** The form for a new network: its name, who can use it, its founders, its storage nodes and its TLS certificate. */
 
 import { Laptop, Users } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
@@ -21,6 +21,7 @@ import {
   TextField,
   toastError,
 } from '../../ui/index.ts';
+import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './first-start.module.css';
 
@@ -28,6 +29,8 @@ export interface NetworkDraft {
   readonly name: string;
   readonly users: 'local' | 'others';
   readonly host: string;
+  /** Null unless other companies found the network too. `founders` is the text with their addresses. */
+  readonly founding: { readonly company: string; readonly founders: string } | null;
   readonly proxies: number;
   readonly threshold: number;
   /** Null if the network creates its own certificate authority. */
@@ -40,15 +43,26 @@ interface DraftProps {
 }
 
 /** Returns the request that creates the network, or the name of the first invalid field. */
-function planOf({ name, users, host, proxies, threshold, tls }: NetworkDraft): RequestOf<'ownNetwork.create'> | keyof NetworkDraft {
+function planOf({
+  name,
+  users,
+  host,
+  proxies,
+  threshold,
+  tls,
+  founding,
+}: NetworkDraft): RequestOf<'ownNetwork.create'> | keyof NetworkDraft {
   if (name.trim() === '') return 'name';
   if (!(2 * threshold - 1 <= proxies)) return 'threshold';
   const plan = { name, proxies, threshold };
   if (users === 'local') return plan;
   if (/^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)?$/i.test(host.trim())) return 'host';
-  if (tls === null) return { ...plan, host };
+  const founders = addressesIn(founding?.founders ?? '');
+  if (founding !== null && (founding.company.trim() === '' || founders.length === 0)) return 'founding';
+  const shared = { ...plan, host, ...(founding && { founding: { ...founding, founders } }) };
+  if (tls === null) return shared;
   return tls.certificate && tls.privateKey
-    ? { ...plan, host, tls: { certificate: tls.certificate.token, privateKey: tls.privateKey.token } }
+    ? { ...shared, tls: { certificate: tls.certificate.token, privateKey: tls.privateKey.token } }
     : 'tls';
 }
 
@@ -98,10 +112,15 @@ export function NetworkForm({
               maxLength={253}
             />
           )}
+          {draft.users === 'others' && <Founders draft={draft} onChange={onChange} />}
           <MoreOptions draft={draft} onChange={onChange} />
         </Stack>
       </Card>
-      <Notice title={t('network.development')}>{t('network.development.text')}</Notice>
+      {draft.users === 'others' && draft.founding !== null ? (
+        <Notice>{t('network.founding.text')}</Notice>
+      ) : (
+        <Notice title={t('network.development')}>{t('network.development.text')}</Notice>
+      )}
       {pressed && typeof plan === 'string' && <Notice kind="danger">{t(`network.${plan}.problem`)}</Notice>}
       <div className={styles.end}>
         <Button kind="primary" type="submit">
@@ -109,6 +128,34 @@ export function NetworkForm({
         </Button>
       </div>
     </form>
+  );
+}
+
+function Founders({ draft: { founding }, onChange }: DraftProps) {
+  const t = useTexts('first-start');
+  return (
+    <>
+      <Checkbox
+        isSelected={founding !== null}
+        onChange={(on) => onChange({ founding: on ? { company: '', founders: '' } : null })}
+        help={t('network.founding.help')}
+      >
+        {t('network.founding')}
+      </Checkbox>
+      {founding !== null && (
+        <>
+          <TextField
+            label={t('network.company')}
+            help={t('network.company.help')}
+            value={founding.company}
+            onChange={(company) => onChange({ founding: { ...founding, company } })}
+            isRequired
+            maxLength={networkNameMax}
+          />
+          <AddressesField value={founding.founders} onChange={(founders) => onChange({ founding: { ...founding, founders } })} />
+        </>
+      )}
+    </>
   );
 }
 

@@ -2,8 +2,9 @@
 
 import { useState } from 'react';
 import { useTask } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Notice, Stack } from '../../ui/index.ts';
+import { Button, ErrorPanel, Notice, Stack } from '../../ui/index.ts';
 import { chooseNetwork } from '../network/network-choice.tsx';
 import { type NetworkDraft, NetworkForm } from './network-form.tsx';
 import { ProfileForm } from './profile-form.tsx';
@@ -11,6 +12,7 @@ import { networkSteps, TaskSteps } from './task-steps.tsx';
 
 export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void }) {
   const t = useTexts('first-start');
+  const { networks } = useApp();
   const task = useTask('ownNetwork.create');
   const [draft, setDraft] = useState<NetworkDraft>({
     name: t('network.default-name'),
@@ -19,6 +21,7 @@ export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void 
     proxies: 4,
     threshold: 2,
     tls: null,
+    founding: null,
   });
   const [made, setMade] = useState<string | null>(null);
   if (made !== null) {
@@ -40,6 +43,9 @@ export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void 
     );
   }
   if (task.running) return <TaskSteps task={task} title={t('network.making')} expected={networkSteps} />;
+  const unfinished = networks.find(({ stage, name }) => stage === 'founding' && name === draft.name.trim());
+  if (task.error !== null && unfinished !== undefined)
+    return <ErrorPanel error={task.error} onRetry={() => onDone(`/network/${unfinished.id}`)} />;
   const show = ({ networkId }: { readonly networkId: string }) => {
     chooseNetwork(networkId);
     setMade(networkId);

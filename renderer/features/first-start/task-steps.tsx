@@ -2,9 +2,9 @@
 import { useEffect, useState } from 'react';
 import type { ChannelName } from '../../../electron/ipc-contract.ts';
 import { type Task, useRunning } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
 import { stepsInOrder } from '../../model/steps-in-order.ts';
-import { Button, Card, ProgressBar, ProgressList, Row, Stack, useStepText } from '../../ui/index.ts';
+import { Button, Card, Notice, ProgressBar, ProgressList, Row, Stack, useStepText } from '../../ui/index.ts';
 
 export interface TaskStepsProps<Name extends ChannelName> {
   readonly task: Task<Name>;
@@ -16,6 +16,7 @@ export interface TaskStepsProps<Name extends ChannelName> {
 export function TaskSteps<Name extends ChannelName>({ task, title, expected }: TaskStepsProps<Name>) {
   const t = useTexts('first-start');
   const stepText = useStepText();
+  const inWords = useSaid();
   const [seen, setSeen] = useState<readonly string[]>([]);
   const running = useRunning(task);
   const step = running.progress?.step;
@@ -28,6 +29,7 @@ export function TaskSteps<Name extends ChannelName>({ task, title, expected }: T
     <Card>
       <Stack gap={5}>
         <ProgressBar label={title} value={running.progress?.fraction ?? null} />
+        {step === 'network-founders' && <Notice>{inWords(running.progress?.detail ?? '')}</Notice>}
         <ProgressList
           label={title}
           steps={all.map((name, index) => ({

@@ -21,6 +21,8 @@ import { Card, classNames, Due, ErrorPanel, LinkButton, Page, PageHeader, Skelet
 import { activityEntries } from '../activity/activity-entries.ts';
 import { useEventWords } from '../activity/coins.tsx';
 import { useEventTitle } from '../activity/event-title.ts';
+import { FaultyAuthorities } from '../authorities/trust.tsx';
+import { CeremonyCall } from '../ceremony/contribute.tsx';
 import { TaskRow } from '../tasks/index.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
 import styles from './home.module.css';
@@ -64,6 +66,8 @@ export default function Home() {
       />
       <KeyFigures roles={roles} />
       <ErrorPanel error={error} compact />
+      <FaultyAuthorities />
+      <CeremonyCall />
       {isNew && <Checklist trade={trade} />}
       <div className={styles.columns}>
         <div className={styles.side}>

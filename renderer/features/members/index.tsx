@@ -2,6 +2,7 @@
 
 import { UserCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
+import { Redirect } from 'wouter';
 import type { ApplicationView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -16,6 +17,7 @@ const filters = ['all', 'pending', 'approved', 'refused', 'revoked'] as const;
 
 export default function Members() {
   const { network, choice } = useOwnNetwork();
+  if (network?.stage === 'unjoined') return <Redirect to="/authorities" replace />;
   return <WhileRunning network={network}>{({ id }) => <MembersOf key={id} networkId={id} choice={choice} />}</WhileRunning>;
 }
 

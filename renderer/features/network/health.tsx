@@ -24,22 +24,29 @@ export function Health({
   const storage = useCall('ownNetwork.proxies', { networkId }, often);
   const services = useCall('app.services', {});
   const file = useCall('ownNetwork.file', { networkId });
+  const hasSeveral = (file.data?.trust.authorities.length ?? 1) > 1;
+  const survey = useCall('ownNetwork.authorities', { networkId }, { ...often, enabled: hasSeveral });
+  const authorities = hasSeveral ? survey.data : undefined;
   const error = file.error ?? validators.error ?? storage.error ?? services.error;
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (file.data === undefined || validators.data === undefined || storage.data === undefined || services.data === undefined)
     return <Skeleton lines={2} />;
-  const pkgRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
-  const { standing, storageToSpare } = operatorHealth(
+  const ownRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
+  const keysWork = hasSeveral ? (authorities?.mayFail ?? 0) >= 0 : ownRuns;
+  const failed = authorities?.members.filter(({ answers, hasShare }) => !(answers && hasShare)).map(({ name }) => name) ?? [];
+  const { standing: rest, storageToSpare } = operatorHealth(
     validators.data,
     storage.data.filter(({ retired }) => !retired),
     file.data.threshold,
-    pkgRuns,
+    keysWork,
   );
+  const standing = rest === 'working' && failed.length > 0 ? 'weakened' : rest;
   const { makesBlocks, membersToSpare } = validators.data.resilience;
   if (standing === 'down' && state === 'starting') return <Notice title={t('health.starting')} />;
   return (
     <Notice kind={kinds[standing]} title={t(`health.${standing}`)}>
-      {!pkgRuns && <p>{t('health.noPkg')}</p>}
+      {!keysWork && <p>{t('health.noPkg')}</p>}
+      {failed.length > 0 && <p>{t('health.authorities', { names: failed.join(', ') })}</p>}
       {!makesBlocks && <p>{t('health.noBlocks')}</p>}
       {storageToSpare < 0 && <p>{t('health.noStorage')}</p>}
       {standing !== 'down' && (

@@ -1,9 +1,12 @@
 /** Shows the status of the active profile's network, and explains any problems. */
+
 import type { NetworkStatusView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Badge, Button, Copyable, Count, KeyValueList, Notice, Query, Row, Section, Stack, StateBadge, Time } from '../../ui/index.ts';
+import { FaultyAuthorities, Judges } from '../authorities/trust.tsx';
+import { MemberKeys } from '../ceremony/contribute.tsx';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { type NetworkProblem, networkProblems } from './network-health.ts';
 
@@ -16,7 +19,7 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
         <Stack gap={6}>
           <Row gap={3} wrap>
             <StateBadge state={network.online ? 'online' : 'offline'} />
-            {network.development && <Badge tone="warning">{t('development')}</Badge>}
+            {network.trust.contributors.length === 0 && <Badge tone="warning">{t('development')}</Badge>}
             <Button kind="quiet" size="small" busy={status.isFetching} onPress={() => void status.refetch()}>
               {t('lookAgain')}
             </Button>
@@ -24,7 +27,11 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
           {networkProblems(network).map((problem) => (
             <Problem key={problem} problem={problem} status={network} />
           ))}
-          {network.development && <Notice kind="info">{t('developmentText')}</Notice>}
+          <FaultyAuthorities />
+          <MemberKeys trust={network.trust} />
+          <Section title={t('authorities')}>
+            <Judges trust={network.trust} />
+          </Section>
           <Proxies network={network} />
           <Disclosure title={t('details')}>
             <Stack gap={6}>

@@ -7,6 +7,7 @@ import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, LinkButton, Select, Stack, TaskProgress, toastError } from '../../ui/index.ts';
+import { AwaitInvitation } from '../authorities/await-invitation.tsx';
 
 let chosenId = '';
 const watchers = new Set<() => void>();
@@ -22,9 +23,9 @@ export function chooseNetwork(id: string): void {
   for (const watcher of watchers) watcher();
 }
 
-/** Returns whether the network exists and is not stopped. */
+/** Returns whether the network is set up and is not stopped. */
 export function isUp(network: OwnNetworkView | null): boolean {
-  return network !== null && network.state !== 'stopped';
+  return network?.stage === 'ready' && network.state !== 'stopped';
 }
 
 /** Returns the selected network, and a dropdown to change it if there are several networks. */
@@ -46,7 +47,7 @@ export function useOwnNetwork(): { readonly network: OwnNetworkView | null; read
   return { network, choice };
 }
 
-/** Renders `children` if the network is running. Otherwise it offers to create or start the network. */
+/** Renders `children` if the network is running. Otherwise it offers to create, join or start the network. */
 export function WhileRunning({
   network,
   children,
@@ -69,18 +70,20 @@ export function WhileRunning({
         }
       />
     );
+  if (network.stage === 'unjoined' && network.state === 'running') return <AwaitInvitation key={network.id} network={network} />;
+  const problem = network.stage === 'founding' ? 'founding' : 'stopped';
   if (isUp(network) && !starting.running) return <>{children(network)}</>;
   return (
     <Stack gap={4}>
       <EmptyState
         icon={<Network />}
-        title={t('stoppedTitle', { name: network.name })}
-        text={t('stoppedText')}
+        title={t(`${problem}Title`, { name: network.name })}
+        text={t(`${problem}Text`)}
         action={
           <Button
             kind="primary"
             icon={<Play />}
-            busy={starting.running}
+            busy={starting.running || network.state === 'starting'}
             onPress={() => void starting.run({ networkId: network.id }).catch(toastError)}
           >
             {t('start')}

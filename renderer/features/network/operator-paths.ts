@@ -13,6 +13,6 @@ export function operatorPlace(path: string): { readonly to: string; readonly net
   const known = fixed.get(path);
   if (known !== undefined) return { to: known };
   const [, , networkId, view = 'overview', ...rest] = path.split('/');
-  const to = ['overview', 'members', 'validators'].includes(view) ? `/${view}` : ['/advanced', view, ...rest].join('/');
+  const to = ['overview', 'members', 'validators', 'authorities'].includes(view) ? `/${view}` : ['/advanced', view, ...rest].join('/');
   return networkId === undefined ? { to } : { to, networkId };
 }

@@ -1,4 +1,5 @@
 /** The card for making an offer. It states the price, the deposit, the terms and which information becomes public. */
+
 import { ShieldCheck } from 'lucide-react';
 import { useLocation } from 'wouter';
 import type { ColumnView, RequirementView } from '../../../electron/views.ts';
@@ -6,6 +7,7 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+import { BeforeTrade } from '../authorities/trust.tsx';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
 
 /** Shown once the dry run has passed. `answers` are the dataset columns chosen for the requested columns. */
@@ -52,6 +54,7 @@ export function MakeOffer({
           <Text>{termsOfUse === null ? t('make.no-terms') : t('make.terms', { name: termsName(termsOfUse) })}</Text>
         )}
         <Text tone="quiet">{t('make.public', { columns })}</Text>
+        <BeforeTrade />
         {network.data?.online === false ? <Notice kind="info">{t('make.offline')}</Notice> : null}
         {make.running || make.error !== null ? <TaskProgress task={make} title={t('make.running')} /> : null}
         <Row align="center" gap={4} wrap>

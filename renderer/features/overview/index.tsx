@@ -17,11 +17,21 @@ import { PowerMenu } from './power-menu.tsx';
 export default function Overview() {
   const t = useTexts('overview');
   const { network, choice } = useOwnNetwork();
-  if (network !== null) return <NetworkOverview key={network.id} network={network} choice={choice} />;
+  if (network?.stage === 'ready') return <NetworkOverview key={network.id} network={network} choice={choice} />;
   return (
     <Page>
-      <PageHeader title={t('title')} />
-      <WhileRunning network={null}>{() => null}</WhileRunning>
+      <PageHeader
+        title={t('title')}
+        actions={
+          network && (
+            <>
+              {choice}
+              <PowerMenu network={network} />
+            </>
+          )
+        }
+      />
+      <WhileRunning network={network}>{() => null}</WhileRunning>
     </Page>
   );
 }
@@ -32,7 +42,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const { id: networkId, state } = network;
   const starting = useTask('ownNetwork.start');
   const whenUp = { enabled: isUp(network) && state !== 'starting' };
-  const reach = useCall('ownNetwork.file', { networkId }).data?.reach;
+  const { reach, trust } = useCall('ownNetwork.file', { networkId }).data ?? {};
   const members = useCall('ownNetwork.applications', { networkId }, whenUp).data;
   const months = useCall('ownNetwork.settlement', { networkId }, whenUp).data;
   const services = useCall('app.services', {}).data ?? [];
@@ -100,7 +110,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
           )}
         </WhileRunning>
         <Backup network={network} kind={kindOf('backup')} />
-        {network.development && (
+        {trust?.contributors.length === 0 && (
           <Text size="small" tone="quiet">
             {t('development')}
           </Text>

@@ -8,13 +8,14 @@ import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu } from '../../ui/index.ts';
 
-export function PowerMenu({ network: { id: networkId, state } }: { readonly network: OwnNetworkView }) {
+export function PowerMenu({ network: { id: networkId, state, groups } }: { readonly network: OwnNetworkView }) {
   const t = useTexts('network');
   const { profiles } = useApp();
   const stopping = useTask('ownNetwork.stop');
   const removing = useTask('ownNetwork.remove');
   const [asked, setAsked] = useState<'stop' | 'remove' | null>(null);
   const close = () => setAsked(null);
+  const isAuthorityOnly = groups.length === 0;
   const isStopped = state === 'stopped';
   const names = profiles.filter((profile) => profile.networkId === networkId).map(({ name }) => name);
   return (
@@ -37,21 +38,21 @@ export function PowerMenu({ network: { id: networkId, state } }: { readonly netw
       <ConfirmDialog
         isOpen={asked === 'stop'}
         onClose={close}
-        title={t('stopTitle')}
+        title={t(isAuthorityOnly ? 'stopAuthorityTitle' : 'stopTitle')}
         confirmLabel={t('stop')}
         onConfirm={() => stopping.run({ networkId })}
       >
-        {t('stopText')}
+        {t(isAuthorityOnly ? 'stopAuthorityText' : 'stopText')}
       </ConfirmDialog>
       <ConfirmDialog
         isOpen={asked === 'remove'}
         onClose={close}
-        title={t('removeNetworkTitle')}
+        title={t(isAuthorityOnly ? 'removeAuthorityTitle' : 'removeNetworkTitle')}
         confirmLabel={t('removeNetwork')}
         danger
         onConfirm={() => removing.run({ networkId })}
       >
-        <p>{t('removeNetworkText')}</p>
+        <p>{t(isAuthorityOnly ? 'removeAuthorityText' : 'removeNetworkText')}</p>
         {names.length > 0 && <p>{t('removeNetworkProfiles', { names: names.join(', ') })}</p>}
       </ConfirmDialog>
     </>

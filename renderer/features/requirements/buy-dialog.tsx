@@ -1,9 +1,11 @@
 /** The dialog that confirms a purchase. It shows the full terms of use. */
+
 import { useState } from 'react';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Checkbox, formatCoins, Query, Text, usePersonName } from '../../ui/index.ts';
+import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 
@@ -42,6 +44,7 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
     >
       <Text strong>{t('ask.buy.text', { price: formatCoins(price, language), owner: nameOf(owner, 'owner') })}</Text>
       <Text>{t('ask.buy.consequence')}</Text>
+      <BeforeTrade />
       <Query result={stated}>
         {({ terms }) =>
           terms === null ? (

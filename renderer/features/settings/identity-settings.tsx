@@ -51,6 +51,7 @@ function Identity({ view }: { readonly view: IdentityView }) {
             </Button>
           )}
         </SettingRow>
+        {view.undecided && <SettingRow title={t('identity.undecided')} help={view.undecided.join(', ')} />}
         {canEnrol && (
           <SettingRow title={t('identity.enrol')} help={t('identity.enrol.help')}>
             <NumberField label={t('identity.count')} hideLabel value={count} onChange={setCount} min={1} max={enrolmentBatchMax} />

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { JoinedValidatorView, ListedValidatorView, ValidatorsView } from '../../../electron/views.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { isProposed, useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -47,13 +47,14 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
   const chosen = wanted ?? waiting.find(({ standing }) => standing !== null)?.id ?? 'new';
   const comer = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
   const isMember = comer !== null && members.has(comer.key) && !(change.kind === 'replace' && change.key === comer.key);
-  const networkFile = useAction('ownNetwork.file');
+  const authorities = useAction('ownNetwork.authorities');
   const busy = joining.running || following.running || changing.running;
   const isReady = change.kind === 'remove' || chosen === 'new' || (comer !== null && !isMember);
 
   const listed = async (): Promise<ListedValidatorView> => {
     if (chosen === 'file' && inFile !== null) return inFile;
-    const host = (await networkFile.run({ networkId })).reach?.host ?? '127.0.0.1';
+    const own = (await authorities.run({ networkId })).members.find(({ isOwn }) => isOwn);
+    const host = own === undefined ? '127.0.0.1' : new URL(own.url).hostname;
     const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
     // Select the validator, so that a retry reuses it instead of creating another.
     setWanted(made.validatorId);
@@ -88,11 +89,11 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
       title={t(`${change.kind}Title`, values)}
       footer={
         <>
-          <Button onPress={onClose}>{t(busy ? 'changeGoesOn' : 'changeNothing')}</Button>
+          <Button onPress={onClose}>{t(busy || isProposed(changing.error) ? 'changeGoesOn' : 'changeNothing')}</Button>
           <Button
             kind={change.kind === 'remove' ? 'danger' : 'primary'}
             busy={busy}
-            isDisabled={!isReady}
+            isDisabled={!isReady || isProposed(changing.error)}
             onPress={() => {
               perform().catch(() => undefined); // the tasks hold the error, and TaskProgress shows it
             }}
@@ -108,7 +109,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
           <Comer waiting={waiting} chosen={chosen} onChoose={setWanted} inFile={inFile} onFile={setInFile} isDisabled={busy} />
         )}
         {isMember && <Text tone="danger">{t('alreadyMember', { member: nameOf(comer.key) })}</Text>}
-        <ErrorPanel error={networkFile.error} compact />
+        <ErrorPanel error={authorities.error} compact />
         <TaskProgress task={joining} />
         <TaskProgress task={following} />
         <TaskProgress task={changing} />

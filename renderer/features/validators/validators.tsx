@@ -7,6 +7,7 @@ import { Play, Square, UserPlus } from 'lucide-react';
 import { useState } from 'react';
 import type { MemberView, OwnNetworkView, ServiceView, ValidatorsView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import {
   Badge,
@@ -101,7 +102,7 @@ function Group({ networkId, group, members, seen, service, onChange }: GroupProp
   const [opened, setOpened] = useState<string | null>(null);
   const resilience = seen.resilience.groups[group];
   const name = t('groupName', { group: group + 1 });
-  const isStopped = service === undefined;
+  const isStopped = useIsHostedHere(networkId) && service === undefined;
   const member = members.findIndex(({ key }) => key === opened);
   return (
     <section aria-label={name} className={styles.group}>
@@ -197,12 +198,13 @@ function GroupPower({ networkId, group, seen, service, members, onChange }: Grou
   const [isAsking, setAsking] = useState(false);
   const { groupsToSpare, groups, makesBlocks } = seen.resilience;
   const endsBlocks = makesBlocks && groupsToSpare === 0 && groups[group]?.canVote === true;
+  const isHostedHere = useIsHostedHere(networkId);
   const isStopped = service === undefined || service.state === 'stopped' || service.state === 'failing';
   const number = group + 1;
   return (
     <div className={styles.groupPower}>
       <Row gap={2} wrap>
-        {isStopped && (
+        {isStopped && isHostedHere && (
           <Button size="small" icon={<Play />} busy={starting.running} onPress={() => starting.start({ networkId, group })}>
             {t('startGroup', { group: number })}
           </Button>
@@ -242,4 +244,9 @@ function GroupPower({ networkId, group, seen, service, members, onChange }: Grou
       </ConfirmDialog>
     </div>
   );
+}
+
+/** False if only a company's authority runs on this computer. */
+function useIsHostedHere(networkId: string): boolean {
+  return useApp().networks.some(({ id, groups }) => id === networkId && groups.length > 0);
 }

@@ -59,6 +59,8 @@ describe('a network', () => {
   const status = (change: Partial<NetworkStatusView>): NetworkStatusView => ({
     name: 'Valley',
     development: true,
+    trust: { authorities: ['Valley Works'], needed: 1, days: 1, contributors: [] },
+    warnings: [],
     chainId: 1,
     online: true,
     blockNumber: 5,

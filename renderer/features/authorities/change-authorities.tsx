@@ -1,0 +1,95 @@
+/** The dialog that proposes another list of authorities. It shows the resulting list before the operator approves it. */
+
+import { useState } from 'react';
+import { networkNameMax } from '../../../core/base/limits.ts';
+import type { AuthoritiesView } from '../../../electron/views.ts';
+import { isProposed, useAction, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, ErrorPanel, Notice, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { AddressesField, addressesIn } from './addresses-field.tsx';
+
+export interface WantedChange {
+  readonly kind: 'invite' | 'remove' | 'replace' | 'renew';
+  /** The company that leaves. */
+  readonly name?: string;
+}
+
+interface ChangeProps {
+  readonly networkId: string;
+  readonly seen: AuthoritiesView;
+  readonly change: WantedChange;
+  readonly onClose: () => void;
+}
+
+export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onClose }: ChangeProps) {
+  const t = useTexts('authorities');
+  const [typed, setTyped] = useState('');
+  const finding = useAction('ownNetwork.companies');
+  const changing = useTask('ownNetwork.changeAuthorities');
+  const add = addressesIn(typed);
+  const added = kind === 'invite' || kind === 'replace' ? finding.value : [];
+  // A sole authority has a default name, so its company chooses a name with the first invitation.
+  const [ownName, setOwnName] = useState(kind === 'invite' && seen.members.length === 1 ? '' : null);
+  const staying = ownName === null ? seen.members.map((member) => member.name).filter((each) => each !== name) : [ownName];
+  const change = { add, remove: name === undefined ? [] : [name], renew: kind === 'renew', ...(ownName !== null && { name: ownName }) };
+  const propose = async () => {
+    try {
+      const { faulty } = await changing.run({ networkId, change });
+      toast({ kind: 'success', text: t('changed') });
+      for (const company of faulty) toast({ kind: 'danger', text: t('faulty', { name: company }) });
+    } catch (error) {
+      if (!isProposed(error)) return; // TaskProgress shows the error
+      toast({ text: t('proposed') });
+    }
+    onClose();
+  };
+  const footer = (
+    <>
+      <Button onPress={onClose}>{t(changing.running ? 'close' : 'cancel')}</Button>
+      {added === undefined ? (
+        <Button
+          kind="primary"
+          isDisabled={add.length === 0 || ownName?.trim() === ''}
+          busy={finding.running}
+          onPress={() => finding.start({ networkId, addresses: add })}
+        >
+          {t('continue')}
+        </Button>
+      ) : (
+        <Button kind={kind === 'remove' ? 'danger' : 'primary'} busy={changing.running} onPress={() => void propose()}>
+          {t('propose')}
+        </Button>
+      )}
+    </>
+  );
+  return (
+    <Dialog isOpen isDismissable={false} onClose={onClose} title={t(`${kind}.title`, { name })} footer={footer}>
+      <Stack gap={4}>
+        {added === undefined && ownName !== null && (
+          <TextField label={t('ownName')} value={ownName} onChange={setOwnName} maxLength={networkNameMax} />
+        )}
+        {added === undefined ? (
+          <AddressesField value={typed} onChange={(text) => finding.running || setTyped(text)} />
+        ) : (
+          <NextList names={[...staying, ...added]} seen={seen} />
+        )}
+        <ErrorPanel error={finding.error} compact />
+        <TaskProgress task={changing} />
+      </Stack>
+    </Dialog>
+  );
+}
+
+function NextList({ names, seen }: { readonly names: readonly string[]; readonly seen: AuthoritiesView }) {
+  const t = useTexts('authorities');
+  const count = names.length;
+  return (
+    <>
+      <Text strong>{t('next', { count, names: names.join(', ') })}</Text>
+      {count < 3 ? <Notice kind="warning">{t(`advice.${count}`)}</Notice> : <Text>{t('next.majority')}</Text>}
+      <Text>{t('next.text')}</Text>
+      {seen.needsSplit && <Notice title={t('split')}>{t('split.text')}</Notice>}
+      {seen.members.length === 1 && <Notice kind="warning">{t('next.backups')}</Notice>}
+    </>
+  );
+}

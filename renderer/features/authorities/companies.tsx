@@ -1,0 +1,124 @@
+/** Lists the companies that run a network's authorities, and says how many more may fail. */
+import { Replace, Trash2, UserPlus } from 'lucide-react';
+import { useState } from 'react';
+import { authoritiesMax } from '../../../core/base/limits.ts';
+import type { AuthoritiesView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Badge, Button, ErrorPanel, Menu, Notice, Query, Section, Stack, StateBadge, Text } from '../../ui/index.ts';
+import { Rows, SettingRow } from '../settings/rows.tsx';
+import styles from './authorities.module.css';
+import { ChangeAuthorities, type WantedChange } from './change-authorities.tsx';
+
+export function Companies({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('authorities');
+  const survey = useCall('ownNetwork.authorities', { networkId }, { everyMs: 5_000 });
+  const isLocal = useCall('ownNetwork.file', { networkId }).data?.reach === null;
+  const [change, setChange] = useState<WantedChange | null>(null);
+  return (
+    <Query result={survey}>
+      {(seen) => {
+        const { members } = seen;
+        const isMember = members.some(({ isOwn }) => isOwn);
+        const invite = isMember && (
+          <Button icon={<UserPlus />} isDisabled={members.length >= authoritiesMax} onPress={() => setChange({ kind: 'invite' })}>
+            {t('invite')}
+          </Button>
+        );
+        return (
+          <Section title={t('companies')} actions={invite}>
+            <Stack gap={3}>
+              {survey.error === null ? <Tolerance seen={seen} /> : <ErrorPanel error={survey.error} compact />}
+              {!isMember && (
+                <Notice kind="warning" title={t('removed')}>
+                  {t('removed.text')}
+                </Notice>
+              )}
+              <Rows>
+                {members.map((member) => (
+                  <Company
+                    key={member.name}
+                    member={member}
+                    isLast={members.length === 1}
+                    onChange={isMember && !seen.needsSplit ? setChange : null}
+                  />
+                ))}
+              </Rows>
+              {members.length > 1 && (
+                <Text size="small" tone="quiet">
+                  {t('backups')}
+                </Text>
+              )}
+              {members.length > 1 && seen.wholeBackups.length > 0 && (
+                <p className={styles.words}>{t('backups.whole', { paths: seen.wholeBackups.join(', ') })}</p>
+              )}
+              {isLocal && (
+                <Text size="small" tone="quiet">
+                  {t('local')}
+                </Text>
+              )}
+            </Stack>
+            {change !== null && <ChangeAuthorities networkId={networkId} seen={seen} change={change} onClose={() => setChange(null)} />}
+          </Section>
+        );
+      }}
+    </Query>
+  );
+}
+
+function Tolerance({ seen: { members, threshold, mayFail } }: { readonly seen: AuthoritiesView }) {
+  const t = useTexts('authorities');
+  const all = members.length;
+  const working = members.filter(({ answers, hasShare }) => answers && hasShare).length;
+  if (working < threshold)
+    return (
+      <Notice kind="danger" title={t('down')}>
+        {t('down.text', { working, threshold })}
+      </Notice>
+    );
+  if (all === 1) return <Notice title={t('sole')}>{t('advice.1')}</Notice>;
+  return (
+    <Notice kind={mayFail > 0 && working === all ? 'success' : 'warning'} title={t('working', { working, all, threshold })}>
+      {all === 2 ? t('advice.2') : t('mayFail', { count: mayFail })}
+    </Notice>
+  );
+}
+
+interface CompanyProps {
+  readonly member: AuthoritiesView['members'][number];
+  readonly isLast: boolean;
+  /** Null if the operator cannot remove or replace this company. */
+  readonly onChange: ((change: WantedChange) => void) | null;
+}
+
+function Company({ member: { name, url, answers, hasShare, isOwn }, isLast, onChange }: CompanyProps) {
+  const t = useTexts('authorities');
+  const lacksShare = answers && !hasShare;
+  return (
+    <SettingRow title={name} help={lacksShare ? t('noShare.text') : url}>
+      {isOwn && <Badge>{t('own')}</Badge>}
+      {lacksShare ? <Badge tone="danger">{t('noShare')}</Badge> : <StateBadge state={answers ? 'reachable' : 'unreachable'} />}
+      {onChange !== null && lacksShare && (
+        <Button size="small" onPress={() => onChange({ kind: 'renew' })}>
+          {t('renew')}
+        </Button>
+      )}
+      {onChange !== null && (
+        <Menu
+          label={t('actions', { name })}
+          items={[
+            { id: 'replace', label: t('replace'), icon: <Replace />, onAction: () => onChange({ kind: 'replace', name }) },
+            {
+              id: 'remove',
+              label: t('remove'),
+              icon: <Trash2 />,
+              danger: true,
+              isDisabled: isLast,
+              onAction: () => onChange({ kind: 'remove', name }),
+            },
+          ]}
+        />
+      )}
+    </SettingRow>
+  );
+}

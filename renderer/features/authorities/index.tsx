@@ -1,0 +1,29 @@
+/** The operator's Authorities screen: open proposals, the companies and their health, and the proving keys. */
+
+import { useTexts } from '../../app/texts.ts';
+import { Page, PageHeader, Stack } from '../../ui/index.ts';
+import { HostCeremony } from '../ceremony/host-ceremony.tsx';
+import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { Companies } from './companies.tsx';
+import { OwnNode } from './own-node.tsx';
+import { Proposals } from './proposals.tsx';
+
+export default function Authorities() {
+  const t = useTexts('authorities');
+  const { network, choice } = useOwnNetwork();
+  return (
+    <Page>
+      <PageHeader title={t('title')} lead={t('lead')} actions={choice} />
+      <WhileRunning network={network}>
+        {(running) => (
+          <Stack key={running.id} gap={8}>
+            <Proposals networkId={running.id} />
+            <Companies networkId={running.id} />
+            <OwnNode network={running} />
+            <HostCeremony networkId={running.id} />
+          </Stack>
+        )}
+      </WhileRunning>
+    </Page>
+  );
+}

@@ -1,0 +1,48 @@
+/** Tells a member which companies may check traded data, who made the proving keys, and which company misbehaved. */
+
+import type { TrustView } from '../../../electron/views.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { Button, formatTime, Notice, Stack, Text, toastError } from '../../ui/index.ts';
+import { CheckedKeys } from '../ceremony/contributors.tsx';
+import { Disclosure } from '../requirements/disclosure.tsx';
+
+export function Judges({ trust: { authorities, needed, days } }: { readonly trust: TrustView }) {
+  const t = useTexts('authorities');
+  if (authorities.length === 1) return <Text>{t('judges.sole')}</Text>;
+  return <Text>{t('judges', { days, needed, names: authorities.join(', ') })}</Text>;
+}
+
+/** Appears above the buttons that offer and buy. It is folded after the first trade, and on a network with one authority and no ceremony. */
+export function BeforeTrade() {
+  const t = useTexts('authorities');
+  const trust = useCall('network.status', {}).data?.trust;
+  const hasTraded = useCall('offer.list', {}).data?.some(({ chainState }) => chainState === 'paid') ?? false;
+  if (trust === undefined) return null;
+  const isShared = trust.authorities.length > 1 || trust.contributors.length > 0;
+  return (
+    <Disclosure title={t('trust')} isOpen={isShared && !hasTraded}>
+      <Stack gap={2}>
+        <Judges trust={trust} />
+        <CheckedKeys contributors={trust.contributors} />
+      </Stack>
+    </Disclosure>
+  );
+}
+
+export function FaultyAuthorities() {
+  const t = useTexts('authorities');
+  const language = useLanguage();
+  const inWords = useSaid();
+  const dismissing = useAction('network.dismissWarning');
+  return useCall('network.status', {}).data?.warnings.map(({ company, warning, atMs }) => (
+    <Notice
+      key={company}
+      kind="warning"
+      title={t('warning', { company, time: formatTime(atMs, language) })}
+      action={<Button onPress={() => void dismissing.run({ company }).catch(toastError)}>{t('dismiss')}</Button>}
+    >
+      {inWords(warning)}
+    </Notice>
+  ));
+}

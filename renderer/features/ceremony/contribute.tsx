@@ -1,0 +1,101 @@
+/** A member's part in a ceremony: the call on Home, and the form that contributes to the proving keys. */
+
+import { useState } from 'react';
+import { networkNameMax } from '../../../core/base/limits.ts';
+import type { CeremonyView, TrustView } from '../../../electron/views.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, Card, ErrorPanel, formatTime, LinkButton, Notice, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
+import { TaskRow } from '../tasks/index.tsx';
+import { CheckedKeys, Contributors } from './contributors.tsx';
+
+/** Polls, because no event announces a ceremony. Only enrolled members may contribute. */
+function useCeremony(everyMs: number) {
+  const enabled = useCall('identity.get', {}).data?.state === 'enrolled';
+  const { data, error } = useCall('ceremony.get', {}, { enabled, everyMs });
+  const { open = null, mine = [], dropped = false } = data ?? {};
+  const hasContributed = open?.contributors.some(({ code, phase }) => phase === open.phase && mine.includes(code)) ?? false;
+  return { open, mine, dropped, error, hasContributed, isWanted: open?.isClosed === false && !hasContributed };
+}
+
+export function CeremonyCall() {
+  const t = useTexts('ceremony');
+  const { dropped, isWanted } = useCeremony(60_000);
+  const action = <LinkButton to="/settings/network">{t('show')}</LinkButton>;
+  if (dropped)
+    return (
+      <Notice kind="danger" title={t('dropped')} action={action}>
+        {t('dropped.text')}
+      </Notice>
+    );
+  return (
+    isWanted && (
+      <Notice title={t('open')} action={action}>
+        {t('open.text')}
+      </Notice>
+    )
+  );
+}
+
+export function MemberKeys({ trust }: { readonly trust: TrustView }) {
+  const t = useTexts('ceremony');
+  const { open, mine, dropped, error, hasContributed, isWanted } = useCeremony(5_000);
+  return (
+    <Section title={t('title')}>
+      <Stack gap={3}>
+        {dropped && (
+          <Notice kind="danger" title={t('dropped')}>
+            {t('dropped.text')}
+          </Notice>
+        )}
+        <CheckedKeys contributors={trust.contributors} mine={mine} />
+        {error !== null && <Text tone="quiet">{t('unknown')}</Text>}
+        {open !== null && (
+          <Card title={t(open.isRehearsal ? 'rehearsal' : 'hosted', { host: open.host })}>
+            <Stack gap={3}>
+              {isWanted ? <Contribute ceremony={open} /> : <Text>{t(hasContributed ? 'contributed' : 'closed')}</Text>}
+              <Contributors contributors={open.contributors} mine={mine} />
+            </Stack>
+          </Card>
+        )}
+      </Stack>
+    </Section>
+  );
+}
+
+function Contribute({ ceremony: { busyUntilMs } }: { readonly ceremony: CeremonyView }) {
+  const t = useTexts('ceremony');
+  const language = useLanguage();
+  const [name, setName] = useState('');
+  const contributing = useTask('ceremony.contribute');
+  // The task outlives this form if the user opens another screen.
+  const task = useCall('app.tasks', {}).data?.find(({ kind, state }) => kind === contributing.channel && state === 'running');
+  if (task !== undefined)
+    return (
+      <ul>
+        <TaskRow task={task} />
+      </ul>
+    );
+  return (
+    <>
+      <Text>
+        {t('open.text')} {t('contribute.text')}
+      </Text>
+      <TextField
+        label={t('name')}
+        help={t('name.help')}
+        value={name}
+        onChange={setName}
+        placeholder={t('anonymous')}
+        maxLength={networkNameMax}
+      />
+      {busyUntilMs !== null && <Text tone="quiet">{t('busy', { time: formatTime(busyUntilMs, language) })}</Text>}
+      <Row>
+        <Button kind="primary" busy={contributing.running} onPress={() => contributing.start({ name: name.trim() || t('anonymous') })}>
+          {t('contribute')}
+        </Button>
+      </Row>
+      <ErrorPanel error={contributing.error} compact />
+    </>
+  );
+}

@@ -1,0 +1,60 @@
+/** Shows who contributed to a network's proving keys. */
+
+import type { ContributorView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Badge, ErrorPanel, ProgressBar, Row, Text } from '../../ui/index.ts';
+import styles from '../network/network.module.css';
+
+interface ContributorsProps {
+  readonly contributors: readonly ContributorView[];
+  /** The codes of the profile's own contributions. */
+  readonly mine?: readonly string[];
+}
+
+export function Contributors({ contributors, mine = [] }: ContributorsProps) {
+  const t = useTexts('ceremony');
+  if (contributors.length === 0) return <Text tone="quiet">{t('nobody')}</Text>;
+  const hasPhases = contributors.some(({ phase }) => phase === 1);
+  return (
+    <div>
+      <ul className={styles.checks}>
+        {contributors.map(({ name, code, phase }) => (
+          <li key={code}>
+            <Row wrap>
+              <bdi>{name}</bdi>
+              <Text as="span" size="small" tone="quiet" mono>
+                {code}
+              </Text>
+              {hasPhases && <Badge>{t('phase', { phase })}</Badge>}
+              {mine.includes(code) && <Badge tone="success">{t('mine')}</Badge>}
+            </Row>
+          </li>
+        ))}
+      </ul>
+      <Text size="small" tone="quiet">
+        {t('names')}
+      </Text>
+    </div>
+  );
+}
+
+/** Describes the keys that the network file names. */
+export function Keys(props: ContributorsProps) {
+  const t = useTexts('ceremony');
+  if (props.contributors.length === 0) return <Text>{t('development')}</Text>;
+  return (
+    <div>
+      <Text>{t(props.contributors.some(({ phase }) => phase === 1) ? 'made.phases' : 'made')}</Text>
+      <Contributors {...props} />
+    </div>
+  );
+}
+
+/** Like {@link Keys}, but names the contributors only after this computer has verified their contributions. */
+export function CheckedKeys(props: ContributorsProps) {
+  const t = useTexts('ceremony');
+  const check = useCall('network.checkKeys', {}, { enabled: props.contributors.length > 0 });
+  if (check.error !== null) return <ErrorPanel error={check.error} compact onRetry={() => void check.refetch()} />;
+  return check.isLoading ? <ProgressBar label={t('checking')} value={null} /> : <Keys {...props} />;
+}

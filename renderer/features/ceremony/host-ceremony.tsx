@@ -1,0 +1,107 @@
+/** The operator's controls for a ceremony: begin, finish and cancel. */
+
+import { useState } from 'react';
+import type { CeremonyView, FileView } from '../../../electron/views.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Card, ConfirmDialog, DropZone, Query, RadioCards, Row, Section, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Contributors, Keys } from './contributors.tsx';
+
+export function HostCeremony({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('ceremony');
+  const trust = useCall('ownNetwork.file', { networkId }).data?.trust;
+  const ceremony = useCall('ownNetwork.ceremony', { networkId }, { everyMs: 5_000 });
+  const beginning = useTask('ownNetwork.beginCeremony');
+  const [isAsking, setAsking] = useState(false);
+  const begin = ceremony.data === null && (
+    <Button busy={beginning.running} onPress={() => setAsking(true)}>
+      {t('begin')}
+    </Button>
+  );
+  return (
+    <Section title={t('title')} actions={begin}>
+      <Stack gap={3}>
+        {trust !== undefined && <Keys contributors={trust.contributors} />}
+        <TaskProgress task={beginning} />
+        <Query result={ceremony}>{(open) => open !== null && <OpenCeremony networkId={networkId} ceremony={open} />}</Query>
+      </Stack>
+      {isAsking && (
+        <BeginDialog
+          onClose={() => setAsking(false)}
+          onBegin={(file) => beginning.start({ networkId, ...(file && { file: file.token }) })}
+        />
+      )}
+    </Section>
+  );
+}
+
+function BeginDialog({ onBegin, onClose }: { readonly onBegin: (file: FileView | null) => void; readonly onClose: () => void }) {
+  const t = useTexts('ceremony');
+  const [source, setSource] = useState<'file' | 'members'>('file');
+  const [file, setFile] = useState<FileView | null>(null);
+  const confirm = source === 'members' ? () => onBegin(null) : file && (() => onBegin(file));
+  const options = (['file', 'members'] as const).map((id) => ({ id, title: t(`source.${id}`), detail: t(`source.${id}.text`) }));
+  return (
+    <DecisionDialog title={t('begin')} confirmLabel={t('begin.confirm')} onConfirm={confirm} onClose={onClose}>
+      <Text>{t('begin.text')}</Text>
+      <RadioCards label={t('source')} value={source} onChange={setSource} options={options} columns={2} />
+      {source === 'file' && (
+        <DropZone kind="powers" title={file?.name ?? t('source.drop')} detail={t('source.drop.text')} onFile={setFile} />
+      )}
+    </DecisionDialog>
+  );
+}
+
+function OpenCeremony({ networkId, ceremony }: { readonly networkId: string; readonly ceremony: CeremonyView }) {
+  const t = useTexts('ceremony');
+  const { host, phase, contributors, isRehearsal, isClosed } = ceremony;
+  const isHost = useCall('ownNetwork.authorities', { networkId }).data?.members.some(({ name, isOwn }) => isOwn && name === host);
+  const finishing = useTask('ownNetwork.finishCeremony');
+  const cancelling = useAction('ownNetwork.cancelCeremony');
+  const [asked, setAsked] = useState<'finish' | 'discard' | null>(null);
+  const close = () => setAsked(null);
+  const finish = t(`finish.${phase}`);
+  return (
+    <Card title={t(isRehearsal ? 'rehearsal' : 'hosted', { host })}>
+      <Stack gap={3}>
+        <Text>{t(isClosed ? 'closed' : 'hosted.text')}</Text>
+        <Contributors contributors={contributors} />
+        {isHost && (
+          <Row wrap>
+            <Button
+              busy={finishing.running}
+              isDisabled={!contributors.some((each) => each.phase === phase)}
+              onPress={() => setAsked('finish')}
+            >
+              {finish}
+            </Button>
+            <Button kind="quiet" isDisabled={finishing.running} onPress={() => setAsked('discard')}>
+              {t('discard')}
+            </Button>
+          </Row>
+        )}
+        <TaskProgress task={finishing} />
+      </Stack>
+      <ConfirmDialog
+        isOpen={asked === 'finish'}
+        onClose={close}
+        title={finish}
+        confirmLabel={finish}
+        onConfirm={() => finishing.start({ networkId })}
+      >
+        {t(phase === 2 && isRehearsal ? 'finish.rehearsal' : `finish.${phase}.text`)}
+      </ConfirmDialog>
+      <ConfirmDialog
+        isOpen={asked === 'discard'}
+        onClose={close}
+        title={t('discard')}
+        confirmLabel={t('discard')}
+        danger
+        onConfirm={() => cancelling.run({ networkId })}
+      >
+        {t('discard.text')}
+      </ConfirmDialog>
+    </Card>
+  );
+}

@@ -1,0 +1,83 @@
+/** The operator of a network with one authority invites a company, removes it again, and holds a ceremony with the real circuits. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { cachedKnownPowers } from '../kit/ceremony-files.ts';
+import { launch, type RunningApp } from './app.ts';
+import { ask } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { approveProposal, looksRight, runAuthority, says, start } from './installations.ts';
+import { trySample } from './sample-trade.ts';
+import { willChoose } from './system-dialogs.ts';
+
+/** The timeout for one computation of the ceremony on a busy machine. */
+const COMPUTING_MS = 900_000;
+let alder: RunningApp;
+
+beforeAll(async () => {
+  alder = await launch();
+  alder.window.setDefaultTimeout(120_000);
+  await trySample(alder.window);
+  await handsAt(alder.window).become('Operator');
+  await handsAt(alder.window).open('Authorities');
+});
+afterAll(() => alder.close());
+
+test('an invited company shares the treasury until both companies agree on its removal', async ({ onTestFinished }) => {
+  const birch = await start();
+  onTestFinished(() => birch.close());
+  const address = await runAuthority(birch, 'Birch', 'localhost');
+  const { press, pick, type, agree } = handsAt(alder.window);
+  await says(alder, 'This network has one authority');
+  await press('Invite a company');
+  await type({ 'Name of your company': 'Alder', 'Addresses of the other companies': address });
+  await agree('Continue');
+  await says(alder, /Invite a third company\.$/);
+  await looksRight(alder, 'authorities-invite');
+  await agree('Propose the change');
+  await says(alder, 'Waits for others');
+  await approveProposal(birch, /Birch/);
+  for (const company of [alder, birch]) await says(company, '2 of 2 authorities work, and 2 are needed');
+
+  const networkId = (await ask(alder.window, 'app.get', {})).networks[0]?.id ?? '';
+  const payment = { networkId, address: `0x${'12'.repeat(20)}`, amount: String(10n ** 19n) };
+  await expect(ask(alder.window, 'ownNetwork.fund', payment)).rejects.toThrow('AUTHORITIES_WAITING');
+  await approveProposal(birch, payment.address);
+
+  await pick('Actions for Birch', 'Remove');
+  await agree('Propose the change');
+  await approveProposal(birch, 'Alder wants to remove Birch from the authorities.');
+  await says(alder, 'This network has one authority');
+  await says(birch, 'Your company is not an authority of this network');
+});
+
+test('a member contributes to a ceremony and finds the contribution in the final keys', { timeout: 3 * COMPUTING_MS }, async () => {
+  const { become, open, press, type, agree } = handsAt(alder.window);
+  await press('Begin a ceremony');
+  await willChoose(alder.app, await cachedKnownPowers(17));
+  await press('Choose a file');
+  await looksRight(alder, 'ceremony-begin');
+  await agree('Begin');
+  await says(alder, /^Ceremony hosted by/, COMPUTING_MS);
+
+  await become('Ada');
+  await press('Show the ceremony');
+  await type({ 'Public name': 'Ada Pumps' });
+  await looksRight(alder, 'ceremony-contribute');
+  await press('Contribute to the network’s keys');
+  await says(alder, /^Contributing to key/, COMPUTING_MS);
+  await says(alder, /^Your contribution is saved/, COMPUTING_MS);
+
+  await become('Operator');
+  await open('Authorities');
+  await says(alder, 'Ada Pumps');
+  await press('Finish the ceremony');
+  await agree('Finish the ceremony');
+  await says(alder, /^These members contributed to the keys/, COMPUTING_MS);
+
+  await become('Ada');
+  await alder.window.evaluate(() => {
+    location.hash = '/settings/network';
+  });
+  await says(alder, /^These members contributed to the keys/, COMPUTING_MS);
+  await says(alder, 'Your contribution');
+  await looksRight(alder, 'ceremony-finished');
+});

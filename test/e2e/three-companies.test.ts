@@ -1,0 +1,161 @@
+/** Three companies found a network in their windows. A fourth person joins and buys data. Then one company fails and is replaced. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { newFolder, type RunningApp } from './app.ts';
+import { ask } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { approveProposal, looksRight, patience, runAuthority, says, setUpProfile, start } from './installations.ts';
+import { paid } from './sample-trade.ts';
+import { importFewRows, offered, record, requireFewRows } from './small-trade.ts';
+import { willChoose, willSaveTo } from './system-dialogs.ts';
+
+const host = '127.0.0.2';
+const judges = /^If a buyer does not confirm within 3 days, 2 of these companies check the data and decide: Alder, Birch, Cedar\./;
+let alder: RunningApp;
+let birch: RunningApp;
+let cedar: RunningApp;
+let buyer: RunningApp;
+let code: string;
+
+const balanceAt = async ({ window }: RunningApp) => (await ask(window, 'identity.get', {})).pseudonyms[0]?.balance;
+const hasCoins = (running: RunningApp, count: bigint) => expect.poll(() => balanceAt(running), patience).toBe(String(count * 10n ** 18n));
+
+async function admit(company: RunningApp, name: string): Promise<void> {
+  const { open, choose, press, button } = handsAt(company.window);
+  await open('Members');
+  await choose(new RegExp(name));
+  await press('Approve');
+  await button('Approve').waitFor({ state: 'detached' });
+  await open('Authorities');
+}
+
+beforeAll(async () => {
+  [alder, birch, cedar, buyer] = [await start(), await start(), await start(), await start()];
+});
+afterAll(() => Promise.all([alder, birch, cedar, buyer].map((running) => running.close())));
+
+test('a company invites two others to found a network, and a wrong address leaves nothing behind', async () => {
+  const addresses = await Promise.all([runAuthority(birch, 'Birch', host), runAuthority(cedar, 'Cedar', host)]);
+  const { window } = alder;
+  const { type, press } = handsAt(window);
+  await window.getByRole('button', { name: /^Run a network here/ }).click();
+  await window.getByText('People on other computers').click();
+  await window.getByText('Found it together with other companies').click();
+  await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': host, 'Name of your company': 'Alder' });
+  await type({ 'Addresses of the other companies': 'Birch' });
+  await press('Make the network');
+  await says(alder, 'AUTHORITY_ADDRESS_INVALID');
+  expect((await ask(window, 'app.get', {})).networks).toEqual([]);
+  await type({ 'Addresses of the other companies': addresses.join('\n') });
+  await looksRight(alder, 'founding-form');
+  await press('Make the network');
+  const waiting = await window.getByText(/^These companies have not approved yet: Birch, Cedar\./).innerText(patience);
+  code = waiting.slice(waiting.lastIndexOf(': ') + 2, -1);
+  await says(birch, 'Proposal by Alder');
+  await looksRight(birch, 'founding-invitation');
+});
+
+test('the founding survives a lock, and ends when both companies have compared the code and approved', async () => {
+  await approveProposal(birch, code);
+  await says(alder, /^These companies have not approved yet: Cedar\./);
+  await ask(alder.window, 'lock.lock', {});
+  await ask(alder.window, 'lock.unlock', {});
+  await says(alder, 'The founding of Valley Works is not finished');
+  await handsAt(alder.window).press('Start');
+  await approveProposal(cedar, code);
+  await says(alder, 'Network is working');
+  for (const company of [birch, cedar]) await says(company, '3 of 3 authorities work, and 2 are needed');
+  await says(birch, 'One authority may fail.');
+  await looksRight(birch, 'authorities-three');
+});
+
+test('a company makes its authority read its own validator', async () => {
+  const { open, press } = handsAt(birch.window);
+  await press('Run a validator here');
+  await says(birch, /^Your authority reads the chain only from http:\/\/127\.0\.0\.1:/);
+  await open('Overview');
+  await says(birch, 'Network is working');
+});
+
+test('members join and get their coins once two companies have approved them', async () => {
+  const file = join(newFolder(), 'network.json');
+  await handsAt(birch.window).press('Invite');
+  await willSaveTo(birch.app, file);
+  await handsAt(birch.window).press('Save the network file');
+  await says(birch, `Saved as ${file}`);
+  await birch.window.keyboard.press('Escape');
+  await handsAt(cedar.window).pick('Profile Operator; switch', 'Add a profile');
+  for (const member of [buyer, cedar]) {
+    await member.window.getByRole('button', { name: /^Join a network/ }).click();
+    await willChoose(member.app, file);
+    await handsAt(member.window).press('Choose a file');
+    await says(member, judges);
+    await handsAt(member.window).press('Join this network');
+  }
+  await buyer.window.getByText('I need data').click();
+  await setUpProfile(buyer, 'Carl', 'Carl Analytics');
+  await setUpProfile(cedar, 'Ada', 'Ada Pumps');
+  for (const name of ['Carl Analytics', 'Ada Pumps']) await admit(alder, name);
+  await says(buyer, 'Your application needs the approval of a majority of the authorities.');
+  expect(await ask(buyer.window, 'identity.get', {})).toMatchObject({ state: 'pending', undecided: ['Birch', 'Cedar'] });
+  for (const name of ['Carl Analytics', 'Ada Pumps']) await admit(birch, name);
+  for (const member of [buyer, cedar]) await hasCoins(member, 100n);
+});
+
+test('the buyer reads who may check the data, and buys while one company is offline', async () => {
+  const requestId = await requireFewRows(buyer.window);
+  const datasetId = await importFewRows(cedar, 'Pump 7');
+  await record(cedar.window, datasetId);
+  const { offerId } = await ask(cedar.window, 'offer.make', { requestId, datasetId, columns: null });
+  await offered(cedar.window, offerId);
+  await cedar.close();
+  const { open, choose, press, agree } = handsAt(buyer.window);
+  await open('My requests');
+  await choose(/5 coins/);
+  await press('Buy');
+  await says(buyer, judges);
+  await says(buyer, /^This network uses development keys/);
+  await looksRight(buyer, 'first-trade-judges');
+  await agree('Buy');
+  await paid(buyer.window, offerId);
+  await hasCoins(buyer, 95n);
+  await open('Home');
+  await says(buyer, /^Cedar did not send its part of a key/);
+  await looksRight(buyer, 'authority-warning');
+  await press('Dismiss');
+  await buyer.window.getByText(/^Cedar did not send/).waitFor({ state: 'detached' });
+});
+
+test('a payment waits for a second company, which can refuse it and approve it later', async () => {
+  const { open, choose, type, press } = handsAt(alder.window);
+  await open('Members');
+  await choose(/Carl Analytics/);
+  await alder.window.getByText('Send more coins').first().click();
+  await type({ Coins: '7' });
+  await press('Send coins');
+  await says(alder, 'Other companies must approve');
+  await says(birch, /^Approved by: Alder\. 2 approvals are needed/);
+  await looksRight(birch, 'authorities-proposal');
+  await handsAt(birch.window).press('Refuse');
+  await birch.window.getByText(/^Earlier proposals/).click();
+  await says(birch, 'Refused by you');
+  await hasCoins(buyer, 95n);
+  await approveProposal(birch, /\b7(\.0)? coins/);
+  await hasCoins(buyer, 102n);
+});
+
+test('two companies replace the offline company, and members see the new list', async () => {
+  cedar = await start();
+  const address = await runAuthority(cedar, 'Dogwood', host);
+  const { pick, type, agree } = handsAt(birch.window);
+  await says(birch, '2 of 3 authorities work, and 2 are needed');
+  await pick('Actions for Cedar', 'Replace');
+  await type({ 'Addresses of the other companies': address });
+  await agree('Continue');
+  await says(birch, 'The authorities will be: Alder, Birch, Dogwood.');
+  await agree('Propose the change');
+  for (const company of [alder, cedar]) await approveProposal(company, /Dogwood/);
+  for (const company of [alder, birch, cedar]) await says(company, '3 of 3 authorities work, and 2 are needed');
+  const listed = async () => (await ask(buyer.window, 'network.status', {})).trust.authorities;
+  await expect.poll(listed, patience).toEqual(['Alder', 'Birch', 'Dogwood']);
+});
