@@ -292,7 +292,7 @@ test('the delay grows with wrong passphrases and resets after the right one', as
   texts.push('wrong', 'wrong', 'correct horse');
   await lock.unlock();
   expect(waits).toEqual([0, 0, 0, 1000, 2000, 4000]);
-  expect(problems.at(-1)).toContain('longer');
+  expect(problems.at(-1)).toContain('increases the waiting time');
   await lock.lock();
   texts.push('correct horse');
   await lock.unlock();
