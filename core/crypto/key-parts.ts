@@ -52,7 +52,7 @@ export function checkKeyPart(
   return checkIdentityKey(engine, { ...parameters, zc: commitment }, identity, part);
 }
 
-/** Combines t checked parts into the identity key. `index` is the authority's number in the list, starting at 1. */
+/** Combines t or more parts into the identity key. `index` is the authority's number in the list, starting at 1. */
 export function combineKeyParts(
   engine: PairingEngine,
   parts: readonly { readonly index: number; readonly part: IdentityKey }[],

@@ -1,11 +1,12 @@
 /**
- * Collects the parts of an identity key from the authorities, and combines t of them (docs/authorities.md).
- * Invariant: each part is checked against its authority's commitment on the chain, so a false part identifies its sender.
+ * Collects the parts of an identity key from the authorities, and combines them (docs/authorities.md).
+ * Invariant: every returned key matches the public parameters. If the parts give a wrong key, their commitments identify the liars.
  */
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodePublishedShares } from '../../crypto/authority-encodings.ts';
+import { checkIdentityKey } from '../../crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { checkKeyPart, combineKeyParts } from '../../crypto/key-parts.ts';
 import { openBox } from '../../crypto/message-box.ts';
@@ -28,13 +29,14 @@ interface WantedKey extends KeyPurpose {
   readonly ownPart?: () => Promise<IdentityKey>;
 }
 
+type PartCheck = (member: PanelMember, part: IdentityKey) => boolean;
+
 export class KeyCollector {
   readonly #engine: PairingEngine;
   readonly #parameters: PublicParameters;
   readonly #onFaulty: OnFaultyAuthority;
   /** The last warning about each authority. A lasting fault is reported once. */
   readonly #warned = new Map<Hex, string | undefined>();
-  #checked: { readonly shares: Hex; readonly commitments: readonly GtElement[] } | undefined;
 
   constructor(engine: PairingEngine, parameters: PublicParameters, onFaulty: OnFaultyAuthority) {
     this.#engine = engine;
@@ -43,24 +45,53 @@ export class KeyCollector {
   }
 
   /** @throws AppError `SERVICE_UNREACHABLE` if too few authorities answer, or their refusal */
-  async collect(authorities: PanelClient, { keys, ownPart, ...wanted }: WantedKey): Promise<IdentityKey> {
-    const [engine, { panel }, { identity }] = [this.#engine, authorities, wanted];
-    const commitments = this.#commitmentsOf(panel);
+  async collect(authorities: PanelClient, wanted: WantedKey): Promise<IdentityKey> {
+    const [{ panel }, { identity }] = [authorities, wanted];
+    let answers = await this.#ask(authorities, wanted);
+    // One check of the combined key is much cheaper than a check of each part.
+    let key = this.#combine(panel, answers);
+    if (key !== null && !checkIdentityKey(this.#engine, this.#parameters, identity, key)) {
+      const commitments = this.#commitmentsOf(panel);
+      const isGood: PartCheck = ({ index }, part) =>
+        checkKeyPart(this.#engine, this.#parameters, commitments[index - 1] as GtElement, identity, part);
+      const liars = [...answers.values].flatMap(([member, part]) => (isGood(member, part) ? [] : [member]));
+      // False parts can end the wait before slow, honest authorities have answered.
+      if (answers.values.size - liars.length < panel.threshold)
+        answers = await this.#ask(authorities, wanted, (member, part) => !liars.includes(member) && isGood(member, part));
+      answers = {
+        values: new Map([...answers.values].filter(([member]) => !liars.includes(member))),
+        failures: new Map([...answers.failures, ...liars.map((member) => [member, keyInvalid()] as const)]),
+      };
+      key = this.#combine(panel, answers);
+    }
+    if (panel.size > 1) for (const member of panel.members) this.#report(member, warningAbout(member, panel, answers));
+    if (key === null) throw noMajority(panel, answers);
+    return key;
+  }
+
+  #ask(
+    authorities: PanelClient,
+    { keys, ownPart, ...wanted }: WantedKey,
+    isGood: PartCheck = () => true,
+  ): Promise<PanelAnswers<IdentityKey>> {
     const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
       const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
       // An honest authority may see a change a moment before or after the requester does.
-      if (changes !== (panel.state?.changes ?? 0)) throw shareMissing();
-      const plaintext = await openBox(keys.messageKey, keyPartLabel(identity), fromHex(box));
-      return plaintext === null ? null : decodedKey(engine, plaintext);
+      if (changes !== (authorities.panel.state?.changes ?? 0)) throw shareMissing();
+      const plaintext = await openBox(keys.messageKey, keyPartLabel(wanted.identity), fromHex(box));
+      return plaintext === null ? null : decodedKey(this.#engine, plaintext);
     };
-    const answers = await authorities.ask(async (client, { index, account }, signal) => {
-      const part = await (ownPart !== undefined && account === keys.account.address ? ownPart() : fetchPart(client, signal));
-      if (part === null || !checkKeyPart(engine, this.#parameters, commitments[index - 1] as GtElement, identity, part)) throw keyInvalid();
-      return { index, part };
+    return authorities.ask(async (client, member, signal) => {
+      const part = await (ownPart !== undefined && member.account === keys.account.address ? ownPart() : fetchPart(client, signal));
+      if (part === null || !isGood(member, part)) throw keyInvalid();
+      return part;
     });
-    if (panel.size > 1) for (const member of panel.members) this.#report(member, warningAbout(member, panel, answers));
-    if (answers.values.size < panel.threshold) throw noMajority(panel, answers);
-    return combineKeyParts(engine, [...answers.values.values()].slice(0, panel.threshold));
+  }
+
+  /** Combines all parts, so that a false surplus part is noticed too. Returns null if there are fewer than t. */
+  #combine({ threshold }: Panel, { values }: PanelAnswers<IdentityKey>): IdentityKey | null {
+    const parts = [...values].map(([{ index }, part]) => ({ index, part }));
+    return parts.length < threshold ? null : combineKeyParts(this.#engine, parts);
   }
 
   #report({ account, name }: PanelMember, warning: Sentence | undefined): void {
@@ -72,11 +103,9 @@ export class KeyCollector {
   #commitmentsOf({ state, size }: Panel): readonly GtElement[] {
     const [engine, { zc }] = [this.#engine, this.#parameters];
     if (state === null || size === 1) return [zc];
-    if (this.#checked?.shares === state.shares) return this.#checked.commitments;
     try {
       const commitments = checkDeal(engine, decodePublishedShares(engine, fromHex(state.shares), size).deal, zc);
       if (commitments === null) throw keyInvalid();
-      this.#checked = { shares: state.shares, commitments };
       return commitments;
     } catch (error) {
       throw error instanceof DecodeError ? keyInvalid() : error;

@@ -88,6 +88,16 @@ describe('a key', () => {
     expect(member.warnings).toEqual([expect.stringMatching(/^B did not send/), expect.stringMatching(/^E did not send/)]);
   });
 
+  test('arrives although two liars answer before a slow, honest authority', async () => {
+    const box = toHex(await sealBox(systemRandom, dataset.owner.messageKey.publicKey, keyPartLabel(identity), await opened(c)));
+    const member = scene.member({ network: await answering([a, b], { version: 3, changes: 1, box }) });
+    // The first request that reaches an honest authority hangs until the key has arrived.
+    const delayed = Promise.withResolvers<null>();
+    vi.spyOn(world.chain, 'dataRecord').mockReturnValueOnce(delayed.promise);
+    await expectKey(member).finally(() => delayed.resolve(null));
+    expect(member.warnings).toEqual([expect.stringMatching(/^A sent a false/), expect.stringMatching(/^B sent a false/)]);
+  });
+
   test('fails with a temporary error that names the companies if three are down', async () => {
     const { client } = scene.member({ network: await answering([a, c, d], {}, 502) });
     const error = { code: 'SERVICE_UNREACHABLE', message: expect.stringContaining('from: A, C, D.') };
