@@ -22,6 +22,7 @@ import { contentWithList, hasCard, nextList, requireDistinct } from '../sharing/
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../sharing/network-file.ts';
 import { surveyAuthorities } from './authorities-survey.ts';
 import { cardAt, infoAt, ownDestination } from './authority/cards.ts';
+import { storeNetworkFile } from './authority/network-files.ts';
 import { runChange } from './authority/run-change.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from './hand-over.ts';
 import { JUDGE_WEI } from './network-deployment.ts';
@@ -120,6 +121,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
     await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
+    // The operator needs its own copy, because all authorities in the known file may be gone after the change.
+    await storeNetworkFile(home, file);
     ({ faulty } = await runChange({ home, keys, proposal: { kind: 'change', number, file }, signal }));
   }
   const { network } = await renewedNetwork(home);

@@ -10,9 +10,9 @@ import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { adoptMembers } from '../adapters/chain/registry-adoption.ts';
 import { HomeStore } from '../adapters/home/home-store.ts';
-import { AppError } from '../base/app-error.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
 import { fromHex } from '../base/bytes.ts';
-import { say } from '../base/sentence.ts';
+import { listed, say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { changeInvalid } from '../sharing/authorities/change-document.ts';
 import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../sharing/network-file.ts';
@@ -22,7 +22,7 @@ import { requireUpdatedValidators } from './hand-over.ts';
 import { FOLLOW_MS } from './network-following.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { distributeNetworkFile, publishNetworkFile } from './network-publishing.ts';
-import { networkAt, renewedNetwork } from './network-renewal.ts';
+import { networkAt, networkIn, renewedNetwork } from './network-renewal.ts';
 import { type KnownBackup, knownBackups } from './pkg-backups.ts';
 import { servicesBehind } from './proxy-change.ts';
 import { requireUpgraded } from './trade-tools.ts';
@@ -49,7 +49,17 @@ export async function splitPkg(
 ): Promise<ChangedAuthorities & { readonly backups: readonly KnownBackup[] }> {
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   await moveToNewContracts(home, operator, split, signal).finally(() => operator.close());
-  return { ...(await changeAuthorities(home, lock, split, signal)), backups: await knownBackups(join(home, 'pkg')) };
+  const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
+  // Once the old PKG is gone, members with an older file can learn the new authorities only from the proxies.
+  await servicesBehind(await distributeNetworkFile(home, (await networkIn(home)).text));
+  return { ...changed, backups: await knownBackups(join(home, 'pkg')) };
+}
+
+function explainWaiting(error: unknown): never {
+  if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
+  const consequence = say`The contracts are ready, but the PKG still holds the whole secret.`;
+  const remedy = listed([error.sentences.remedy, say`After they approve, repeat the split to complete it.`], ' ');
+  throw new AppError(error.code, { what: error.sentences.what, consequence, remedy }, { data: error.data });
 }
 
 const moveToNewContracts = asking(async (home: string, operator: HomeStore, split: PkgSplit, signal: AbortSignal | undefined) => {
@@ -121,7 +131,7 @@ async function untilPkgServes(network: Network, signal: AbortSignal | undefined)
   }
   throw new AppError('SPLIT_PKG_BEHIND', {
     what: 'The PKG does not serve the new network file.',
-    consequence: 'The new contracts are deployed, but the PKG still holds the whole secret.',
+    consequence: 'The contracts are ready, but the PKG still holds the whole secret.',
     remedy: 'Start or restart the PKG, then repeat the split.',
   });
 }
