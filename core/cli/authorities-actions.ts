@@ -1,7 +1,10 @@
 /** Implements `vouchsafe authorities list`, `change` and `split`. */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities } from '../services/authorities-change.ts';
 import { type SurveyedAuthority, surveyAuthorities } from '../services/authorities-survey.ts';
+import { ownNodeOf } from '../services/authority/own-node.ts';
 import { type PkgSplit, splitPkg } from '../services/pkg-split.ts';
 import { argumentInvalid } from './arguments.ts';
 import { addResult, print, warn } from './output.ts';
@@ -18,6 +21,8 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
     );
   const reserve = mayFail < 0 ? 'Too few are working, so keys, enrolments and verdicts wait.' : `${mayFail || 'No'} more may fail.`;
   print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
+  if (members.length > 1 && members.some(({ isOwn }) => isOwn) && existsSync(join(home, 'pkg')) && (await ownNodeOf(home)) === null)
+    warn('Your authority trusts every chain node in the network file. Select a node of your company with `vouchsafe authorities node`.');
   if (members.length === 2) warn('Two authorities need each other. Add a third, so that one may fail.');
   if (members.some(({ answers, hasShare }) => answers && !hasShare))
     warn('To give every authority a new share, run `vouchsafe authorities change --renew`.');

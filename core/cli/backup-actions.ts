@@ -25,7 +25,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
         : "Move the restored home into the network's folder and name it `operator`. The operator's commands expect it there.",
   },
   pkg: {
-    holds: 'everything of the PKG: its master secret, who has applied, and which keys it issued',
+    holds: 'everything of the PKG: its share or master secret, who has applied, and which keys it issued',
     next: (home) => `Run it with: ${commandLine('pkg', home)}\nNever run the original PKG at the same time.`,
   },
   proxy: {
@@ -33,7 +33,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
     next: (home) => `Run it with: ${commandLine('proxy', home)}\nNever run the original proxy at the same time.`,
   },
   network: {
-    holds: 'everything of the network: the homes of operator, PKG, proxies and validators, and the chain',
+    holds: 'everything of the network in this folder: operator, PKG, and any proxies, validators and chain',
     next: (home) => `Run it with: ${commandLine('network start', home)}\nNever run the original network at the same time.`,
   },
 };

@@ -2,6 +2,7 @@
  * Implements `vouchsafe demo`. It creates a network, starts its services as child processes, and runs a trade with the given data. It
  * exits with an error if any check fails.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
@@ -14,9 +15,10 @@ import { writing } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
 import type { PassphraseCost } from '../crypto/sealed-document.ts';
-import { createNetwork, networkShape } from '../services/network-creation.ts';
+import { createNetwork, type NetworkPlan, networkShape } from '../services/network-creation.ts';
 import { networkFolders, smallestGroups } from '../services/network-folders.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
+import { tellAuthorities } from './authorities-story.ts';
 import { forceRefusals } from './force.ts';
 import { trialView } from './json-views.ts';
 import { chainIdOf } from './network-source.ts';
@@ -29,6 +31,10 @@ import { printTrial } from './trade-words.ts';
 
 const SAMPLE = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const OWN_CHAIN_ID = 76401;
+/** The smallest network that keeps a majority after two authorities fail. */
+const COMPANIES_MIN = 5;
+/** All authorities share this machine. More of them could exceed each other's timeouts. */
+const COMPANIES_MAX = 7;
 
 /**
  * The passphrase is 18 random bytes, so it needs no slow hash. The lowest cost saves time, because the passphrase is hashed for each of
@@ -44,11 +50,13 @@ interface DemoOptions {
   readonly chain?: string;
   readonly keep?: string;
   readonly force?: boolean;
+  readonly authorities?: string;
 }
 
 export async function runDemo(options: DemoOptions): Promise<void> {
   const [low, high, ...more] = options.between;
   if (low === undefined || high === undefined || more.length > 0) throw argumentInvalid('--between takes two numbers');
+  const companies = companiesOf(options);
   const folder = options.keep ?? (await mkdtemp(join(tmpdir(), 'vouchsafe-demo-')));
   await writing(folder, () => mkdir(folder, { recursive: true }));
   // This passphrase is for this run only. With --keep it is printed, so the homes can be opened later.
@@ -72,23 +80,6 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   for (const signal of stopSignals) process.on(signal, interrupted);
   try {
     const data = await dataOf(options, folder);
-    const networkHome = join(folder, 'network');
-    report.stage(0, 'Make the network');
-    const chainId = options.chain === undefined ? OWN_CHAIN_ID : await chainIdOf(options.chain);
-    await createNetwork({
-      home: networkHome,
-      lock,
-      name: 'Demo network',
-      chainId,
-      groups: smallestGroups,
-      proxies: 4,
-      threshold: 2,
-      firstPort: 0,
-      ...(options.chain === undefined ? {} : { externalChain: { rpcUrl: options.chain, confirmations: 0 } }),
-      onStep: (step) => report.progress(english(step)),
-      onProvingKeys: (text) => report.progress(text),
-    });
-    await startServices(services, networkHome, passphrase, report);
     const plan: StoryPlan = {
       folder,
       lock,
@@ -97,8 +88,14 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       keywords: ['temperature', 'machine'],
       ...(options.column === undefined ? {} : { column: options.column }),
     };
+    const network = await networkPlanOf(options, plan, report);
+    if (companies === 1) {
+      report.stage(0, 'Make the network');
+      await createNetwork(network);
+      await startServices(services, network.home, passphrase, report);
+    }
     try {
-      await tellStory(plan, report);
+      await (companies === 1 ? tellStory(plan, report) : tellAuthorities(plan, network, companies, report));
     } catch (error) {
       if (!(error instanceof DataNotFitting)) throw error;
       report.done('dry run: the data does not meet the requirement');
@@ -116,6 +113,30 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     await leave();
     for (const signal of stopSignals) process.off(signal, interrupted);
   }
+}
+
+function companiesOf({ authorities = '1', chain, force }: DemoOptions): number {
+  const count = wholeNumber(authorities, '--authorities');
+  if (count === 1) return count;
+  if (count < COMPANIES_MIN || count > COMPANIES_MAX) throw argumentInvalid(`--authorities takes ${COMPANIES_MIN} to ${COMPANIES_MAX}`);
+  if (chain !== undefined || force) throw argumentInvalid('--authorities cannot be combined with --chain or --force');
+  return count;
+}
+
+async function networkPlanOf({ chain }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
+  return {
+    home: join(folder, 'network'),
+    lock,
+    name: 'Demo network',
+    chainId: chain === undefined ? OWN_CHAIN_ID : await chainIdOf(chain),
+    groups: smallestGroups,
+    proxies: 4,
+    threshold: 2,
+    firstPort: 0,
+    ...(chain === undefined ? {} : { externalChain: { rpcUrl: chain, confirmations: 0 } }),
+    onStep: (step) => report.progress(english(step)),
+    onProvingKeys: (text) => report.progress(text),
+  };
 }
 
 /** Returns the path of the file to sell. With --rows, that file is a copy that has only the first rows. */

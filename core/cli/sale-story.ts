@@ -36,8 +36,8 @@ export class DataNotFitting extends Error {
   }
 }
 
-const PRICE = 5n * 10n ** 18n;
-const DAY_SECONDS = 24 * 3600;
+export const PRICE = 5n * 10n ** 18n;
+export const DAY_SECONDS = 24 * 3600;
 /** The buyer's exclusivity lasts this many days after the deadline. */
 const EXCLUSIVE_DAYS = 30;
 
@@ -150,7 +150,7 @@ async function tellSecondSale(
   listener.check(`the contract refuses the offer: ${refusal.slice(0, refusal.indexOf('('))}`, refusal.startsWith('ExclusivelyTaken'));
 }
 
-function codeOf(work: Promise<unknown>): Promise<string> {
+export function codeOf(work: Promise<unknown>): Promise<string> {
   return work.then(
     () => 'none',
     (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),
@@ -178,7 +178,7 @@ async function published(
   return requestId;
 }
 
-async function requirementFor({ data, column, between, keywords }: StoryPlan): Promise<Requirement> {
+export async function requirementFor({ data, column, between, keywords }: StoryPlan): Promise<Requirement> {
   const { columns, time } = await inspectTable(data);
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const found = column === undefined ? numbers[0] : numbers.find(({ name }) => name === column);

@@ -57,7 +57,11 @@ export const networkFile = 'network.json';
 export const networkFiles = [networkFile, 'genesis.json'];
 const serviceFile = 'service.json';
 /** The fields of `service.json` that a backup needs. */
-const serviceShape = z.looseObject({ service: z.enum(['validator', 'pkg', 'proxy']), artifactsFolder: z.string().optional() });
+const serviceShape = z.looseObject({
+  service: z.enum(['validator', 'pkg', 'proxy']),
+  artifactsFolder: z.string().optional(),
+  card: z.unknown().optional(),
+});
 /** Time allowed for a finished import to rename its folder. */
 const settleMs = 100;
 const settleAttempts = 50;
@@ -218,7 +222,8 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
     found.push({ path: database, place: join(staging, database) });
   }
   const description = await descriptionIn(home);
-  const { artifactsFolder } = description;
+  const { artifactsFolder, card } = description;
+  if (card !== undefined && !existsSync(join(home, networkFile))) throw notJoined();
   if (artifactsFolder !== undefined) {
     const folder = artifactsOf(home, artifactsFolder);
     found.push(
@@ -252,6 +257,14 @@ function networkRuns(folder: string): AppError {
     what: say`The network in ${folder} is running. Its chain can be saved only when the validators are stopped.`,
     consequence: 'No backup was made.',
     remedy: say`Stop the network and repeat the backup. While the network runs, you can save ${operator}, ${pkg} and each storage node separately.`,
+  });
+}
+
+function notJoined(): AppError {
+  return new AppError('BACKUP_BEFORE_JOINING', {
+    what: 'This authority has not joined a network yet.',
+    consequence: 'No backup was made.',
+    remedy: 'Save the backup after the authority has joined and holds its share.',
   });
 }
 

@@ -23,6 +23,7 @@ import type { ProposedBlocks } from '../adapters/validator/proposed-blocks.ts';
 import type { OrderingEvent, OrderingStatus } from '../adapters/validator/rbft-ordering.ts';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, utf8 } from '../base/bytes.ts';
+import type { Clock } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 import type { Verify } from '../consensus/signing.ts';
 import { createMclEngine } from '../crypto/mcl-engine.ts';
@@ -123,17 +124,21 @@ export async function startService(
   return startOpened(await HomeStore.open(home, lock), log, onFailure);
 }
 
-/** Starts a service from an open home, which avoids a second slow unlock. The home is closed when the service stops. */
+/**
+ * Starts a service from an open home, which avoids a second slow unlock. The home is closed when the service stops.
+ * @param blockClock The clock for a validator's block times.
+ */
 export async function startOpened(
   store: HomeStore,
   log: ServiceLog,
   onFailure: (error: unknown) => void = () => undefined,
+  blockClock: Clock = systemClock,
 ): Promise<Running> {
   try {
     const description = await readServiceDescription(store.folder);
     const running =
       description.service === 'validator'
-        ? await startOrderingValidator(store.folder, description, store, log, onFailure)
+        ? await startOrderingValidator(description, store, log, onFailure, blockClock)
         : await startPkgOrProxy(description, store, log, onFailure);
     // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
     return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
@@ -149,12 +154,13 @@ let verify: Verify | undefined;
 let blocks: ProposedBlocks | undefined;
 
 async function startOrderingValidator(
-  home: string,
   { listen, listenForPeers }: Extract<ServiceDescription, { service: 'validator' }>,
   store: HomeStore,
   log: ServiceLog,
   onFailure: (error: unknown) => void,
+  clock: Clock,
 ): Promise<Running> {
+  const home = store.folder;
   // Import on demand, so a process loads only the code of the services that it runs.
   const { start } = await import('./validator.ts');
   const { startRbftOrdering } = await import('../adapters/validator/rbft-ordering.ts');
@@ -169,6 +175,7 @@ async function startOrderingValidator(
   const config: ValidatorConfig = {
     folder: join(home, 'ledger'),
     genesis: document,
+    clock,
     verify: shared,
     ...(await listenAddress(listen, store)),
     log: (line) => log({ event: 'validator', data: { line } }),

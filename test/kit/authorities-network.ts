@@ -37,7 +37,8 @@ export async function startAuthoritiesNetwork(count: number, log: TestLog = () =
   }
 }
 
-async function runFounded(site: Site, network: Network, companies: [Company, ...Company[]]) {
+/** Starts the first company's services, and adds an owner and a buyer. */
+export async function runFounded(site: Site, network: Network, companies: [Company, ...Company[]]) {
   const withOperator = async <Result>(work: (operator: NetworkOperator) => Promise<Result>, company = companies[0]): Promise<Result> => {
     const operator = await openNetworkOperator(company.home, (await renewedNetwork(company.home)).network, site.plan.lock);
     return work(operator).finally(() => operator.close());
@@ -82,6 +83,6 @@ export async function approveAll({ plan }: Site, companies: readonly Company[]):
   }
 }
 
-async function createCompany({ plan: { lock, reach } }: Site, name: string, home: string): Promise<Company> {
+export async function createCompany({ plan: { lock, reach } }: Site, name: string, home: string): Promise<Company> {
   return { name, home, pkg: join(home, 'pkg'), ...(await createAuthorityHome({ home, lock, name, port: 0, reach })) };
 }

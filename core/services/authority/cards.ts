@@ -43,9 +43,9 @@ export async function ownDestination(home: string): Promise<Destination> {
   const description = existsSync(join(pkg, 'service.json')) ? await readServiceDescription(pkg) : undefined;
   if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
   const { network } = await networkIn(home);
-  // A sole PKG may run on another machine or behind a reverse proxy, so only the network file has its address.
-  const isSole = (network.authorities?.members.length ?? 1) === 1;
-  return { url: isSole || description === undefined ? network.pkg.url : addressFor(description.listen), authority: network.authority };
+  // A PKG of version 1 may run behind a reverse proxy, so only the network file has its address.
+  const url = network.authorities === undefined || description === undefined ? network.pkg.url : addressFor(description.listen);
+  return { url, authority: network.authority };
 }
 
 function addressInvalid(what: Sentence): AppError {

@@ -1,0 +1,188 @@
+/** The stages of `vouchsafe demo --authorities`. Each stage ends with a list of the parties that could have read the data. */
+import { join } from 'node:path';
+import { assert } from '../base/assert.ts';
+import type { Hex } from '../base/bytes.ts';
+import { english } from '../base/sentence.ts';
+import { surveyAuthorities } from '../services/authorities-survey.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../services/buying.ts';
+import type { NetworkPlan } from '../services/network-creation.ts';
+import { networkIn } from '../services/network-renewal.ts';
+import type { Participant } from '../services/participant.ts';
+import { createParticipant } from '../services/participant-home.ts';
+import { advanceSale, advanceTable, draftSale, importTable, tryRequest } from '../services/selling.ts';
+import { isInTurn, judgesOf, turnOf } from '../sharing/authorities/judges.ts';
+import { entityRoles } from '../sharing/chain-reader.ts';
+import { tellCeremony } from './ceremony-story.ts';
+import { type Company, DemoCompanies, isWaiting } from './demo-companies.ts';
+import { codeOf, DAY_SECONDS, DataNotFitting, PRICE, requirementFor } from './sale-story.ts';
+import { digestOf, type StoryListener, type StoryPlan } from './story-parts.ts';
+import { whenVisible } from './when-visible.ts';
+
+/** The starting balance of the owner and of the buyer, in wei. */
+const FUNDS = 10n * PRICE;
+
+interface Scene {
+  readonly plan: StoryPlan;
+  /** The first company's folder. */
+  readonly home: string;
+  readonly companies: DemoCompanies;
+  readonly listener: StoryListener;
+  /** The warnings that the members saw. */
+  readonly warnings: string[];
+}
+
+interface Trading extends Scene {
+  readonly owner: Participant;
+  readonly buyer: Participant;
+  readonly datasetId: Hex;
+}
+
+/** Runs all stages with `count` companies. @throws `DataNotFitting`, and the AppErrors of the steps */
+export function tellAuthorities(plan: StoryPlan, network: NetworkPlan, count: number, listener: StoryListener): Promise<void> {
+  const companies = new DemoCompanies(network);
+  const scene: Scene = { plan, home: network.home, companies, listener, warnings: [] };
+  return companies.run(async () => {
+    listener.stage(1, `${count} companies found a network`);
+    await companies.found(count);
+    await checkAllWork(scene);
+    await tellReaders(scene, ['the owner']);
+
+    listener.stage(2, 'Join the network');
+    await withMember(scene, 'owner', (owner) => withMember(scene, 'consumer', (buyer) => tellMembers(scene, owner, buyer)));
+  });
+}
+
+async function tellMembers(scene: Scene, owner: Participant, buyer: Participant): Promise<void> {
+  const { plan, companies, listener } = scene;
+  await tellReaders(scene, ['the owner']);
+
+  listener.stage(3, 'Run a ceremony');
+  const members = [
+    { name: 'Ada', participant: owner },
+    { name: 'Carl', participant: buyer },
+  ];
+  await tellCeremony({ withOperator: (work) => companies.withOperator(work), members }, listener);
+  await tellReaders(scene, ['the owner']);
+
+  listener.stage(4, 'Trade');
+  const { datasetId } = await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() });
+  await advanceTable(owner, datasetId, { onState: (state) => listener.done(`the dataset is ${state}`) });
+  const trading = { ...scene, owner, buyer, datasetId };
+  await sell(trading, { confirm: true });
+  await tellReaders(scene);
+  await tellFailures(trading);
+  await tellVerdict(trading);
+}
+
+async function tellFailures(trading: Trading): Promise<void> {
+  const { companies, listener, warnings } = trading;
+  const [liar, lost] = companies.present.slice(-2) as [Company, Company];
+  const isNamed = ({ name }: Company) => warnings.some((warning) => warning.startsWith(name));
+
+  listener.stage(5, `${lost.name} loses its computer`);
+  await companies.lose(lost);
+  await sell(trading, { confirm: true });
+  listener.check(`the buyer's program named ${lost.name}`, isNamed(lost));
+  await tellReaders(trading);
+
+  listener.stage(6, `${liar.name} lies`);
+  await companies.corrupt(liar);
+  await sell(trading, { confirm: true });
+  listener.check(`the buyer's program named ${liar.name}`, isNamed(liar));
+  await tellReaders(trading);
+
+  listener.stage(7, `The majority replaces ${liar.name} and ${lost.name}`);
+  await companies.replace([liar, lost]);
+  const { accounts } = await companies.state();
+  listener.check('the contract lists neither of the two', !accounts.includes(liar.account) && !accounts.includes(lost.account));
+  await checkAllWork(trading);
+  await tellReaders(trading);
+}
+
+async function tellVerdict(trading: Trading): Promise<void> {
+  const { companies, listener, buyer } = trading;
+  listener.stage(8, 'Judge a sale that the buyer does not confirm');
+  const offerId = await sell(trading, { confirm: false });
+  const judge = (home?: string) => companies.withOperator((operator) => operator.judge(offerId, true), home);
+  const { network } = await networkIn(trading.home);
+  const { days, needed } = judgesOf(network);
+  listener.check(`a company cannot open the data during the first ${days} days`, (await codeOf(judge())) === 'JUDGE_NOT_IN_TURN');
+  await companies.skip(days * DAY_SECONDS + 60, buyer.keysOf(0).account);
+  listener.done(`the demo moves the validators' clocks forward by ${days} days`);
+  const [offer, now, { accounts }] = [await buyer.trade.offer(offerId), await buyer.trade.timeSeconds(), await companies.state()];
+  assert(offer !== null, 'a sold offer must be on the chain');
+  for (const { name, home, account } of companies.present) {
+    if (!isInTurn(turnOf(network, accounts, offer, account), offer, now)) continue;
+    listener.done(`${name} checked the data and ${(await isWaiting(judge(home))) ? 'waits for other judges' : 'sent the verdict'}`);
+  }
+  const ended = await whenVisible(
+    () => buyer.trade.offer(offerId),
+    ({ state }) => state === 'paid',
+  );
+  listener.check('the verdict paid the owner', ended?.state === 'paid');
+  listener.check(`exactly ${needed} companies received the key`, companies.readers().length === needed);
+  await tellReaders(trading);
+}
+
+/** Sells the dataset for a new request, and returns the offer's id. */
+async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { confirm }: { confirm: boolean }): Promise<bigint> {
+  const deadline = Number(await buyer.trade.timeSeconds()) + 7 * DAY_SECONDS;
+  const terms = { price: PRICE.toString(), deadline, exclusiveUntil: 0, everyReading: false };
+  const { requestId } = await askFor(buyer, await requirementFor(plan), terms, 0);
+  await publishRequest(buyer, requestId);
+  await whenVisible(() => owner.trade.request(requestId));
+  const trial = await tryRequest(owner, requestId, datasetId);
+  if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId);
+  const { offerId } = await draftSale(owner, requestId, datasetId);
+  await advanceSale(owner, offerId);
+  listener.done('the buyer published a request, and the owner offered the data with a proof');
+  await whenVisible(() => buyer.trade.offer(BigInt(offerId)));
+  await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm });
+  const copy = join(plan.folder, `received-${requestId.slice(2, 10)}.csv`);
+  await saveBought(buyer, offerId, copy);
+  listener.check('the received file equals the sent one', (await digestOf(copy)) === (await digestOf(plan.data)));
+  return BigInt(offerId);
+}
+
+/** Admits, funds and enrols a member, then runs `work` with it. */
+async function withMember(scene: Scene, role: 'owner' | 'consumer', work: (member: Participant) => Promise<void>): Promise<void> {
+  const { plan, companies, listener, warnings } = scene;
+  const name = role === 'owner' ? 'owner' : 'buyer';
+  const { participant } = await createParticipant({
+    home: join(plan.folder, role),
+    lock: plan.lock,
+    networkFile: (await networkIn(scene.home)).text,
+    onFaultyAuthority(_, warning) {
+      warnings.push(english(warning));
+      listener.done(`warning for the ${name}: ${english(warning)}`);
+    },
+  });
+  try {
+    const { address } = participant.keysOf(0).account;
+    const { applicationId } = await participant.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
+    for (const { home } of companies.present)
+      await companies.withOperator((operator) => operator.decide(applicationId, 'approve', ''), home);
+    await companies.agreeTo(companies.withOperator((operator) => operator.fund(address, FUNDS)));
+    await participant.enrol(1);
+    listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => participant.chain.entity(address))) !== null);
+    await work(participant);
+  } finally {
+    await participant.close();
+  }
+}
+
+async function checkAllWork({ home, listener }: Scene): Promise<void> {
+  const { members } = await surveyAuthorities(home);
+  listener.check(
+    `each company holds a share: ${members.map(({ name }) => name).join(', ')}`,
+    members.every(({ hasShare }) => hasShare),
+  );
+}
+
+async function tellReaders({ companies, listener }: Scene, members = ['the owner', 'the buyer']): Promise<void> {
+  const { threshold, accounts } = await companies.state();
+  const readers = [...members, ...companies.readers().map(({ name }) => `${name} as a judge`)];
+  listener.done(
+    `could have read the data: ${readers.join(', ')}; once it is stored, also ${threshold} of ${accounts.length} companies together`,
+  );
+}

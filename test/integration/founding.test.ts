@@ -1,0 +1,209 @@
+/** Three companies found a network over HTTPS, with bad input and interruptions. The tests run in order and share the network. */
+
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
+import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
+import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { authorityConnection } from '../../core/adapters/http/authority-client.ts';
+import { keySigner } from '../../core/adapters/http/request-signature.ts';
+import { systemRandom } from '../../core/adapters/system/system-random.ts';
+import { assert } from '../../core/base/assert.ts';
+import { english, type Sentence } from '../../core/base/sentence.ts';
+import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
+import { requestKeyFrom } from '../../core/crypto/request-key.ts';
+import { surveyAuthorities } from '../../core/services/authorities-survey.ts';
+import { cardAt } from '../../core/services/authority/cards.ts';
+import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
+import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
+import { ownNodeOf, setOwnNode } from '../../core/services/authority/own-node.ts';
+import { Shares } from '../../core/services/authority/shares.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup.ts';
+import { createNetwork } from '../../core/services/network-creation.ts';
+import { openOwnAuthority } from '../../core/services/network-operator.ts';
+import { networkIn } from '../../core/services/network-renewal.ts';
+import { advanceTable, importTable } from '../../core/services/selling.ts';
+import { withHash } from '../../core/sharing/authorities/founding-file.ts';
+import { type NetworkContent, signNetworkFile } from '../../core/sharing/network-file.ts';
+import {
+  type AuthoritiesNetwork,
+  approveAll,
+  type Company,
+  createCompany,
+  found,
+  runFounded,
+  startCompany,
+} from '../kit/authorities-network.ts';
+import { cheapCost } from '../kit/cheap-passphrase.ts';
+import { startAnvil } from '../kit/command-line.ts';
+import { operatorKey, paperNetwork, repeated } from '../kit/network-file.ts';
+import { type Site, startSite, writeReadings } from '../kit/trade-network.ts';
+
+const backupPassphrase = 'the passphrase of a backup';
+let site: Site;
+let alder: Company;
+let birch: Company;
+let cedar: Company;
+let world: AuthoritiesNetwork | undefined;
+
+beforeAll(async () => {
+  const local = await startSite(() => undefined);
+  site = { ...local, plan: { ...local.plan, reach: { host: 'localhost' } } };
+  birch = await startCompany(site, 'Birch');
+  cedar = await startCompany(site, 'Cedar');
+  alder = await createCompany(site, 'Alder', site.plan.home);
+});
+afterAll(() => (world ?? site).end());
+
+/** Starts a founding, and cancels it as soon as it waits for approvals. */
+async function invite(...companies: Company[]) {
+  const cancelled = new AbortController();
+  let waiting = { names: [] as readonly string[], code: '' };
+  const onWaiting = (names: readonly string[], code: string) => {
+    waiting = { names, code };
+    cancelled.abort(new Error('cancelled'));
+  };
+  const founding = { founders: companies.map(({ address }) => address), onWaiting };
+  await expect(createNetwork({ ...site.plan, founding, signal: cancelled.signal })).rejects.toThrow('cancelled');
+  return waiting;
+}
+
+async function save({ home }: Company): Promise<string> {
+  const file = join(site.folder, 'company.vouchsafe-backup');
+  await saveBackup(await openForBackup(home, site.plan.lock), file, backupPassphrase, { cost: cheapCost });
+  return file;
+}
+
+test('returns the same address for a repeated init, and refuses other settings', async () => {
+  const plan = { ...site.plan, home: birch.home, name: 'Birch', port: 0 };
+  expect((await createAuthorityHome(plan)).address).toBe(birch.address);
+  const home = join(site.folder, 'unused');
+  for (const change of [{ name: 'Beech' }, { reach: undefined }, { home, name: 'two\nlines' }, { home, name: '' }, { home, port: 70_000 }])
+    await expect(createAuthorityHome({ ...plan, ...change })).rejects.toMatchObject({ code: 'AUTHORITY_PLAN_INVALID' });
+  expect(existsSync(home)).toBe(false);
+});
+
+test('accepts a private certificate only with the right fingerprint', async () => {
+  expect(await cardAt(birch.address)).toEqual(birch.card);
+  await expect(cardAt(birch.card.url)).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
+  for (const address of [birch.card.url + new URL(cedar.address).hash, birch.address.slice(0, -1), `${birch.card.url}/path`, 'Birch'])
+    await expect(cardAt(address)).rejects.toMatchObject({ code: 'AUTHORITY_ADDRESS_INVALID' });
+});
+
+test('refuses invalid founders before it creates a folder', async () => {
+  const { reach: _, ...local } = { ...site.plan, home: join(site.folder, 'unused') };
+  const create = (founders: string[], company = 'Alder') => createNetwork({ ...local, founding: { founders, company } });
+  await expect(create([])).rejects.toThrow('1 to 14 other founders');
+  await expect(create([birch.address, birch.address])).rejects.toThrow('of another authority');
+  await expect(create([birch.address], 'birch')).rejects.toThrow('Two founders have the name');
+  await expect(create([birch.address])).rejects.toThrow('needs a host name');
+  expect(existsSync(local.home)).toBe(false);
+});
+
+test('refuses a sole network and a backup in the folder of an uninvited company', async () => {
+  await expect(createNetwork(site.plan)).rejects.toThrow('needs other founders');
+  await expect(save(birch)).rejects.toMatchObject({ code: 'BACKUP_BEFORE_JOINING' });
+});
+
+test('shows the code to an invited operator, and names a company that refuses', async () => {
+  const { code } = await invite(birch);
+  const authority = await openOwnAuthority(birch.home, site.plan.lock);
+  const [invitation] = await authority.approvals();
+  assert(invitation !== undefined, 'the invitation must be listed');
+  expect(english(invitation.words)).toContain(code);
+  await authority.decide(invitation.id, 'refused');
+  await expect(found(site, [birch])).rejects.toThrow('Birch refused');
+});
+
+test('keeps the code and the approvals when a founding is repeated', async () => {
+  const { names, code } = await invite(birch, cedar);
+  expect(names).toEqual(['Birch', 'Cedar']);
+  await approveAll(site, [birch]);
+  expect(await invite(birch, cedar)).toEqual({ names: ['Cedar'], code });
+});
+
+test('refuses a first file with another sender, other terms or unknown contracts', async () => {
+  const onStep = (step: Sentence) => {
+    if (english(step).startsWith('shared secret')) throw new Error('interrupted');
+  };
+  await expect(found({ ...site, plan: { ...site.plan, onStep } }, [birch, cedar])).rejects.toThrow('interrupted');
+  const { content, requestKey } = await fileWithoutContracts();
+  const send = (change: object, key = requestKey) => {
+    const value = { version: 3, file: signNetworkFile({ ...content, ...change }, operatorKey), until: 1 };
+    return authorityConnection(birch.card).sendJson({ method: 'POST', path: '/v3/founding', value, signer: keySigner(key) });
+  };
+  await expect(send({}, requestKeyFrom(operatorKey))).rejects.toThrow('The sender has not founded');
+  const changes = [
+    { name: 'Another network' },
+    { development: false },
+    { authorities: { ...content.authorities, members: [alder.card, birch.card] } },
+    { pkg: { ...content.pkg, parameters: '0x00' } },
+    { pkg: { ...content.pkg, enrolmentAddress: alder.card.account } },
+  ];
+  for (const change of changes) await expect(send(change)).rejects.toThrow('differs from the founding');
+  await expect(send({})).rejects.toThrow('does not know the contract');
+  expect(hasJoined(birch.home)).toBe(false);
+});
+
+test('completes an interrupted founding, and gives the treasury to the founders', async () => {
+  const network = await found(site, [birch, cedar]);
+  for (const { home } of [birch, cedar]) expect((await networkIn(home)).network).toEqual(network);
+  const provider = providerOf(network);
+  expect(await provider.getBalance(network.pkg.enrolmentAddress).finally(() => provider.destroy())).toBeGreaterThan(990n * 10n ** 18n);
+});
+
+test('deploys nothing again after an interruption in the last step', async () => {
+  const { network } = await networkIn(alder.home);
+  for (const file of ['network.json', 'proxy-4/network.json', 'proxy-4/service.json']) rmSync(join(alder.home, file));
+  await expect(found(site, [birch])).rejects.toThrow('settings cannot change');
+  expect(await found(site, [birch, cedar])).toEqual(network);
+  world = await runFounded(site, network, [alder, birch, cedar]);
+  expect(await surveyAuthorities(cedar.home)).toMatchObject({ threshold: 2, mayFail: 1 });
+});
+
+test('accepts only a node of the same chain as an own node', async () => {
+  await expect(setOwnNode(cedar.home, 'my node')).rejects.toMatchObject({ code: 'AUTHORITY_NODE_INVALID' });
+  const other = await startAnvil();
+  await expect(setOwnNode(cedar.home, other.url).finally(() => other.stop())).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
+  await setOwnNode(cedar.home, site.anvil.url);
+  expect(await ownNodeOf(cedar.home)).toBe(site.anvil.url);
+});
+
+test('makes a key with a restored company while the first founder is offline', async () => {
+  assert(world !== undefined, 'the network must be running');
+  const backup = await save(cedar);
+  await site.stop(cedar.pkg);
+  rmSync(cedar.home, { recursive: true });
+  await restoreBackup(backup, backupPassphrase, cedar.home, site.plan.lock);
+  await site.start(cedar.pkg);
+  await site.stop(alder.pkg);
+  expect(await world.withOperator((operator) => operator.applications(), cedar)).toHaveLength(2);
+  const readings = writeReadings(join(site.folder, 'readings.csv'), 10);
+  const { datasetId } = await importTable(world.owner, readings, { pseudonymIndex: 0, units: new Map() });
+  expect((await advanceTable(world.owner, datasetId)).state).toBe('ready');
+});
+
+/** Returns the first founder's request key, and a file with the approved terms but wrong contract addresses. */
+async function fileWithoutContracts() {
+  const engine = await createMclEngine();
+  const store = await HomeStore.open(alder.pkg, site.plan.lock);
+  const { requestKey } = await openAuthorityKeys(homeDocuments(store), systemRandom);
+  const [{ invitation } = {}] = await new Shares(homeDocuments(store), engine).pending();
+  await store.close();
+  assert(invitation?.proposal.kind === 'founding', 'the first founder must hold a share');
+  const { network, contract, next } = invitation.proposal;
+  const proxies = paperNetwork.proxies.map((proxy) => ({ ...proxy, url: alder.card.url, account: repeated('09', 20) }));
+  const market = { version: 2 as const, address: contract, verifier: contract, circuits: {}, threshold: 1, proxies };
+  const content = {
+    ...network,
+    format: 'vouchsafe-network',
+    version: 2,
+    serial: 1,
+    development: true,
+    pkg: { url: alder.card.url, enrolmentAddress: contract, ...withHash(engine, invitation.parameters) },
+    authorities: { contract, members: next },
+    contracts: { entityRegistry: contract, dataRecords: contract, markets: [market] },
+  } satisfies NetworkContent;
+  return { content, requestKey };
+}
