@@ -136,7 +136,7 @@ export async function openOwnAuthority(home: string, lock: DocumentLock): Promis
 export async function openNetworkOperator(home: string, network: Network, lock: DocumentLock): Promise<NetworkOperator> {
   const store = await HomeStore.open(join(home, 'operator'), lock);
   try {
-    return operate(store, await openOperatorKeys(store), network, await ownDestination(home));
+    return operate(store, await openOperatorKeys(store), network, await ownDestination(home, network));
   } catch (error) {
     await store.close();
     throw error;

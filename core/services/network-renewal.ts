@@ -126,7 +126,7 @@ async function namedHash(network: Network, { rpcUrl, signal }: Asking): Promise<
 }
 
 /** Asks all services at once and returns the first file with this hash, or undefined if no service has it. */
-export async function fileNamed(
+async function fileNamed(
   hash: Hex,
   services: readonly Destination[],
   network: Pick<Network, 'authority'>,

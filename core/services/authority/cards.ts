@@ -9,7 +9,7 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../sharing/authorities/address.ts';
-import { type AuthorityCard, isAllowedUrl } from '../../sharing/network-file.ts';
+import { type AuthorityCard, isAllowedUrl, type Network } from '../../sharing/network-file.ts';
 import { networkIn } from '../network-renewal.ts';
 import { readServiceDescription } from '../service-home.ts';
 
@@ -38,11 +38,11 @@ export function infoAt(destination: Destination, signal?: AbortSignal): Promise<
 }
 
 /** Returns the destination of the authority that belongs to the company's folder `home`. */
-export async function ownDestination(home: string): Promise<Destination> {
+export async function ownDestination(home: string, known?: Network): Promise<Destination> {
   const pkg = join(home, 'pkg');
   const description = existsSync(join(pkg, 'service.json')) ? await readServiceDescription(pkg) : undefined;
   if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
-  const { network } = await networkIn(home);
+  const network = known ?? (await networkIn(home)).network;
   // A PKG of version 1 may run behind a reverse proxy, so only the network file has its address.
   const url = network.authorities === undefined || description === undefined ? network.pkg.url : addressFor(description.listen);
   return { url, authority: network.authority };
