@@ -1,3 +1,4 @@
+/** The rules for markets from before a split (docs/authorities.md, "Splitting a PKG"). */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Network } from '../network-file.ts';
