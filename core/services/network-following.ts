@@ -30,11 +30,11 @@ export class FollowedNetwork {
     return this.#held.text;
   }
 
-  start(service: 'pkg' | 'proxy', log: ServiceLog): void {
+  start(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): void {
     // A service in a version 1 network does not poll. It needs a restart anyway to get the version 2 routes.
     if (this.network.markets.length === 0) return;
     const look = () => {
-      this.#looking ??= this.#look(service, log)
+      this.#looking ??= this.#look(service, log, onRenewed)
         .catch((error: unknown) => log({ event: 'network-file-not-used', data: { reason: String(error) } }))
         .finally(() => {
           this.#looking = undefined;
@@ -59,11 +59,12 @@ export class FollowedNetwork {
     await this.#looking;
   }
 
-  async #look(service: 'pkg' | 'proxy', log: ServiceLog): Promise<void> {
+  async #look(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): Promise<void> {
     const asking = { isPkg: service === 'pkg', rpcUrl: this.#rpcUrl, signal: this.#stopped.signal, stored: await networkIn(this.#home) };
     const next = await renewNetworkFile(this.#home, this.#held, asking);
     if (next === undefined) return;
     this.#held = next;
     log({ event: 'network-file-renewed', data: { serial: next.network.serial } });
+    onRenewed();
   }
 }

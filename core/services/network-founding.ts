@@ -160,7 +160,7 @@ async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: s
   const signatures: Hex[] = [];
   for (const card of next) {
     const connection = authorityConnection(card);
-    const request = { method: 'POST', path: '/v3/founding', value: { version: 3, file, until }, signer, signal };
+    const request = { method: 'POST', path: '/v3/founding', value: { version: 3, file, until }, signer, signal, isSlow: true };
     const { signature } = await connection.requestJson(request, foundingAnswerSchema);
     if (signerOf(digest, signature) !== card.account) throw connection.malformed(say`its signature is invalid`);
     signatures.push(signature);

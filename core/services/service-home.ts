@@ -289,9 +289,8 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     await running.stop();
     provider.destroy();
   };
-  const followLog: ServiceLog = (line) => {
-    log(line);
-    if (line.event === 'network-file-renewed' && followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
+  const restartAfterSplit = () => {
+    if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
   };
   if (description.service === 'pkg') {
     const { startPkg } = await import('./pkg.ts');
@@ -307,7 +306,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
       card: description.card,
       rpcUrl,
     });
-    followed.start('pkg', followLog);
+    followed.start('pkg', log, restartAfterSplit);
     return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
   }
   const { startProxy } = await import('./proxy.ts');
@@ -325,7 +324,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     ...(hasMarket && { sales: { trade } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
-  followed.start('proxy', followLog);
+  followed.start('proxy', log, restartAfterSplit);
   const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };
 }

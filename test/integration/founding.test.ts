@@ -123,7 +123,7 @@ test('keeps the code and the approvals when a founding is repeated', async () =>
   expect(await invite(birch, cedar)).toEqual({ names: ['Cedar'], code });
 });
 
-test('refuses a first file with another sender, other terms or unknown contracts', async () => {
+test('refuses a first file with another sender, other terms or wrong contracts', async () => {
   const onStep = (step: Sentence) => {
     if (english(step).startsWith('shared secret')) throw new Error('interrupted');
   };
@@ -142,7 +142,7 @@ test('refuses a first file with another sender, other terms or unknown contracts
     { pkg: { ...content.pkg, enrolmentAddress: alder.card.account } },
   ];
   for (const change of changes) await expect(send(change)).rejects.toThrow('differs from the founding');
-  await expect(send({})).rejects.toThrow('does not know the contract');
+  await expect(send({})).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
   expect(hasJoined(birch.home)).toBe(false);
 });
 
@@ -203,7 +203,7 @@ async function fileWithoutContracts() {
     development: true,
     pkg: { url: alder.card.url, enrolmentAddress: contract, ...withHash(engine, invitation.parameters) },
     authorities: { contract, members: next },
-    contracts: { entityRegistry: contract, dataRecords: contract, markets: [market] },
+    contracts: { entityRegistry: repeated('01', 20), dataRecords: contract, markets: [market] },
   } satisfies NetworkContent;
   return { content, requestKey };
 }

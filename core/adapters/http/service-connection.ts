@@ -34,6 +34,8 @@ interface ServiceRequest {
   readonly body?: Uint8Array;
   /** Without a signer, the request is sent unsigned. */
   readonly signer?: RequestSigner | undefined;
+  /** Set if the service must compute for seconds. The response may then begin at any time within the timeout. */
+  readonly isSlow?: boolean;
   /** Size limit of the response. */
   readonly answerBytesMax?: number;
   readonly signal?: AbortSignal | undefined;
@@ -111,7 +113,7 @@ export class ServiceConnection {
     const silent = new AbortController();
     const signals = [AbortSignal.timeout(timeoutMs), silent.signal, ...(request.signal === undefined ? [] : [request.signal])];
     const slow = setTimeout(() => tellSlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
-    const answerMs = body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
+    const answerMs = request.isSlow || body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
     const giveUp = setTimeout(() => silent.abort(new DOMException('the request timed out', 'TimeoutError')), answerMs);
     const signal = AbortSignal.any(signals);
     try {

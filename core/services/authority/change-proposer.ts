@@ -149,7 +149,8 @@ export class ChangeProposer {
   async #ask(card: AuthorityCard, { network }: ChangeTerms, value: ChangeRequest): Promise<ChangeAnswer> {
     const { keys, answers, stopped: signal } = this.#parts;
     if (card.account === keys.account.address) return answers.answer(value);
-    const request = { method: 'POST', path: '/v3/changes', value, signer: keySigner(keys.requestKey), signal };
+    const isSlow = value.pieces.length > 0;
+    const request = { method: 'POST', path: '/v3/changes', value, signer: keySigner(keys.requestKey), signal, isSlow };
     return (await authorityConnection(card, network).requestJson(request, changeAnswerSchema)).piece;
   }
 }

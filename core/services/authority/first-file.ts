@@ -6,18 +6,17 @@
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { nameEffect } from '../../adapters/chain/call-effects.ts';
-import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type AuthoritiesCall, signCall } from '../../sharing/authorities/calls.ts';
 import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
-import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import { networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
+import { requireKnownContracts } from '../network-renewal.ts';
 import type { NewcomerChanges } from './changes.ts';
 import type { AuthorityBase } from './context.ts';
 import { storedNetworkFile, storeNetworkFile } from './network-files.ts';
@@ -40,7 +39,7 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     if (!foundings.some(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters))))
       throw fileRefused(say`The network file differs from the founding that the operator approved.`);
-    await requireKnownContracts(network, base.rpcUrl);
+    await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, base.rpcUrl);
     await storeNetworkFile(base.home, file);
     await base.documents.save(signedDocument, signedSchema, { version: 1, file });
     const domain = { chainId: BigInt(network.chain.chainId), contract: network.pkg.enrolmentAddress };
@@ -59,21 +58,6 @@ export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBa
   if (networkFile === null) return undefined;
   // An unknown hash belongs to a later file. The authority fetches that file after it has joined.
   return (await storedNetworkFile(home, networkFile)) ?? signed.file;
-}
-
-async function requireKnownContracts(network: Network, rpcUrl: string | undefined): Promise<void> {
-  const { entityRegistry, dataRecords } = network.contracts;
-  const { address: tradeMarket, verifier: groth16Verifier } = network.markets[0] as TradeMarket;
-  const addresses = { entityRegistry, dataRecords, groth16Verifier, tradeMarket };
-  const provider = providerOf(network, rpcUrl);
-  try {
-    for (const name of Object.keys(addresses) as (keyof typeof addresses)[])
-      if (!(await asking(isKnownCode)(provider, name, addresses[name])))
-        throw fileRefused(say`This program does not know the contract at ${addresses[name]}.`);
-    await checkNetworkOnChain(provider, network);
-  } finally {
-    provider.destroy();
-  }
 }
 
 function fileRefused(what: Sentence): AppError {

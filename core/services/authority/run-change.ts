@@ -28,7 +28,7 @@ export async function runChange({ home, keys, proposal, signal }: ChangeOrder): 
   const { connection, signer } = await ownAuthority(home, keys.decisionKey);
   let run = toHex(systemRandom.bytes(16));
   for (;;) {
-    const request = { method: 'POST', path: '/v3/change-proposals', value: { version: 3, run, proposal }, signer, signal };
+    const request = { method: 'POST', path: '/v3/change-proposals', value: { version: 3, run, proposal }, signer, signal, isSlow: true };
     const { progress } = await connection.requestJson(request, changeProgressSchema);
     if (progress.kind === 'final') return { parameters: progress.parameters, faulty: progress.faulty };
     if (progress.kind === 'failed') throw new AppError(progress.code, progress);
