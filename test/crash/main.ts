@@ -1,5 +1,7 @@
-/** `npm run crash -- --kills 200 --seed S` kills services and clients at random moments of a trade, then checks their data. */
+/** `npm run crash -- --kills 200 --seed S` kills services and clients at random moments of trades and changes of the authorities, then checks their data. */
+
 import { parseArgs } from 'node:util';
+import { crashChanges } from './changes-under-fire.ts';
 import { crash } from './crash-run.ts';
 
 const { values } = parseArgs({
@@ -16,7 +18,10 @@ if (!(Number.isInteger(kills) && kills > 0 && Number.isInteger(rows) && rows > 0
 }
 const begun = performance.now();
 const elapsed = () => `${((performance.now() - begun) / 1000).toFixed(1).padStart(7)} s`;
-const report = await crash({ kills, seed: values.seed, rows, onNote: (text) => console.log(`${elapsed()}  ${text}`) });
+const onNote = (text: string) => console.log(`${elapsed()}  ${text}`);
+const changeKills = Math.floor(kills / 5);
+const changes = changeKills === 0 ? 0 : await crashChanges({ kills: changeKills, seed: values.seed, onNote });
+const report = await crash({ kills: kills - changeKills, seed: values.seed, rows, onNote });
 const { aftermath } = report;
 const table = (counts: ReadonlyMap<string, number>) =>
   [...counts]
@@ -24,7 +29,7 @@ const table = (counts: ReadonlyMap<string, number>) =>
     .map(([name, times]) => `${name}: ${times}`)
     .join(', ') || 'none';
 console.log(`
-seed ${values.seed}: ${report.kills} kills in ${report.stories} completed trades
+seed ${values.seed}: ${changeKills} kills in ${changes} completed changes of the authorities, ${report.kills} kills in ${report.stories} completed trades
   by victim: ${table(report.byVictim)} (${report.whileStarting} while starting)
   by stage: ${table(report.byStage)}
   steps that found a service down and were repeated: ${table(report.interrupted)}

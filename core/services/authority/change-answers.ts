@@ -37,7 +37,7 @@ export class ChangeAnswers {
 
   /** The caller must have authenticated the attempt's proposer. @throws AppError `CHANGE_INVALID`, `APPROVALS_FULL`, `CHAIN_*` */
   async answer(request: ChangeRequest): Promise<ChangeAnswer> {
-    const { engine, home } = this.#base;
+    const { engine, home, log } = this.#base;
     const { proposal } = request.attempt;
     const terms = termsOf(proposal);
     requireDistinct(terms.next);
@@ -50,7 +50,10 @@ export class ChangeAnswers {
     const change = checked ?? new ChangeRounds(engine, await this.#seat.state(proposal), request);
     if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
       await storeNetworkFile(home, proposal.file);
-    return this.#pieces.make(change, state === null);
+    const piece = await this.#pieces.make(change, state === null);
+    // A waiting proposer asks for consent every few seconds, which would flood the log.
+    if (change.round !== 'consent') log({ event: 'change-piece-made', data: { number: terms.number, round: change.round } });
+    return piece;
   }
 
   /** Deletes the secrets and closes the approvals that the chain has settled. Returns whether a change is still open. */
