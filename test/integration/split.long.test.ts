@@ -119,6 +119,10 @@ async function withOperator<Result>(home: string, work: (operator: NetworkOperat
   return work(operator).finally(() => operator.close());
 }
 
+test('before the split, the PKG checks a sale with its master secret', async () => {
+  expect(await withOperator(net.home, (operator) => operator.judge(before.sold.offerId, false))).toEqual({ ok: true });
+});
+
 test('an invalid plan deploys nothing', async () => {
   const height = await net.provider.getBlockNumber();
   await expect(splitPkg(net.home, lock, { add: ['Birch'] })).rejects.toMatchObject({ code: 'AUTHORITY_ADDRESS_INVALID' });

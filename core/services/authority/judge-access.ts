@@ -17,7 +17,8 @@ import type { AuthorityContext } from './context.ts';
 import type { KeyIssuer } from './key-issuer.ts';
 import { publicKeysOf } from './keys.ts';
 
-const ENROLMENT_SECONDS = 10 * 365 * 24 * 3600;
+/** A split copies enrolments unchanged only if they last less than two years. */
+const ENROLMENT_SECONDS = 365 * 24 * 3600;
 
 export class JudgeAccess {
   readonly #context: AuthorityContext;
