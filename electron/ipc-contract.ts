@@ -375,7 +375,7 @@ export const contract = {
   'network.checkKeys': call('vault', nothing, done),
   /** `mine` has the codes of this profile's contributions. `dropped` is true if one of them is missing from the keys. */
   'ceremony.get': call('vault', nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
-  'ceremony.contribute': task('vault', z.strictObject({ name }), contributorView),
+  'ceremony.contribute': task('vault', z.strictObject({ name }), contributorView.extend({ isRehearsal: z.boolean() })),
 
   // Operating a network
   'ownNetwork.create': task(

@@ -18,10 +18,11 @@ export async function begin(file: string | undefined, options: HomeOptions & { r
 }
 
 export async function addContribution(options: HomeOptions & { readonly name: string }): Promise<void> {
-  const own = await withParticipant(options, (participant) => contribute(participant, options.name, printedProgress()));
-  addResult(own);
+  const { isRehearsal, ...own } = await withParticipant(options, (participant) => contribute(participant, options.name, printedProgress()));
+  addResult({ contributor: own, rehearsal: isRehearsal });
   print(`Your contribution to phase ${own.phase} was accepted. Its code is ${own.code}.`);
-  print('Tell the code to the operators and to your trading partners. Only the code shows that this contribution is yours.');
+  if (isRehearsal) print("This is a rehearsal. Your contribution will not be part of the network's keys.");
+  else print('Tell the code to the operators and to your trading partners. Only the code shows that this contribution is yours.');
   if (own.phase === 1) print('Contribute again when phase 2 has begun.');
 }
 

@@ -14,9 +14,9 @@ import { toHex, utf8 } from '../base/bytes.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { marketProxy, readNetworkFile } from '../sharing/network-file.ts';
+import { keySources } from './ceremony/hosts.ts';
 import { certifyServices } from './network-certificates.ts';
 import { renewedNetwork } from './network-renewal.ts';
-import { proxyClients } from './proxy-clients.ts';
 import { openProxyKeys } from './proxy-state.ts';
 import { writeServiceDescription } from './service-home.ts';
 import { type PlacePlan, placeOf } from './service-place.ts';
@@ -54,7 +54,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     const { network } = await renewedNetwork(home);
     requireUpgraded({ network });
     // Download the proving keys, because members expect every proxy to serve them.
-    const artifacts = new ArtifactStore(join(home, 'artifacts'), network, proxyClients(network, network.proxies));
+    const artifacts = new ArtifactStore(join(home, 'artifacts'), network, keySources(network));
     for (const circuit of Object.keys(network.circuits)) await artifacts.filesOf(circuit, {});
     const { signing, message, account } = await openProxyKeys(homeDocuments(store), systemRandom);
     const url = addressFor(listen);

@@ -72,14 +72,14 @@ test('a rehearsal survives killed commands and replaces no keys', async () => {
   expect(await ceremony('network', 'begin', '--rehearsal')).toEqual({ phase: 1, rehearsal: true, contributors: [] });
   const contribute = ['contribute', '--name', 'Ada'];
   await killedAt('Contributing to phase 1', 'owner', ...contribute);
-  const first = await ceremony('owner', ...contribute);
+  const { contributor: first } = await ceremony('owner', ...contribute);
   await killedAt('Preparing phase 2', 'network', 'finish');
   await expect
     .poll(() => net.withOperator((operator) => operator.ceremony.state()), { timeout: 600_000, interval: 1000 })
     .toMatchObject({ phase: 2 });
   for (const step of ['Computing the first keys', 'Contributing to key 1', 'Waiting for the host'])
     await killedAt(step, 'owner', ...contribute);
-  const second = await ceremony('owner', ...contribute);
+  const { contributor: second } = await ceremony('owner', ...contribute);
   expect(await ceremony('owner', 'check')).toMatchObject({ open: { contributors: [first, second] } });
   expect(await ceremony('network', 'finish')).toEqual({ outcome: 'rehearsed' });
   expect(await ceremony('owner', 'check')).toMatchObject({ keys: { kind: 'development' }, open: null, dropped: false });
@@ -87,7 +87,7 @@ test('a rehearsal survives killed commands and replaces no keys', async () => {
 
 test('real circuits: a ceremony replaces the keys', async () => {
   expect(await ceremony('network', 'begin', await cachedKnownPowers(17))).toMatchObject({ phase: 2 });
-  const own = await ceremony('owner', 'contribute', '--name', 'Ada');
+  const { contributor: own } = await ceremony('owner', 'contribute', '--name', 'Ada');
   expect(await ceremony('network', 'finish')).toEqual({ outcome: 'finished' });
   const expected = { keys: { kind: 'ceremony', contributors: [{ phase: 1 }, own] }, open: null, dropped: false };
   for (const home of ['owner', 'buyer']) await expect.poll(() => ceremony(home, 'check'), { timeout: 1_200_000 }).toMatchObject(expected);

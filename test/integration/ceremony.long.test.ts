@@ -136,7 +136,7 @@ test('members contribute to phase 1 one at a time, and once each', async () => {
   await fails((await hostFor(ada)).client.post('turn', turnSchema), 'CEREMONY_CONTRIBUTION_REFUSED');
   expect(await finish()).toBe('phase-2');
   const { open } = await hostFor(ada);
-  expect(new Set(open.contributors)).toEqual(new Set(own));
+  expect(open.contributors.map(({ code }) => code).sort()).toEqual(own.map(({ code }) => code).sort());
   firstKeys = open.keys;
 });
 
@@ -150,7 +150,7 @@ test('recognises an accepted contribution after its answer was lost and the host
   await net.stop(net.services.pkg);
   await net.start(net.services.pkg);
   const own = await contribute(ada, 'Ada');
-  expect((await hostFor(ada)).open.contributors.slice(2)).toEqual([own]);
+  expect((await hostFor(ada)).open.contributors.slice(2)).toEqual([{ phase: 2, name: 'Ada', code: own.code }]);
   expect(readdirSync(join(ada.home, 'ceremony'))).toEqual([]);
 });
 

@@ -74,7 +74,11 @@ async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'r
 }
 
 /** Contributes to the open phase under a public name. Safe to repeat. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
-export async function contribute(participant: Participant, name: string, watch: CeremonyWatch = {}): Promise<Contributor> {
+export async function contribute(
+  participant: Participant,
+  name: string,
+  watch: CeremonyWatch = {},
+): Promise<Contributor & Pick<Hosted, 'isRehearsal'>> {
   requireName(name.trim());
   const signer = pseudonymSigner(participant.keysOf(participant.pseudonyms.at(-1)?.index ?? 0));
   let found = await findCeremony(participant.network, signer);
@@ -114,7 +118,7 @@ export async function contribute(participant: Participant, name: string, watch: 
   }
   await store(own, true);
   await space.clear();
-  return own;
+  return { ...own, isRehearsal };
 }
 
 /** Downloads the latest files of an open ceremony and checks them as a whole. @throws AppError `CEREMONY_*` */
