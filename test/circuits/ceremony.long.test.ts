@@ -52,9 +52,19 @@ it('makes a key that the fast prover can use', async () => {
   expect(await verifyProof(key.verifyingKey, statement.publicSignals.map(String), proof)).toBe(true);
 });
 
+/** Pauses the process meanwhile, because it could finish before prlimit starts. */
+function limitFileSize(child: string): void {
+  process.kill(Number(child), 'SIGSTOP');
+  try {
+    execFileSync('prlimit', ['--pid', child, '--fsize=100000:']);
+  } finally {
+    process.kill(Number(child), 'SIGCONT');
+  }
+}
+
 it.each<[string, string, (child: string) => unknown]>([
   ['is killed', 'CEREMONY_FAILED', (child) => process.kill(Number(child), 'SIGKILL')],
-  ['cannot write the whole key', 'DISK_NOT_WRITABLE', (child) => execFileSync('prlimit', ['--pid', child, '--fsize=100000:'])],
+  ['cannot write the whole key', 'DISK_NOT_WRITABLE', limitFileSize],
 ])('leaves no file or process if a contribution %s', async (_, code, disturb) => {
   const before = readdirSync(folder);
   const progress = Promise.withResolvers<number>();
