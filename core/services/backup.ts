@@ -24,7 +24,8 @@ import {
 } from '../adapters/home/backup-manifest.ts';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { documentFile, HomeStore } from '../adapters/home/home-store.ts';
-import { flushFolder, partialSuffix, renameDurably, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
+import { restoringSuffix } from '../adapters/home/interrupted-restores.ts';
+import { flushFolder, renameDurably, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
 import { fileSource } from '../adapters/system/encrypted-file.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
@@ -72,8 +73,6 @@ export interface BackupSummary {
   readonly ciphertexts: number;
 }
 
-/** Suffix of a home's folder during a restore. */
-const restoringSuffix = `.restoring${partialSuffix}`;
 /** Allowance for file system overhead. */
 const spareBytes = 64 << 20;
 
@@ -268,12 +267,6 @@ async function placeNetworkFiles(home: string): Promise<void> {
     const place = join(dirname(home), name);
     if (existsSync(join(home, name)) && !existsSync(place)) await writeFileAtomically(place, await readFile(join(home, name)));
   }
-}
-
-/** Removes the leftovers of interrupted restores in `folder`, which contain unencrypted data. Do not call it while a restore is running. */
-export async function clearInterruptedRestores(folder: string): Promise<void> {
-  const left = (await namesIn(folder)).filter((name) => name.startsWith('.') && name.endsWith(restoringSuffix));
-  for (const name of left) await rm(join(folder, name), { recursive: true, force: true });
 }
 
 function watchOf({ signal, onProgress }: BackupWatch): BackupOptions {

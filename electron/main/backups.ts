@@ -1,6 +1,8 @@
 /** Saves and restores a profile or a local network as one file with its own passphrase. Services keep running during a backup. */
+
 import { rm } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
+import { clearInterruptedRestores } from '../../core/adapters/home/interrupted-restores.ts';
 import type { ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import type { Handlers } from '../link.ts';
 import type { CallContext } from './call-routing.ts';
@@ -114,7 +116,6 @@ export class Backups {
 
   /** Removes the leftovers of an interrupted restore. Call it once at startup. */
   async clearInterrupted(): Promise<void> {
-    const { clearInterruptedRestores } = await import('../../core/services/backup.ts');
     const { profiles, networks } = this.#ports.places;
     for (const folder of [profiles, networks]) await clearInterruptedRestores(folder);
   }

@@ -1,0 +1,15 @@
+/** Cleans up after interrupted restores. The app's main process loads this file, so it must not import any service. */
+import { existsSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { partialSuffix } from '../system/atomic-file.ts';
+
+/** Suffix of a home's folder during a restore. */
+export const restoringSuffix = `.restoring${partialSuffix}`;
+
+/** Removes the leftovers of interrupted restores in `folder`, which contain unencrypted data. Do not call it while a restore is running. */
+export async function clearInterruptedRestores(folder: string): Promise<void> {
+  if (!existsSync(folder)) return;
+  const left = (await readdir(folder)).filter((name) => name.startsWith('.') && name.endsWith(restoringSuffix));
+  for (const name of left) await rm(join(folder, name), { recursive: true, force: true });
+}
