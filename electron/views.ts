@@ -182,7 +182,7 @@ export const logLineView = z.strictObject({ atMs: z.int(), service: line(100), t
 export const fileView = z.strictObject({ token: localId, name: line(255), path: line(4096), bytes: z.int() });
 export type FileView = z.infer<typeof fileView>;
 /** A contributor to the proving keys. Contributors choose their own names, so only `code` identifies a contribution. */
-export const contributorView = z.strictObject({ name: line(255), code: line(80), phase: z.int().min(1).max(2) });
+export const contributorView = z.object({ name: line(255), code: line(80), phase: z.int().min(1).max(2) });
 export type ContributorView = z.infer<typeof contributorView>;
 /** The parties that the members of a network rely on, according to the network file. */
 const trustView = z.strictObject({

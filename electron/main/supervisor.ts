@@ -56,6 +56,9 @@ const failingCode = 'SERVICE_FAILING';
 const eventNames = [
   'application-received',
   'pseudonyms-enrolled',
+  'approval-needed',
+  'network-joined',
+  'network-file-renewed',
   'changed',
   'data.changed',
   'work',

@@ -53,7 +53,7 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
         {words}
         {state !== 'done' && (
           <Text tone="quiet">
-            {signed.length === 0 ? t('proposal.unsigned') : t('proposal.signed', { names: signed.join(', ') })}{' '}
+            {signed.length > 0 && t('proposal.signed', { names: signed.join(', ') })}{' '}
             {t('proposal.needs', { count: needed, time: formatTime(untilMs, language) })}
           </Text>
         )}
