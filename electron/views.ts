@@ -52,7 +52,7 @@ export const roleName = z.enum(['owner', 'consumer']);
 export type RoleName = z.infer<typeof roleName>;
 /** The item that a task, notification or link refers to, and the user's side of the trade. The window chooses the screen. */
 export const aboutView = z.strictObject({
-  kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership', 'proposal', 'network']),
+  kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership', 'proposal']),
   /** The item's id. Received data uses the offer's id, and applications and proposals use the network's id. */
   id: line(80),
   side: roleName,

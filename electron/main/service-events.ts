@@ -43,8 +43,8 @@ export function eventsOfServices({ installation, services, tasks, window, words,
     if (network === undefined) return;
     showNotice(notices, null, {
       about: { kind: 'proposal', id: network.id, side: 'owner' },
-      title: say`A proposal needs your approval`,
-      body: say`A proposal for ${network.name} waits for your decision.`,
+      title: say`New proposal`,
+      body: say`A proposal for ${network.name} is listed under Authorities.`,
     });
   };
   return (service: string, event: string, value: unknown): void => {

@@ -67,7 +67,10 @@ export function authoritiesHandlers(operating: Operating) {
     'ownNetwork.changeAuthorities': async ({ change }: RequestOf<'ownNetwork.changeAuthorities'>, { onProgress }: CallContext) => {
       onProgress({ step: 'change-authorities', fraction: null });
       const apply: typeof changeAuthorities = (await mustSplit()) ? splitPkg : changeAuthorities;
-      const { faulty } = await operator.whileClosed(() => apply(home, lock, change, signal)).finally(changed);
+      const propose = () => operator.whileClosed(() => apply(home, lock, change, signal)).finally(changed);
+      const first = await propose();
+      // If an earlier renewal became final in the background, the first call only reports that renewal.
+      const { faulty } = change.renew && !first.isNew ? await propose() : first;
       return { faulty };
     },
   };

@@ -1,19 +1,16 @@
 /** The vault's handlers for the ceremony, and its warnings about authorities. */
-import { type Sentence, say } from '../../core/base/sentence.ts';
+import type { Sentence } from '../../core/base/sentence.ts';
 import { ceremonyState, contribute } from '../../core/services/ceremony/member.ts';
 import type { Link } from '../link.ts';
 import { ceremonyWatch } from './ceremony-watch.ts';
 import type { Vault } from './vault-context.ts';
-import type { Notice } from './vault-notices.ts';
 import type { Answers } from './vault-service.ts';
 
-/** Returns the callback that stores a warning about a company's authority and notifies the user. */
+/** Returns the callback that stores a warning about a company's authority for the window. */
 export function warnOfAuthority(warnings: Vault['warnings'], main: Link) {
   return (company: string, warning: Sentence): void => {
     warnings.set(company, { company, warning, atMs: Date.now() });
     main.tell('changed', { topics: ['network'] });
-    const notice: Notice = { about: { kind: 'network', id: '', side: 'owner' }, title: say`An authority has failed`, body: warning };
-    main.tell('notice', notice);
   };
 }
 

@@ -15,8 +15,6 @@ export function routeOf({ kind, id, side }: AboutView): string {
       return `/network/${id}/members`;
     case 'proposal':
       return `/network/${id}/authorities`;
-    case 'network':
-      return '/settings/network';
     case 'membership':
       return '/';
     case 'received':

@@ -1,16 +1,36 @@
 /** The operator of a network with one authority invites a company, removes it again, and holds a ceremony with the real circuits. */
+
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cachedKnownPowers } from '../kit/ceremony-files.ts';
-import { launch, type RunningApp } from './app.ts';
+import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { approveProposal, looksRight, runAuthority, says, start } from './installations.ts';
 import { trySample } from './sample-trade.ts';
-import { willChoose } from './system-dialogs.ts';
+import { choosePassphrase } from './secret-page.ts';
+import { givePassphrase } from './secret-window.ts';
+import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 
 /** The timeout for one computation of the ceremony on a busy machine. */
 const COMPUTING_MS = 900_000;
 let alder: RunningApp;
+
+/** Saves a company's backup, quits its app, and restores the backup in a new installation. */
+async function moved(company: RunningApp): Promise<RunningApp> {
+  const backup = join(newFolder(), 'company.vouchsafe-backup');
+  const passphrase = 'seven pumps hum in the valley tonight';
+  await handsAt(company.window).open('Overview');
+  await willSaveTo(company.app, backup);
+  await handsAt(company.window).press('Back up network…');
+  await choosePassphrase(company.app, passphrase);
+  await says(company, /^The last backup is from/);
+  await company.close();
+  const next = await start();
+  const { token } = await chooseFile(next.app, next.window, 'backup', backup);
+  await Promise.all([ask(next.window, 'backup.restore', { file: token }), givePassphrase(next.app, passphrase)]);
+  return next;
+}
 
 beforeAll(async () => {
   alder = await launch();
@@ -21,8 +41,8 @@ beforeAll(async () => {
 });
 afterAll(() => alder.close());
 
-test('an invited company shares the treasury until both companies agree on its removal', async ({ onTestFinished }) => {
-  const birch = await start();
+test('an invited company restores its backup, approves a payment, and is removed again', async ({ onTestFinished }) => {
+  let birch = await start();
   onTestFinished(() => birch.close());
   const address = await runAuthority(birch, 'Birch', 'localhost');
   const { press, pick, type, agree } = handsAt(alder.window);
@@ -37,6 +57,7 @@ test('an invited company shares the treasury until both companies agree on its r
   await approveProposal(birch, /Birch/);
   for (const company of [alder, birch]) await says(company, '2 of 2 authorities work, and 2 are needed');
 
+  birch = await moved(birch);
   const networkId = (await ask(alder.window, 'app.get', {})).networks[0]?.id ?? '';
   const payment = { networkId, address: `0x${'12'.repeat(20)}`, amount: String(10n ** 19n) };
   await expect(ask(alder.window, 'ownNetwork.fund', payment)).rejects.toThrow('AUTHORITIES_WAITING');

@@ -91,4 +91,10 @@ describe('every screen', () => {
     await show(running.window, screen);
     expect(await lookAt(running, screen.name)).toEqual([]);
   });
+
+  test('the form for a new authority passes axe, and nothing overflows', async () => {
+    await show(running.window, { name: 'new-profile', route: '/welcome', as: 'owner' });
+    await handsAt(running.window).press('Run an authority for your company');
+    expect(await lookAt(running, 'new-authority')).toEqual([]);
+  });
 });

@@ -40,7 +40,7 @@ test('a company invites two others to found a network, and a wrong address leave
   const { type, press } = handsAt(window);
   await window.getByRole('button', { name: /^Run a network here/ }).click();
   await window.getByText('People on other computers').click();
-  await window.getByText('Found it together with other companies').click();
+  await window.getByText('Share control with other companies').click();
   await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': host, 'Name of your company': 'Alder' });
   await type({ 'Addresses of the other companies': 'Birch' });
   await press('Make the network');
