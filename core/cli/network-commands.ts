@@ -60,7 +60,7 @@ export function networkCommand(): Command {
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
-  network.addCommand(membersCommand()).addCommand(settlementCommand());
+  network.addCommand(membersCommand()).addCommand(nodesCommand()).addCommand(settlementCommand());
   network
     .command('misbehaviour')
     .description('list the recorded proofs that validators broke the rules')
@@ -73,6 +73,16 @@ export function networkCommand(): Command {
     .argument('<file>', 'network file')
     .action(async (file) => (await actions()).show(file));
   return network;
+}
+
+function nodesCommand(): Command {
+  return new Command('nodes')
+    .description('list or change the chain nodes that members and services use')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--add <urls...>', 'add running nodes of this chain')
+    .option('--remove <urls...>', 'remove these nodes from the network file')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
 }
 
 function settlementCommand(): Command {

@@ -1,13 +1,15 @@
 /** Implements `vouchsafe proxy init` and `network upgrade --proxy`. */
+
 import { join } from 'node:path';
 import { textFile } from '../adapters/system/text-file.ts';
 import { say } from '../base/sentence.ts';
-import { changeProxies, servicesBehind } from '../services/proxy-change.ts';
+import { changeProxies } from '../services/proxy-change.ts';
 import { createProxy, type ProxyFile, proxyFileSchema } from '../services/proxy-creation.ts';
 import { retiredProxies } from '../sharing/network-proxies.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
+import { waitForServices } from './network-file-actions.ts';
 import { type ReachOptions, reachOf } from './network-source.ts';
-import { addResult, print, printFields, tell } from './output.ts';
+import { addResult, print, printFields } from './output.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
@@ -49,12 +51,7 @@ export async function change(options: ChangeOptions): Promise<void> {
   for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);
   print(`An offer needs ${2 * threshold - 1} of these storage nodes, and a delivery needs ${threshold}.`);
   for (const url of retired) print(`Retired, but needed until its trades have ended: ${url}`);
-  tell('Waiting until the services have the new network file.');
-  const behind = await servicesBehind(network);
-  addResult({ behind });
-  for (const url of behind)
-    tell(`${url} has not confirmed the new file. It will fetch the file once it is running and can reach the other services.`);
-  if (behind.length === 0) print('All services have the new file. Members receive it automatically.');
+  await waitForServices(network);
 }
 
 async function proxyFileAt(path: string): Promise<ProxyFile> {

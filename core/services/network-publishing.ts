@@ -42,6 +42,10 @@ interface Publication {
   readonly intent: string;
   /** Deploys the new contracts with the operator's account, and returns the changed content. */
   build(content: Content): Promise<Content>;
+  /** Set if `build` deploys nothing. The operator's account then needs no coins. */
+  readonly isFree?: boolean;
+  /** Replaces the nodes in the network file. */
+  readonly rpcUrl?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -50,14 +54,14 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   const { home, operator, known, intent, signal } = publication;
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
-  const provider = providerOf(known.network);
+  const provider = providerOf(known.network, publication.rpcUrl);
   try {
     const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
     const previous = networkFileHash(known.text);
     let draft = await documents.load(draftDocument, draftSchema);
     if (draft?.previous !== previous || draft.intent !== intent) {
       const deployer = addressOfPrivateKey(fromHex(keys.treasuryKey));
-      if (majority !== null) await requireFees(provider, deployer);
+      if (majority !== null && !publication.isFree) await requireFees(provider, deployer);
       draft = { version: 1, previous, intent, text: await buildFile(publication, fromHex(keys.networkKey)) };
       await documents.save(draftDocument, draftSchema, draft);
     }

@@ -6,6 +6,7 @@
 
 import { addAbortListener } from 'node:events';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { isKnownCode } from '../adapters/chain/code-check.ts';
 import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
@@ -25,6 +26,9 @@ import { keepsContracts, mayReplace } from '../sharing/network-succession.ts';
 import { networkAnswerSchema } from '../sharing/trade/messages.ts';
 import { storedNetworkFile } from './authority/network-files.ts';
 import { networkFileName } from './person-home.ts';
+
+/** The time that the known chain nodes get before the search for newer nodes begins. */
+const KNOWN_NODES_MS = 1000;
 
 /** A network with the text of its file. */
 export interface HeldNetwork extends SignedNetwork {
@@ -51,9 +55,9 @@ interface Asking {
 }
 
 /** Updates the network file in `home` if possible, and returns it. */
-export async function renewedNetwork(home: string): Promise<HeldNetwork> {
+export async function renewedNetwork(home: string, rpcUrl?: string): Promise<HeldNetwork> {
   const known = await networkIn(home);
-  return (await renewNetworkFile(home, known, { asksChain: true })) ?? known;
+  return (await renewNetworkFile(home, known, { asksChain: true, rpcUrl })) ?? known;
 }
 
 /**
@@ -73,7 +77,7 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   const { network } = known;
   const { stored = known } = asking;
   const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
-  let named = hasSeveral || asking.asksChain || asking.isPkg ? await namedHash(network, asking) : null;
+  let named = hasSeveral || asking.asksChain || asking.isPkg ? await currentHash(known, network, asking) : null;
   // A lagging node must not make one operator's signature count again.
   if (named === null && hasSeveral) return undefined;
   let files = [stored];
@@ -83,7 +87,8 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     if (files.length === 0) return undefined;
     files.sort((left, right) => right.network.serial - left.network.serial);
     // Only the contract's address comes from the unverified file. `keepsContracts` has checked that address.
-    named = await namedHash({ ...network, authorities: files.find((file) => file.network.authorities)?.network.authorities }, asking);
+    const authorities = files.find((file) => file.network.authorities)?.network.authorities;
+    named = await currentHash(known, { ...network, authorities }, asking);
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
   if (named === undefined || named === networkFileHash(known.text)) return undefined;
@@ -105,6 +110,43 @@ async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise
   const ofPkg = isPkg ? null : await networkAt(network.authorities?.members[0] ?? network.pkg, network, signal);
   const files = ofPkg === null ? await Promise.all(network.proxies.map((proxy) => networkAt(proxy, network, signal))) : [ofPkg];
   return files.filter((file) => file !== null);
+}
+
+/** Reads the named hash from the known nodes. If they are silent, also asks the nodes of a newer file. */
+async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
+  if (asking.rpcUrl !== undefined) return namedHash(network, asking);
+  const done = new AbortController();
+  const limited = { ...asking, signal: AbortSignal.any([done.signal, ...(asking.signal ? [asking.signal] : [])]) };
+  const askNewerNodes = async () => {
+    const rpcUrls = (await vouchedFile(known, limited))?.network.chain.rpcUrls;
+    return rpcUrls && namedHash({ ...network, chain: { ...network.chain, rpcUrls } }, limited);
+  };
+  try {
+    const ofKnown = namedHash(network, limited);
+    const early = await Promise.race([ofKnown, delay(KNOWN_NODES_MS, undefined, { signal: done.signal })]);
+    if (early !== undefined) return early;
+    const answers = [ofKnown, askNewerNodes()];
+    const first = await Promise.race(answers);
+    return first === undefined ? (await Promise.all(answers)).find((hash) => hash !== undefined) : first;
+  } finally {
+    done.abort();
+  }
+}
+
+/** Returns a newer file that a majority of the known authorities serves. With one authority, the pinned signer must sign the file. */
+async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+  const { network } = known;
+  const members = network.authorities?.members ?? [];
+  if (members.length <= 1) return [asking.stored ?? known, ...(await servedFiles(network, asking))].find((file) => mayReplace(known, file));
+  const texts: string[] = [];
+  const agreed = Promise.withResolvers<HeldNetwork>();
+  const asked = members.map(async (member) => {
+    const file = await networkAt(member, network, asking.signal);
+    if (file === null || file.network.serial <= network.serial) return;
+    texts.push(file.text);
+    if (2 * texts.filter((text) => text === file.text).length > members.length) agreed.resolve(file);
+  });
+  return Promise.race([agreed.promise, Promise.all(asked).then(() => undefined)]);
 }
 
 /** Returns the hash that the authorities have named, null if they have named none, or undefined if the chain does not answer. */

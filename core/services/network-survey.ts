@@ -89,20 +89,26 @@ export async function surveyNetwork(
   { chain: { rpcUrls }, authority }: Network,
   members: readonly (readonly Hex[])[] = [],
 ): Promise<NetworkSurvey> {
-  const named = members.flat();
   const asked = await Promise.all(
-    rpcUrls.map(async (url, position): Promise<AskedValidator> => {
-      // If the counts match, the addresses are in the order of the genesis document.
-      const key = rpcUrls.length === named.length ? (named[position] as Hex) : null;
+    rpcUrls.map(async (url): Promise<AskedValidator> => {
       try {
-        return { key, url, answer: { status: await new ValidatorClient(url, answerMs, authority).status() } };
+        return { key: null, url, answer: { status: await new ValidatorClient(url, answerMs, authority).status() } };
       } catch (error) {
         if (!isAppError(error)) throw error;
-        return { key, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };
+        return { key: null, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };
       }
     }),
   );
-  return surveyOf(members, asked, systemClock.nowMs());
+  return surveyOf(members, withGenesisKeys(asked, members.flat()), systemClock.nowMs());
+}
+
+/** A new network lists its validators on one host, in genesis order. A changed list gets no keys, because its positions mean nothing. */
+export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly Hex[]): readonly AskedValidator[] {
+  const isOriginal =
+    asked.length === keys.length &&
+    new Set(asked.map(({ url }) => new URL(url).hostname)).size === 1 &&
+    asked.every(({ answer }, position) => 'fault' in answer || answer.status.key === keys[position]);
+  return isOriginal ? asked.map((validator, position) => ({ ...validator, key: keys[position] as Hex })) : asked;
 }
 
 /** Returns whether enough groups can vote. Returns null on an external chain, or if no validator answers. */
@@ -156,7 +162,7 @@ function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Su
   const found =
     asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
     asked.find((validator) => validator.key === key && 'fault' in validator.answer);
-  // This validator joined after genesis and its URL is unknown, so rely on the reports of its peers.
+  // This validator's URL is unknown, so rely on the reports of its peers.
   if (found === undefined) return { ...silent, key, url: null, fault: null, ...(isSeen ? { state: 'running', role } : {}) };
   if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
   const { status } = found.answer;

@@ -289,7 +289,8 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     await running.stop();
     provider.destroy();
   };
-  const restartAfterSplit = () => {
+  const onRenewed = () => {
+    if (rpcUrl === undefined) provider.setNodes(followed.network.chain.rpcUrls);
     if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
   };
   if (description.service === 'pkg') {
@@ -306,7 +307,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
       card: description.card,
       rpcUrl,
     });
-    followed.start('pkg', log, restartAfterSplit);
+    followed.start('pkg', log, onRenewed);
     return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
   }
   const { startProxy } = await import('./proxy.ts');
@@ -324,7 +325,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     ...(hasMarket && { sales: { trade } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
-  followed.start('proxy', log, restartAfterSplit);
+  followed.start('proxy', log, onRenewed);
   const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };
 }

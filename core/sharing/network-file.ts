@@ -21,6 +21,7 @@ export const NETWORK_FILE_VERSION = 2;
 /** A network file larger than this is refused before it is parsed. */
 export const NETWORK_FILE_BYTES_MAX = 1 << 20;
 export const MARKETS_MAX = 64;
+export const CHAIN_NODES_MAX = 64;
 
 const hexOf = (byteLength: number) =>
   z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
@@ -63,7 +64,7 @@ const common = {
     chainId: z.int().positive(),
     /** Hash of the genesis block, or null on an external EVM chain. */
     genesisHash: hexOf(32).nullable(),
-    rpcUrls: z.array(serviceUrl).min(1).max(64),
+    rpcUrls: z.array(serviceUrl).min(1).max(CHAIN_NODES_MAX),
     /** The number of blocks that must follow a transaction's block before it counts as final. It is 0 on a chain with instant finality. */
     confirmations: z.int().min(0).max(1000),
   }),

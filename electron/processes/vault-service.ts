@@ -150,7 +150,7 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
       wasOnline = online;
       changed('network', 'outbox', ...(newBlock ? (['offers', 'requirements', 'activity', 'identity'] as const) : []));
       if (newBlock) void notices.look(vault).catch(fault);
-      if (online) void renewed(participant, log).then((isNew) => isNew && main.tell('renewed', {}), fault);
+      void renewed(participant, log).then((isNew) => isNew && main.tell('renewed', {}), fault);
     },
     onFault: fault,
   });

@@ -12,6 +12,7 @@ import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { authorityConnection } from '../../core/adapters/http/authority-client.ts';
 import { keySigner, type RequestSigner } from '../../core/adapters/http/request-signature.ts';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
@@ -21,6 +22,8 @@ import type { ListedValidator } from '../../core/ledger/validators.ts';
 import { changeAuthorities } from '../../core/services/authorities-change.ts';
 import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
 import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
+import { setOwnNode } from '../../core/services/authority/own-node.ts';
+import { changeNodes, listNodes } from '../../core/services/chain-node-change.ts';
 import { handOver } from '../../core/services/hand-over.ts';
 import { createNetwork } from '../../core/services/network-creation.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network-folders.ts';
@@ -28,10 +31,18 @@ import { type NetworkOperator, openNetworkOperator, openOperatorKeys, openOwnAut
 import { networkIn, renewedNetwork, renewNetworkFile } from '../../core/services/network-renewal.ts';
 import { createParticipant, openParticipant } from '../../core/services/participant-home.ts';
 import { changeProxies, servicesBehind } from '../../core/services/proxy-change.ts';
-import { type Running, startService } from '../../core/services/service-home.ts';
+import {
+  type Running,
+  readServiceDescription,
+  type ServicePlace,
+  startService,
+  writeServiceDescription,
+} from '../../core/services/service-home.ts';
+import { createValidator, genesisAt } from '../../core/services/validator-creation.ts';
 import { deadlineAfter, signatureAnswerSchema } from '../../core/sharing/authorities/approvals.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { type AuthorityCard, type Network, networkFileHash, readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';
+import { trustCertificate, writeCertificate } from '../kit/certificate.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { repeated } from '../kit/network-file.ts';
@@ -106,6 +117,12 @@ afterAll(async () => {
 }, 120_000);
 
 describe('one authority', { timeout: 300_000 }, () => {
+  test("removes a chain node with the operator's signature", async () => {
+    const { rpcUrls } = network.chain;
+    const { output } = await vouchsafe(['network', 'nodes', '--home', alder, '--remove', rpcUrls[11] as string, '--json'], lock);
+    expect(JSON.parse(output)).toMatchObject({ changed: true, nodes: rpcUrls.slice(0, 11), behind: [] });
+  });
+
   test('takes over the treasury and the validators, and the hand-over can be repeated', async () => {
     const keys = await keysOf(alder);
     const operator = addressOfPrivateKey(fromHex(keys.treasuryKey));
@@ -258,6 +275,20 @@ describe('three authorities', { timeout: 300_000 }, () => {
     expect(await codeOf(openParticipant(config))).toBe('NETWORK_FILE_OTHER_SIGNER');
   });
 
+  test('refuse reordered chain nodes, a false chain node and a hidden change', async () => {
+    const known = await renewedNetwork(alder);
+    const content = JSON.parse(known.text).network;
+    const { rpcUrls } = known.network.chain;
+    const key = fromHex((await keysOf(alder)).networkKey);
+    const propose = (change: object) => {
+      const text = signNetworkFile({ ...content, serial: content.serial + 1, chain: { ...content.chain, ...change } }, key);
+      return askBirch(nameEffect(contract, networkFileHash(known.text), networkFileHash(text)), text);
+    };
+    for (const change of [{ rpcUrls: rpcUrls.toReversed() }, { rpcUrls: rpcUrls.slice(1), confirmations: 9 }])
+      await expect(propose(change)).rejects.toThrow('only by added or removed chain nodes');
+    await expect(propose({ rpcUrls: [...rpcUrls, network.pkg.url] })).rejects.toThrow('is not available at');
+  });
+
   test('replace a validator after the second approval', async () => {
     const epoch = () => as(cedar, (operator) => operator.validators());
     const gone = (await epoch()).validators[3]?.[2] as ListedValidator;
@@ -269,4 +300,53 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(async () => (await epoch()).validators[3]?.[2], patient).toEqual(by);
     expect(await replace()).toMatchObject({ number: 2, authorities: contract });
   });
+
+  test("move services and members to another company's chain node after all listed nodes are lost", async () => {
+    const url = await startPublicValidator();
+    const config = { home: join(folder, 'offline'), lock };
+    await (await createParticipant({ ...config, networkFile: (await renewedNetwork(alder)).text })).participant.close();
+    for (const home of [birch, cedar]) {
+      await expect.poll(() => setOwnNode(home, url), patient).toBeUndefined();
+      await stop(join(home, 'pkg'));
+      await start(join(home, 'pkg'));
+    }
+    // Alder's validators keep voting, but leave their listed addresses.
+    for (const home of networkFolders(alder, { proxies: 4, groups: smallestGroups }).validators.flat())
+      await restartAt(home, { host: '127.0.0.1', port: 0 });
+
+    const move = () => changeNodes(cedar, lock, { add: [url], remove: network.chain.rpcUrls });
+    expect(await codeOf(move())).toBe('AUTHORITIES_WAITING');
+    await decide(birch, `Add the chain node at ${url}/.`);
+    await expect.poll(() => listNodes(cedar), patient).toEqual([url]);
+    const { network: next, isNew } = await move();
+    expect([isNew, await servicesBehind(next), await listNodes(alder)]).toEqual([false, [], [url]]);
+    // Alder's authority was not restarted, and it needs the chain to sign.
+    expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
+    expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });
+
+    const member = await openParticipant(config);
+    expect(await member.renewNetwork(true).finally(() => member.close())).toBe(true);
+    const reopened = await openParticipant(config);
+    await reopened.checkNetwork().finally(() => reopened.close());
+    expect(reopened.network.chain.rpcUrls).toEqual([url]);
+  });
 });
+
+async function restartAt(home: string, listen: ServicePlace): Promise<void> {
+  await stop(home);
+  await writeServiceDescription(home, { ...(await readServiceDescription(home)), listen });
+  await start(home);
+}
+
+/** Replaces the last validator by a new one that serves HTTPS, and returns its URL. */
+async function startPublicValidator(): Promise<string> {
+  const home = join(folder, 'cedar-1');
+  const [port, rpcPort] = (await freePorts(2)) as [number, number];
+  const by = await createValidator({ home, lock, genesis: await genesisAt(alder), host: '127.0.0.1', port, rpcPort });
+  trustCertificate();
+  await restartAt(home, { host: '127.0.0.1', port: rpcPort, publicHosts: [`127.0.0.1:${rpcPort}`], tls: writeCertificate(folder) });
+  const key = (await as(cedar, (operator) => operator.validators())).validators[3]?.[2]?.key as Hex;
+  expect(await codeOf(as(cedar, (operator) => operator.changeValidators({ kind: 'replace', key, by })))).toBe('AUTHORITIES_WAITING');
+  await decide(birch, by.key);
+  return `https://127.0.0.1:${rpcPort}`;
+}

@@ -55,16 +55,17 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
  * because it would return outdated nonces on a fast chain. The chain id is passed in instead of detected.
  */
 export class ChainProvider extends JsonRpcProvider {
-  readonly #nodes: readonly FetchRequest[];
+  #nodes: readonly FetchRequest[] = [];
   /**
    * One connection pool per node, which we close ourselves. ethers leaves timed-out connections open, and they would keep the process
    * alive.
    */
-  readonly #agents: readonly Agent[];
+  readonly #agents = new Map<string, Agent>();
+  readonly #authority: Network['authority'];
   /** No event of the network is older than this block. */
   readonly firstBlock: number;
-  /** The highest block number seen in a response, and the index of the node that is known to have that block. */
-  #seen = { height: 0, node: 0 };
+  /** The highest block number seen in a response, and the URL of the node that is known to have that block. */
+  #seen = { height: 0, node: '' };
   #current = 0;
   /** Timeout of the next request. */
   #answerMs = answerMsMax;
@@ -75,13 +76,27 @@ export class ChainProvider extends JsonRpcProvider {
     chainId: number,
     { batches, authority, firstBlock = 0 }: { batches?: boolean; firstBlock?: number } & Pick<Network, 'authority'> = {},
   ) {
-    assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
     super(rpcUrls[0], chainId, { staticNetwork: true, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
     this.firstBlock = firstBlock;
-    this.#agents = rpcUrls.map((url) => newAgent({ url, authority }));
-    this.#nodes = rpcUrls.map((url, position) => {
+    this.#authority = authority;
+    this.setNodes(rpcUrls);
+    this.#seen.node = this.#url;
+  }
+
+  get #url(): string {
+    return this.#nodes[this.#current]?.url ?? '';
+  }
+
+  /** Replaces the list of nodes. The current node stays in use if it is listed, and running requests finish. */
+  setNodes(rpcUrls: readonly string[]): void {
+    assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
+    const urls = [...new Set(rpcUrls)];
+    this.#current = Math.max(0, urls.indexOf(this.#url));
+    this.#nodes = urls.map((url) => {
+      const agent = this.#agents.get(url) ?? newAgent({ url, authority: this.#authority });
+      this.#agents.set(url, agent);
       const node = new FetchRequest(url);
-      node.getUrlFunc = FetchRequest.createGetUrlFunc({ agent: this.#agents[position] });
+      node.getUrlFunc = FetchRequest.createGetUrlFunc({ agent });
       node.retryFunc = waitAsTold;
       return node;
     });
@@ -94,7 +109,7 @@ export class ChainProvider extends JsonRpcProvider {
 
   override destroy(): void {
     super.destroy();
-    for (const agent of this.#agents) agent.destroy();
+    for (const agent of this.#agents.values()) agent.destroy();
   }
 
   override _getConnection(): FetchRequest {
@@ -107,22 +122,22 @@ export class ChainProvider extends JsonRpcProvider {
     const count = this.#nodes.length;
     let triesMax = count;
     for (let tried = 1; ; tried++) {
-      const asked = this.#current;
+      const asked = this.#url;
       this.#answerMs = count === 1 ? answerMsMax : tried <= count ? answerMsMaxOfSeveral : answerMsMaxOfLast;
       try {
         if (this.#seen.node !== asked) await this.#waitUntilCaughtUp(asked);
         return await super._send(payload);
       } catch (error) {
         if (isError(error, 'TIMEOUT')) {
-          this.#agents[asked]?.destroy();
+          this.#agents.get(asked)?.destroy();
           if (count > 1) {
             triesMax = count + 1;
-            tellSlowService(say`The validator at ${this.#nodes[asked]?.url ?? ''} does not answer in time. Trying another validator.`);
+            tellSlowService(say`The validator at ${asked} does not answer in time. Trying another validator.`);
           }
         }
-        if (tried >= triesMax) throw networkFailure(error);
+        if (tried >= triesMax || this.destroyed) throw networkFailure(error);
         // Concurrent failures switch the node only once.
-        if (this.#current === asked) this.askAnother();
+        if (this.#url === asked) this.askAnother();
       }
     }
   }
@@ -139,7 +154,7 @@ export class ChainProvider extends JsonRpcProvider {
   }
 
   /** After a failover, waits until the new node has the blocks seen so far. Otherwise a final transaction would seem to vanish. */
-  async #waitUntilCaughtUp(node: number): Promise<void> {
+  async #waitUntilCaughtUp(node: string): Promise<void> {
     let height = 0;
     for (let poll = 0; poll < catchUpPollsMax && height < this.#seen.height; poll++) {
       if (poll > 0) await delay(catchUpPollMs);

@@ -1,15 +1,17 @@
 /**
  * Checks a proposed network file before the operator sees the proposal.
- * Invariant: an accepted file equals the present file, except for its serial number, its signer and one additional market.
+ * Invariant: an accepted file either adds one market or changes the chain nodes. Otherwise only its serial number and signer differ.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { argumentsOf, isSameEffect, nameEffect } from '../../adapters/chain/call-effects.ts';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { marketWords } from '../../sharing/authorities/call-words.ts';
+import { chainNodeWords, marketWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import { type Network, type NetworkContent, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import { nextNodes, requireServingNodes } from '../chain-nodes.ts';
 import type { AuthorityContext } from './context.ts';
 import { storeNetworkFile } from './network-files.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
@@ -31,7 +33,8 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isCurrent()) await followed.refresh();
       if (!isCurrent()) return refuse(say`its network file is missing or is not based on the present file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
-      return ruleOnMarket(context, text, checkKeys);
+      const keepsNodes = isDeepStrictEqual(readNetworkFile(text).network.chain.rpcUrls, followed.network.chain.rpcUrls);
+      return keepsNodes ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },
     async beforeSigning(call, text) {
       if (isNaming(call) && text !== undefined) await storeNetworkFile(home, text);
@@ -40,6 +43,20 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (isNaming(call)) await followed.refresh();
     },
   };
+}
+
+async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {
+  const [known, proposed] = [network.chain.rpcUrls, readNetworkFile(text).network.chain.rpcUrls];
+  // Rebuilding the list rules out a new order, which the description would not show.
+  const rpcUrls = nextNodes(network, {
+    add: proposed.filter((url) => !known.includes(url)),
+    remove: known.filter((url) => !proposed.includes(url)),
+  });
+  const present = rawContent(presentText);
+  if (!isDeepStrictEqual(rawContent(text), { ...present, serial: network.serial + 1, chain: { ...present.chain, rpcUrls } }))
+    return refuse(say`its network file must differ only by added or removed chain nodes`);
+  await requireServingNodes(network, rpcUrls);
+  return { kind: 'ask', words: chainNodeWords(known, rpcUrls) };
 }
 
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
@@ -61,9 +78,13 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
 }
 
-/** Compares the raw contents, because the parser drops fields that only later programs know. */
+/** Comparisons need the raw content, because the parser drops fields that only later programs know. */
+function rawContent(text: string): NetworkContent {
+  return (JSON.parse(text) as { network: NetworkContent }).network;
+}
+
 function addsOnlyMarket(presentText: string, nextText: string): boolean {
-  const [present, next] = [presentText, nextText].map((text) => (JSON.parse(text) as { network: NetworkContent }).network);
+  const [present, next] = [presentText, nextText].map(rawContent);
   if (present?.version !== 2) return false;
   const markets = [...present.contracts.markets, readNetworkFile(nextText).network.markets.at(-1)];
   return isDeepStrictEqual(next, { ...present, serial: present.serial + 1, contracts: { ...present.contracts, markets } });

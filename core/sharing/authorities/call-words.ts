@@ -20,15 +20,24 @@ export function validatorChangeWords(present: ValidatorList, next: ValidatorList
 /** A storage node with any changed field counts as removed and added. */
 export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
   const nodes = ({ proxies }: TradeMarket) => proxies.map(({ index: _, ...proxy }) => proxy);
-  // A normalised URL has no spaces, so it cannot imitate a sentence.
-  const address = (url: string) => visibleLine(new URL(url).href);
-  const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${address(url)}.`);
+  const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${shownUrl(url)}.`);
   const added = missingFrom(nodes(present), nodes(next)).map(
-    ({ url, signingKey }) => say`Add the storage node at ${address(url)} (key ${signingKey}).`,
+    ({ url, signingKey }) => say`Add the storage node at ${shownUrl(url)} (key ${signingKey}).`,
   );
   const market = say`Open a new market, in which a delivery needs ${next.threshold} of ${next.proxies.length} storage nodes.`;
   const before = next.threshold === present.threshold ? [] : [say`The present market needs ${present.threshold}.`];
   return listed([market, ...before, ...removed, ...added], ' ');
+}
+
+export function chainNodeWords(present: readonly string[], next: readonly string[]): Sentence {
+  const removed = missingFrom(next, present).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
+  const added = missingFrom(present, next).map((url) => say`Add the chain node at ${shownUrl(url)}.`);
+  return listed([...removed, ...added, say`Members trust the answers of every listed chain node.`], ' ');
+}
+
+/** A normalised URL has no spaces, so it cannot imitate a sentence. */
+function shownUrl(url: string): string {
+  return visibleLine(new URL(url).href);
 }
 
 /** Returns the items that `list` does not contain. */

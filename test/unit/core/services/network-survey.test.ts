@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ToldFault, ValidatorStatus } from '../../../../core/adapters/chain/validator-client.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
-import { type AskedValidator, lagMax, surveyOf } from '../../../../core/services/network-survey.ts';
+import { type AskedValidator, lagMax, surveyOf, withGenesisKeys } from '../../../../core/services/network-survey.ts';
 
 const keyOf = (group: number, member: number): Hex => `0x${`${group}${member}`.repeat(32)}`;
 const groups = [0, 1, 2, 3].map((group) => [0, 1, 2].map((member) => keyOf(group, member)));
@@ -129,4 +129,14 @@ describe('a survey', () => {
     expect(found.map((group) => group.map(({ key }) => key))).toEqual(groups);
     expect(resilience.makesBlocks).toBe(false);
   });
+});
+
+test('identifies a silent validator by position only in the original list of nodes', () => {
+  const keyOfSilent = (answering: Hex, url: string) => {
+    const first = { key: null, url: 'https://alder.example:1', answer: { status: statusOf(answering) } };
+    return withGenesisKeys([first, { key: null, url, answer: { fault: gone } }], [keyOf(0, 0), keyOf(0, 1)])[1]?.key;
+  };
+  expect(keyOfSilent(keyOf(0, 0), 'https://alder.example:2')).toBe(keyOf(0, 1));
+  expect(keyOfSilent(keyOf(0, 1), 'https://alder.example:3')).toBeNull();
+  expect(keyOfSilent(keyOf(0, 0), 'https://birch.example:2')).toBeNull();
 });

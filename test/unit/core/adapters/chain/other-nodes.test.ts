@@ -92,3 +92,12 @@ test.each([
   // The lagging node reports its height as the balance.
   expect(await provider.getBalance(`0x${'11'.repeat(20)}`)).toBe(readAt);
 });
+
+test('keeps its node while the node is listed, and leaves a removed node', async () => {
+  const provider = await nodeThat(() => ({ result: 1 }));
+  const [first, second] = [provider._getConnection().url, (await nodeThat(() => ({ result: 2 })))._getConnection().url];
+  provider.setNodes([second, first]);
+  expect(await provider.getBlockNumber()).toBe(1);
+  provider.setNodes([second]);
+  expect(await provider.getBlockNumber()).toBe(2);
+});

@@ -1,0 +1,49 @@
+/** Lists and changes the chain nodes in the network file. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { HomeStore } from '../adapters/home/home-store.ts';
+import type { DocumentLock } from '../crypto/sealed-document.ts';
+import type { Network } from '../sharing/network-file.ts';
+import { ownNodeOf } from './authority/own-node.ts';
+import { type NodeChange, nextNodes, requireServingNodes } from './chain-nodes.ts';
+import { distributeNetworkFile, publishNetworkFile } from './network-publishing.ts';
+import { networkIn, renewedNetwork } from './network-renewal.ts';
+import { requireUpgraded } from './trade-tools.ts';
+
+export async function listNodes(home: string): Promise<string[]> {
+  // A member's file may change only while the home is unlocked, because the home pins that file.
+  const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home, await ownNode(home)) : await networkIn(home);
+  return network.chain.rpcUrls;
+}
+
+/** Publishes the changed list. Safe to repeat. @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING` */
+export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    const rpcUrl = await ownNode(home);
+    const known = await renewedNetwork(home, rpcUrl);
+    requireUpgraded(known);
+    const rpcUrls = nextNodes(known.network, change);
+    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls))
+      return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    await requireServingNodes(known.network, rpcUrls);
+    const network = await publishNetworkFile({
+      home,
+      operator,
+      known,
+      rpcUrl,
+      isFree: true,
+      intent: JSON.stringify({ rpcUrls }),
+      build: async (content) => ({ ...content, chain: { ...content.chain, rpcUrls } }),
+    });
+    return { network, isNew: true };
+  } finally {
+    await operator.close();
+  }
+}
+
+/** The company's own node still answers after all listed nodes are lost. */
+async function ownNode(home: string): Promise<string | undefined> {
+  return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;
+}

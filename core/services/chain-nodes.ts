@@ -1,0 +1,48 @@
+/** Checks a change of the chain nodes in the network file. The proposer and every signing authority apply these rules. */
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
+import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
+import { loopbackHosts } from '../adapters/http/http-service.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
+import { type Sentence, say } from '../base/sentence.ts';
+import { CHAIN_NODES_MAX, type Network, serviceUrl } from '../sharing/network-file.ts';
+
+export interface NodeChange {
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
+}
+
+/** Returns the remaining nodes in their present order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
+export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add, remove }: NodeChange): string[] {
+  if ([...add, ...remove].some((url) => !serviceUrl.safeParse(url).success || /[\s\p{C}]/u.test(url)))
+    refuse(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
+  const has = (urls: readonly string[], url: string) => urls.some((other) => new URL(other).href === new URL(url).href);
+  const isLocal = (url: string) => [...loopbackHosts, '[::1]'].includes(new URL(url).hostname);
+  const next = chain.rpcUrls.filter((url) => !has(remove, url));
+  for (const url of add) {
+    if (has(remove, url)) refuse(say`The chain node at ${url} cannot be both added and removed.`);
+    if (isLocal(url) && !isLocal(pkg.url)) refuse(say`Other machines cannot reach the chain node at ${url}.`);
+    if (!has(next, url)) next.push(url);
+  }
+  if (next.length === 0 || next.length > CHAIN_NODES_MAX) refuse(say`A network must list 1 to ${CHAIN_NODES_MAX} chain nodes.`);
+  return next;
+}
+
+/** Every added node must serve this chain. If no node is added, a remaining node must. @throws AppError `NETWORK_PLAN_INVALID` */
+export async function requireServingNodes(network: Network, next: string[]): Promise<void> {
+  const added = next.filter((url) => !network.chain.rpcUrls.includes(url));
+  for (const rpcUrls of added.length > 0 ? added.map((url) => [url]) : [next]) {
+    const provider = providerOf({ ...network, chain: { ...network.chain, rpcUrls } });
+    try {
+      await checkNetworkOnChain(provider, network);
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      refuse(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);
+    } finally {
+      provider.destroy();
+    }
+  }
+}
+
+function refuse(what: Sentence): never {
+  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}
