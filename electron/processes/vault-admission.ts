@@ -17,7 +17,7 @@ export async function enrolFirst({ participant, changed }: Vault): Promise<boole
   return isNew;
 }
 
-/** Runs until the profile has pseudonyms or `signal` aborts. */
+/** Runs until the profile has pseudonyms or `signal` aborts. An enrolled profile applies to new authorities instead. */
 export async function awaitAdmission(vault: Vault, main: Link, log: (line: string) => void, signal: AbortSignal): Promise<void> {
   const { participant } = vault;
   const approved: Notice = {
@@ -25,6 +25,7 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
     title: say`You are a member`,
     body: say`Your application to ${participant.network.name} is approved. You can trade now.`,
   };
+  if (participant.pseudonyms.length > 0) return applyToNewAuthorities(vault, log, signal);
   let known = 'pending';
   let lastFailure = '';
   while (participant.pseudonyms.length === 0) {
@@ -41,5 +42,19 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
       if (error.code !== lastFailure) log(`enrolment failed, will retry: ${error.code} ${error.text.what}`);
       lastFailure = error.code;
     }
+  }
+}
+
+/** Asking for the status also sends the application to authorities that joined later. */
+async function applyToNewAuthorities({ participant }: Vault, log: (line: string) => void, signal: AbortSignal): Promise<void> {
+  if (participant.network.serial === 1 || participant.applied.applicationId === null) return;
+  try {
+    // A new authority needs a moment to start serving.
+    await delay(LOOK_MS, undefined, { signal });
+    await participant.application();
+  } catch (error) {
+    if (signal.aborted) return;
+    if (!isAppError(error)) throw error;
+    log(`applying to new authorities failed, retrying at the next unlock: ${error.code} ${error.text.what}`);
   }
 }

@@ -57,6 +57,8 @@ test('an invited company restores its backup, approves a payment, and is removed
   await approveProposal(birch, /Birch/);
   for (const company of [alder, birch]) await says(company, '2 of 2 authorities work, and 2 are needed');
 
+  await handsAt(birch.window).open('Members');
+  await birch.window.getByRole('row', { name: /Ada/ }).waitFor();
   birch = await moved(birch);
   const networkId = (await ask(alder.window, 'app.get', {})).networks[0]?.id ?? '';
   const payment = { networkId, address: `0x${'12'.repeat(20)}`, amount: String(10n ** 19n) };
@@ -65,7 +67,7 @@ test('an invited company restores its backup, approves a payment, and is removed
 
   await pick('Actions for Birch', 'Remove');
   await agree('Propose the change');
-  await approveProposal(birch, 'Alder wants to remove Birch from the authorities.');
+  await approveProposal(birch, 'Alder wants to remove Birch');
   await says(alder, 'This network has one authority');
   await says(birch, 'Your company is not an authority of this network');
 });

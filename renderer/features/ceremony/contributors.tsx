@@ -1,7 +1,8 @@
 /** Shows who contributed to a network's proving keys. */
 
+import { useQuery } from '@tanstack/react-query';
 import type { ContributorView } from '../../../electron/views.ts';
-import { useCall } from '../../api/client.ts';
+import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge, ErrorPanel, ProgressBar, Row, Text } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
@@ -54,7 +55,12 @@ export function Keys(props: ContributorsProps) {
 /** Like {@link Keys}, but names the contributors only after this computer has verified their contributions. */
 export function CheckedKeys(props: ContributorsProps) {
   const t = useTexts('ceremony');
-  const check = useCall('network.checkKeys', {}, { enabled: props.contributors.length > 0 });
+  // The contributors are part of the cache key, so the result for earlier keys does not count for new keys.
+  const check = useQuery({
+    queryKey: ['network.checkKeys', props.contributors],
+    queryFn: () => call('network.checkKeys', {}),
+    enabled: props.contributors.length > 0,
+  });
   if (check.error !== null) return <ErrorPanel error={check.error} compact onRetry={() => void check.refetch()} />;
   return check.isLoading ? <ProgressBar label={t('checking')} value={null} /> : <Keys {...props} />;
 }
