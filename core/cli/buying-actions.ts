@@ -25,6 +25,7 @@ import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
 import { DAY_SECONDS, requirementAsked } from './requirement-options.ts';
 import { endWords, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
+import { checkClause, judgedMarket, judgesClause, tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
 
 /** Publishes a request. */
@@ -48,6 +49,7 @@ export async function publish(participant: Participant, options: PublishOptions)
   if ((await participant.market.balance(address)) + (await tradeTools(participant).trade.balanceOf(address)) < price)
     tell(`Nothing is locked yet, but your account holds less than the price: you need ${formatCoins(price)} coins to buy.`);
   tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
+  await tellBeforeFirstTrade(participant);
   await goOnPublishing(participant, requestId, options.home);
 }
 
@@ -106,6 +108,7 @@ export async function listOpen(participant: Participant, home: string): Promise<
     }
   });
   if (shown === 0) print('No requirement is open.');
+  else await tellBeforeFirstTrade(participant);
 }
 
 /** Shows the offers for a request. */
@@ -131,8 +134,9 @@ export async function listOffers(participant: Participant, requestId: string, ho
     print(`  Sales under this pseudonym: ${paid} paid, ${atFault} not as recorded`);
     print(`  ${termsWords(offer.terms, home)}`);
     if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
-    print(`  ${turnWords(offer, String(offer.offerId), 'buyer', now, home)}`);
+    print(`  ${turnWords(participant.network, offer, String(offer.offerId), 'buyer', now, home)}`);
   }
+  if (found.length > 0) await tellBeforeFirstTrade(participant);
 }
 
 function stepOf(decimals: number): string {
@@ -147,6 +151,7 @@ export async function goOn(
   { home, terms }: { readonly home: string; readonly terms?: string },
 ): Promise<void> {
   const offerId = offerIdArgument(offer);
+  await tellBeforeFirstTrade(participant);
   if (terms !== undefined) await agreeToTerms(participant, String(offerId), hexArgument(terms, 32, 'the hash of terms of use'));
   const work = await advanceBuying(participant, offerId, decided, { onState: tell, onFaultyProxy: reportFaultyProxy }).catch(
     (error: unknown) => {
@@ -156,28 +161,33 @@ export async function goOn(
     },
   );
   addResult(purchaseView(work));
-  if (work.state === 'refused')
+  if (work.state === 'refused') {
+    const judges = judgesClause(participant.network, await judgedMarket(participant, work.offerId));
     throw new AppError('PURCHASE_NOT_AS_RECORDED', {
       what: `The data is not as recorded: ${work.reason.replace(/\.$/, '')}.`,
-      consequence: 'The purchase was not confirmed. The price stays locked until the operator has checked the data.',
+      consequence: `The purchase was not confirmed. The price stays locked until ${judges ?? 'the operator has checked the data'}.`,
       remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
     });
+  }
   print(await nextStep(participant, work, home));
 }
 
 /** Describes the buyer's next step, or whose turn it is. */
-async function nextStep({ trade }: Participant, work: BoughtWork, home: string): Promise<string> {
+async function nextStep({ trade, network }: Participant, work: BoughtWork, home: string): Promise<string> {
   const { offerId } = work;
-  if (work.state === 'received')
-    return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, the operator of this network checks the data and decides.`;
-  if (work.state === 'refused')
-    return `The data is not as recorded: ${work.reason}. Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.`;
   if (work.state === 'ended')
     return work.received
       ? `${endWords(work.outcome, 'buyer')} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}`
       : endWords(work.outcome, 'buyer');
+  const market = await judgedMarket({ trade, network }, offerId);
+  const judges = judgesClause(network, market);
+  if (work.state === 'received')
+    return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, ${checkClause(network, market)}.`;
+  if (work.state === 'refused' && judges !== null) return `The data is not as recorded: ${work.reason}. If you do nothing, ${judges}.`;
+  if (work.state === 'refused')
+    return `The data is not as recorded: ${work.reason}. Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.`;
   const offer = await trade.offer(BigInt(offerId));
-  const turn = turnWords(offer, offerId, 'buyer', await trade.timeSeconds(), home);
+  const turn = turnWords(network, offer, offerId, 'buyer', await trade.timeSeconds(), home);
   return work.state === 'fetched' && offer?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 

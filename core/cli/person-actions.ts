@@ -123,7 +123,8 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
       const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
       const side = isOwn(offer.owner) ? 'owner' : 'buyer';
       print(`now: ${stateWord(offer.state, side)}`);
-      if (isOwn(offer.owner) || isOwn(offer.buyer)) print(turnWords(offer, offerId, side, await trade.timeSeconds(), options.home));
+      if (isOwn(offer.owner) || isOwn(offer.buyer))
+        print(turnWords(participant.network, offer, offerId, side, await trade.timeSeconds(), options.home));
     },
     { kind: 'offer', id: offerId },
   );

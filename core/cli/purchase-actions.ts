@@ -12,6 +12,7 @@ import { offerIdArgument } from './arguments.ts';
 import { errorView, purchaseView } from './json-views.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
 import { byVersion, notNeeded, reportFaultyProxy, unanswered } from './trade-words.ts';
+import { checkClause, judgedMarket } from './trust-words.ts';
 import { command, turnOf } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
@@ -94,9 +95,9 @@ export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offe
     options,
     first,
     async (participant) => {
-      if (name !== 'refund')
-        return notNeeded('Not needed: if you do not confirm, the operator of this network checks the data and decides.');
-      return (await import('./ending-actions.ts')).refund(participant, offerId);
+      if (name === 'refund') return (await import('./ending-actions.ts')).refund(participant, offerId);
+      const market = await judgedMarket(participant, offerId);
+      return notNeeded(`Not needed: if you do not confirm, ${checkClause(participant.network, market)}.`);
     },
     { kind: 'offer', id: offerId },
   );

@@ -28,6 +28,7 @@ import { addEntries, addResult, print, tell, warnIgnored } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn, readingLines } from './reading-answers.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
+import { tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
@@ -152,6 +153,7 @@ export async function check(participant: Participant, requestId: string, dataset
   addResult({ holds, trial: trialView(slots) });
   if (!holds) process.exitCode = 1;
   print(holds ? 'The data meets the requirement.' : 'The data does not meet the requirement: no proof of it can be made.');
+  if (holds) await tellBeforeFirstTrade(participant);
 }
 
 /** Offers a dataset. */
@@ -170,6 +172,7 @@ export async function make(
     process.exitCode = 1;
     return;
   }
+  await tellBeforeFirstTrade(participant);
   const { offerId } = await draftSale(participant, request, dataset, { columns: chosen });
   const asked = (await requestNamed(participant, request)).request;
   addResult({ offerId, deposit: formatCoins(depositOf(asked)) });
@@ -186,7 +189,7 @@ export async function goOn(participant: Participant, offer: string, home: string
   const { trade } = participant;
   const onChain = await trade.offer(BigInt(offerId));
   addResult(offerView(offerId, onChain));
-  print(turnWords(onChain, offerId, 'owner', await trade.timeSeconds(), home));
+  print(turnWords(participant.network, onChain, offerId, 'owner', await trade.timeSeconds(), home));
 }
 
 /** Shows the offers of a home. */
@@ -205,7 +208,7 @@ export async function list(participant: Participant, home: string): Promise<void
       }
       addEntries([{ ...offerView(offerId, seen.offer), datasetId }]);
       print(`${offerId}  ${stateWord(seen.offer?.state ?? 'none', 'owner')}  dataset ${datasetId}`);
-      print(`  ${turnWords(seen.offer, offerId, 'owner', seen.now, home)}`);
+      print(`  ${turnWords(participant.network, seen.offer, offerId, 'owner', seen.now, home)}`);
     }
   });
 }

@@ -1,13 +1,16 @@
 /** Selects the trade version for a command, and formats the trades of version 2 for display. */
+
 import type { AppError } from '../base/app-error.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { Claim, Requirement } from '../proofs/conditions/words.ts';
 import type { Participant } from '../services/participant.ts';
 import { requireUpgraded, tradesByVersion2 } from '../services/trade-tools.ts';
+import type { Network } from '../sharing/network-file.ts';
 import type { SaleState, TradeOffer } from '../sharing/trade/market.ts';
 import { type TradeSide, turnOf } from '../sharing/trade/turn.ts';
 import { addResult, formatSeconds, print, tell } from './output.ts';
+import { checkClause, judgesClause } from './trust-words.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
@@ -96,7 +99,7 @@ export function endWords(state: SaleState, side: TradeSide): string {
 }
 
 /** Describes the next step of an offer for `side`. */
-export function turnWords(offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
+export function turnWords(network: Network, offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const { actions, until } = turnOf(side, offer, now);
   const [action] = actions;
@@ -105,11 +108,11 @@ export function turnWords(offer: TradeOffer | null, offerId: string, side: Trade
     return `The offer has timed out. Settle it with: ${command(`${side === 'owner' ? 'offer continue' : 'purchase receive'} ${offerId}`, home)}`;
   if (action === 'buy') return `Your turn${by}: ${command(`purchase accept ${offerId}`, home)}`;
   if (action === 'receive')
-    return `Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, the operator of this network checks the data and decides.`;
+    return `Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, ${checkClause(network, offer.market)}.`;
   if (action === 'take-back')
     return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${command(`offer revoke ${offerId}`, home)}`;
   if (until !== null)
-    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, the operator checks the data.`;
+    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(network, offer.market) ?? 'the operator checks the data'}.`;
   return `${offer.state === 'paid' ? 'Paid.' : endWords(offer.state, side)} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
 }
 
