@@ -808,6 +808,8 @@ export const authoritiesView = z.strictObject({
   threshold: z.int(),
   /** The number of further authorities that may fail. It is negative if no majority works. */
   mayFail: z.int(),
+  /** Whether the first operator still holds the treasury or the validators. Null if the chain does not answer. */
+  handOverPending: z.boolean().nullable(),
   /** Whether the next change splits the master secret of a version 1 network. */
   needsSplit: z.boolean(),
   /** The chain node that this company's authority reads, or null for the nodes in the network file. */

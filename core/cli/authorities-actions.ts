@@ -23,6 +23,10 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
   if (members.length > 1 && members.some(({ isOwn }) => isOwn) && existsSync(join(home, 'pkg')) && (await ownNodeOf(home)) === null)
     warn('Your authority trusts every chain node in the network file. Select a node of your company with `vouchsafe authorities node`.');
+  if (survey.handOverPending) {
+    warn("The hand-over is incomplete. The network's first operator still controls the treasury or the validators alone.");
+    warn('That operator must repeat its last `vouchsafe authorities change`, `authorities split` or `network create`.');
+  }
   if (members.length === 2) warn('Two authorities need each other. Add a third, so that one may fail.');
   if (members.some(({ answers, hasShare }) => answers && !hasShare))
     warn('To give every authority a new share, run `vouchsafe authorities change --renew`.');

@@ -1,4 +1,5 @@
 /** Asks a network's authorities whether they can make keys. It needs no passphrase. */
+import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { authorityConnection } from '../adapters/http/authority-client.ts';
 import { isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -6,6 +7,7 @@ import { majorityOf } from '../crypto/key-parts.ts';
 import { shareStatusSchema } from '../sharing/authorities/change-progress.ts';
 import type { AuthorityCard, Network } from '../sharing/network-file.ts';
 import { ownDestination } from './authority/cards.ts';
+import { isHandOverPending } from './hand-over.ts';
 import { renewedNetwork } from './network-renewal.ts';
 
 const ANSWER_MS = 4000;
@@ -23,6 +25,8 @@ export interface AuthoritiesSurvey {
   readonly threshold: number;
   /** The number of working authorities beyond the majority. It is negative while no majority works. */
   readonly mayFail: number;
+  /** Whether the first operator has yet to pass the treasury or the validators to the majority. Null if the chain does not answer. */
+  readonly handOverPending: boolean | null;
   readonly members: readonly SurveyedAuthority[];
 }
 
@@ -32,7 +36,8 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
   const { name, pkg, authorities } = network;
   const listed: readonly Listed[] = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
   const own = await ownDestination(home);
-  const [ownStatus, ...statuses] = await Promise.all([{ ...own, name }, ...listed].map((service) => statusOf(service, network)));
+  const asked = [{ ...own, name }, ...listed].map((service) => statusOf(service, network));
+  const [handOverPending, ownStatus, ...statuses] = await Promise.all([askHandOver(network), ...asked]);
   const members = listed.map(({ name, url, account }, position) => {
     const status = statuses[position];
     const answers = status?.account === account;
@@ -46,7 +51,19 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
     };
   });
   const threshold = majorityOf(members.length);
-  return { threshold, mayFail: members.filter(({ hasShare }) => hasShare).length - threshold, members };
+  return { threshold, mayFail: members.filter(({ hasShare }) => hasShare).length - threshold, handOverPending, members };
+}
+
+async function askHandOver(network: Network): Promise<boolean | null> {
+  const provider = providerOf(network);
+  try {
+    return await isHandOverPending(provider, network);
+  } catch (error) {
+    if (isAppError(error, 'CHAIN_UNREACHABLE')) return null;
+    throw error;
+  } finally {
+    provider.destroy();
+  }
 }
 
 async function statusOf(service: Omit<Listed, 'account'>, network: Network): Promise<{ account: Hex; hasShare: boolean } | null> {

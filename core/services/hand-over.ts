@@ -1,8 +1,11 @@
 /** Passes the validators, the treasury and the network file from the operator's keys to the contract `Authorities`. */
+
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../adapters/chain/call-effects.ts';
+import { creationOf } from '../adapters/chain/code-check.ts';
 import { asking } from '../adapters/chain/contract-events.ts';
 import { askValidators } from '../adapters/chain/epoch-reader.ts';
+import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import { type ChainProvider, providerOf } from '../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../adapters/chain/ethers-transaction-sender.ts';
 import { sendOrder } from '../adapters/chain/membership-orders.ts';
@@ -53,6 +56,18 @@ export const passPowers = asking(async (provider: ChainProvider, treasuryKey: He
   }
   const value = (await provider.getBalance(wallet.address)) - KEPT_WEI;
   if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, confirmations);
+});
+
+/** Whether the list of authorities has changed, but the first operator still holds the validators or the treasury. */
+export const isHandOverPending = asking(async (provider: ChainProvider, network: Network): Promise<boolean> => {
+  const { authorities, chain } = network;
+  if (authorities === undefined) return false;
+  if ((await createAuthoritiesReader(provider, authorities.contract, chain.confirmations).state()).networkFile === null) return false;
+  if (chain.genesisHash !== null && (await askValidators(provider, network)).authorities !== authorities.contract) return true;
+  const creation = await creationOf(provider, 'authorities', authorities.contract);
+  const kept = creation === null ? 0n : await provider.getBalance(creation.from);
+  // The majority may send the operator coins for fees later. Those coins are not the treasury.
+  return kept > 2n * KEPT_WEI && kept > (await provider.getBalance(authorities.contract));
 });
 
 export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolean> {

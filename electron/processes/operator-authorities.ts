@@ -58,9 +58,9 @@ export function authoritiesHandlers(operating: Operating) {
       changed();
     }),
     'ownNetwork.authorities': async (): Promise<AuthoritiesView> => {
-      const { threshold, mayFail, members } = await surveyAuthorities(home);
+      const { members, ...survey } = await surveyAuthorities(home);
       const wholeBackups = (await knownBackups(join(home, 'pkg'))).map(({ path }) => path);
-      return { threshold, mayFail, members: [...members], needsSplit: await mustSplit(), ownNode: await ownNodeOf(home), wholeBackups };
+      return { ...survey, members: [...members], needsSplit: await mustSplit(), ownNode: await ownNodeOf(home), wholeBackups };
     },
     'ownNetwork.companies': ({ addresses }: RequestOf<'ownNetwork.companies'>) =>
       Promise.all(addresses.map(async (address) => (await cardAt(address, signal)).name)),

@@ -159,7 +159,7 @@ test('deploys nothing again after an interruption in the last step', async () =>
   await expect(found(site, [birch])).rejects.toThrow('settings cannot change');
   expect(await found(site, [birch, cedar])).toEqual(network);
   world = await runFounded(site, network, [alder, birch, cedar]);
-  expect(await surveyAuthorities(cedar.home)).toMatchObject({ threshold: 2, mayFail: 1 });
+  expect(await surveyAuthorities(cedar.home)).toMatchObject({ threshold: 2, mayFail: 1, handOverPending: false });
 });
 
 test('accepts only a node of the same chain as an own node', async () => {

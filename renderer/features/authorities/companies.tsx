@@ -29,6 +29,11 @@ export function Companies({ networkId }: { readonly networkId: string }) {
           <Section title={t('companies')} actions={invite}>
             <Stack gap={3}>
               {survey.error === null ? <Tolerance seen={seen} /> : <ErrorPanel error={survey.error} compact />}
+              {seen.handOverPending && (
+                <Notice kind="warning" title={t('handOver')}>
+                  {t('handOver.text')}
+                </Notice>
+              )}
               {!isMember && (
                 <Notice kind="warning" title={t('removed')}>
                   {t('removed.text')}
