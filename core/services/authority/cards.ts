@@ -44,7 +44,9 @@ export async function ownDestination(home: string, known?: Network): Promise<Des
   if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
   const network = known ?? (await networkIn(home)).network;
   // A PKG of version 1 may run behind a reverse proxy, so only the network file has its address.
-  const url = network.authorities === undefined || description === undefined ? network.pkg.url : addressFor(description.listen);
+  const { authorities, earlier } = network;
+  const listed = authorities === undefined ? network.pkg : authorities.members.find(({ account }) => account === earlier?.enrolmentAddress);
+  const url = listed?.url ?? (description === undefined ? network.pkg.url : addressFor(description.listen));
   return { url, authority: network.authority };
 }
 
