@@ -2,6 +2,7 @@
  * Splits the PKG of a version 1 network among three authorities, while trades of both versions are open.
  * The tests run in order. In the end the old PKG's home is deleted, and the stored data must still open and sell.
  */
+
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { toQuantity, Wallet } from 'ethers';
@@ -11,7 +12,9 @@ import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../core/base/bytes.ts';
+import { english, say } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { changeAuthorities } from '../../core/services/authorities-change.ts';
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
 import { accountDocument, accountSchema } from '../../core/services/authority/keys.ts';
 import { openForBackup, saveBackup } from '../../core/services/backup.ts';
@@ -161,6 +164,12 @@ test('after the approvals, the split passes the treasury to the majority and lis
   await renewHomes();
 });
 
+test('the old PKG cannot be removed while it judges an open sale', async () => {
+  const dueAt = new Date(Number((await owner.trade.offer(before.sold.offerId))?.dueAt) * 1000);
+  const error = { code: 'CHANGE_SALES_OPEN', text: { remedy: expect.stringContaining(english(say`${dueAt}`)) } };
+  await expect(changeAuthorities(at('Birch'), lock, { remove: ['Alder'] })).rejects.toMatchObject(error);
+});
+
 test('open trades of both versions end on their old markets', async () => {
   for (const offerId of [net.contents.offers.verified, net.contents.offers.accepted]) await expectFirstSale(offerId);
   await expectDelivery(before.open);
@@ -223,4 +232,8 @@ test('an old member enrols new pseudonyms once the new companies approve it', as
   const { applicationId } = await buyer.apply({ name: 'Carl', contact: 'carl@example.org', roles: buyer.applied.roles });
   for (const name of companies) await withOperator(at(name), (operator) => operator.decide(applicationId, 'approve', ''));
   await expectEnrolment(buyer);
+});
+
+test('the removal of the old PKG can be proposed once its sales have ended', async () => {
+  await expect(changeAuthorities(at('Birch'), lock, { remove: ['Alder'] })).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
 });
