@@ -386,6 +386,8 @@ export const requirementView = z.strictObject({
   mine: z.boolean(),
   /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
+  /** True if the user's own request gets no more offers, because its market closed in a split. */
+  marketClosed: z.boolean().optional(),
   publisher: address,
   words: requirementWordsView.nullable(),
   terms: termsView,

@@ -5,7 +5,16 @@ import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
-import { advanceBuying, askFor, boughtOffers, offersFor, publishRequest, requests, saveBought } from '../services/buying.ts';
+import {
+  advanceBuying,
+  askFor,
+  boughtOffers,
+  isMarketClosed,
+  offersFor,
+  publishRequest,
+  requests,
+  saveBought,
+} from '../services/buying.ts';
 import { noteOfferRead } from '../services/offers-read.ts';
 import { writeOriginNote } from '../services/origin.ts';
 import type { Participant } from '../services/participant.ts';
@@ -27,6 +36,8 @@ import { DAY_SECONDS, requirementAsked } from './requirement-options.ts';
 import { endWords, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { checkClause, judgedMarket, judgesClause, tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
+
+const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
 
 /** Publishes a request. */
 export async function publish(participant: Participant, options: PublishOptions): Promise<void> {
@@ -58,6 +69,7 @@ export async function goOnPublishing(participant: Participant, requestId: string
   const work = await publishRequest(participant, id32(requestId, 'request'), { onState: tell });
   addResult({ requestId: work.requestId, state: work.state, block: work.state === 'published' ? work.publishedInBlock : null });
   if (work.state !== 'published') return;
+  if (isMarketClosed(participant, work)) return tell(closedWords);
   print(
     `Open since block ${work.publishedInBlock}. The owners' turn; look for offers with: ${command(`requirement offers ${requestId}`, home)}`,
   );
@@ -66,10 +78,15 @@ export async function goOnPublishing(participant: Participant, requestId: string
 /** Shows the requests of a home. */
 export async function list(participant: Participant, home: string): Promise<void> {
   const all = await requests(participant);
-  addEntries(all.map((work) => ({ requestId: work.requestId, state: work.state, requirement: requirementOf(work) })));
+  addEntries([]);
   if (all.length === 0)
     print(`No requirement yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
-  for (const work of all) print(`${work.requestId}  ${work.state.padEnd(9)}  ${requirementLine(requirementOf(work))}`);
+  for (const work of all) {
+    const marketClosed = isMarketClosed(participant, work);
+    addEntries([{ requestId: work.requestId, state: work.state, requirement: requirementOf(work), ...(marketClosed && { marketClosed }) }]);
+    print(`${work.requestId}  ${work.state.padEnd(9)}  ${requirementLine(requirementOf(work))}`);
+    if (marketClosed) print(`  ${closedWords}`);
+  }
 }
 
 /** Shows the open requests on the chain. */
@@ -115,7 +132,9 @@ export async function listOpen(participant: Participant, home: string): Promise<
 export async function listOffers(participant: Participant, requestId: string, home: string): Promise<void> {
   const found = await offersFor(participant, id32(requestId, 'request'));
   addEntries([]);
-  if (found.length === 0) print('No offer yet: waiting for owners.');
+  const request = await participant.trade.request(id32(requestId, 'request'));
+  if (request !== null && isEarlierMarket(participant.network, request.market)) tell(closedWords);
+  else if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
   for (const offer of found) {
     if (offer.state === 'open') await ifWritable(() => noteOfferRead(participant, String(offer.offerId), offer.described));

@@ -14,6 +14,7 @@ import { exampleFor } from '../proofs/conditions/example.ts';
 import { tradeBinding, tradeRequestId } from '../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
+import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import { requireFreeElsewhere } from '../sharing/trade/markets.ts';
 import { describedHash } from '../sharing/trade/messages.ts';
@@ -73,9 +74,7 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
   // The request id includes the market's address, so publish on the market that was current when the request was drafted.
-  const { markets, chain } = participant.network;
-  const market = markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, work.buyer, work.salt) === requestId);
-  const tools = tradeTools(participant, watch, market?.address);
+  const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
   const prove = async () => {
     const hash = await loadPoseidon();
     const requirement = requirementOf(work);
@@ -87,6 +86,16 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
   return advance(requestMachine(tools, prove), work, {
     onState: ({ state }) => watch.onState?.(state),
   });
+}
+
+function marketOfRequest({ network: { markets, chain } }: Participant, { requestId, buyer, salt }: RequestWork): Hex | undefined {
+  return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
+}
+
+/** Whether the request is on a market from before the split, where it gets no more offers. Works offline. */
+export function isMarketClosed(participant: Participant, work: RequestWork): boolean {
+  const market = marketOfRequest(participant, work);
+  return market !== undefined && isEarlierMarket(participant.network, market);
 }
 
 /** Lists the user's own requests. */

@@ -3,7 +3,7 @@
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Said } from '../../core/base/sentence.ts';
-import { askFor, requests, requirementProblem } from '../../core/services/buying.ts';
+import { askFor, isMarketClosed, requests, requirementProblem } from '../../core/services/buying.ts';
 import { conflictFinder } from '../../core/services/dataset-uses.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { closeRequest } from '../../core/services/request-closing.ts';
@@ -156,12 +156,14 @@ async function viewOfOwn(vault: Vault, work: RequestWork): Promise<RequirementVi
   const obstacle = obstacleOf(vault, entryOf(requestId));
   const publishedInBlock = work.state === 'published' ? work.publishedInBlock : null;
   const known = work.state === 'published' ? await whileOnline(() => knownRequest(vault, requestId), undefined) : undefined;
-  if (known !== undefined) return { ...(await viewOfKnown(vault, known)), publishedInBlock, obstacle };
+  const marketClosed = isMarketClosed(vault.participant, work);
+  if (known !== undefined) return { ...(await viewOfKnown(vault, known)), marketClosed, publishedInBlock, obstacle };
   return {
     requestId,
     state: work.state === 'published' ? 'open' : work.state,
     mine: true,
     closable: false,
+    marketClosed,
     publisher: buyer,
     words: requirementOf(work),
     terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil },

@@ -18,7 +18,7 @@ import { changeAuthorities } from '../../core/services/authorities-change.ts';
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
 import { accountDocument, accountSchema } from '../../core/services/authority/keys.ts';
 import { openForBackup, saveBackup } from '../../core/services/backup.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
+import { advanceBuying, askFor, isMarketClosed, publishRequest, requests, saveBought } from '../../core/services/buying.ts';
 import { listDataset, readCatalogue } from '../../core/services/catalogue.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../core/services/network-operator.ts';
 import { networkIn } from '../../core/services/network-renewal.ts';
@@ -216,6 +216,11 @@ test('a new dataset sells only on the new market', async () => {
   expect(await owner.chain.dataRecord(datasetId)).toMatchObject({ holder: owner.network.contracts.dataRecords });
   await expect(draftSale(owner, before.open.requestId, datasetId)).rejects.toMatchObject({ code: 'OFFER_MARKET_CLOSED' });
   await expectDelivery(await offer(datasetId));
+});
+
+test('the buyer sees which requests get no more offers', async () => {
+  const closed = (await requests(buyer)).filter((work) => isMarketClosed(buyer, work));
+  expect(closed.map(({ requestId }) => requestId).sort()).toEqual([before.open.requestId, before.sold.requestId].sort());
 });
 
 test('an owner with only its phrase and the version 1 network file recovers all data', async () => {

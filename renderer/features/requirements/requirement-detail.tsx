@@ -70,7 +70,7 @@ function Loaded({
   const t = useTexts('requirements');
   const titleOf = useRequestTitle();
   const now = useNowSeconds();
-  const { words, state, obstacle, escrow } = requirement;
+  const { words, state, obstacle, escrow, marketClosed } = requirement;
   const isDraft = state === 'drafted' || state === 'proved';
   const isOver = isPast(requirement.terms.deadline, now);
   return (
@@ -91,6 +91,11 @@ function Loaded({
       }
     >
       <Stack gap={6}>
+        {marketClosed && !isOver && (
+          <Notice kind="warning" title={t('marketClosed')}>
+            {t('marketClosedText', { button: t('duplicate') })}
+          </Notice>
+        )}
         {words === null ? (
           <Notice kind="warning">{t('wordsMisleading')}</Notice>
         ) : (
@@ -98,7 +103,7 @@ function Loaded({
         )}
         <ErrorPanel error={obstacle} compact />
         {isDraft && <Draft requirement={requirement} onDiscarded={onClose} />}
-        {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver} />}
+        {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver && !marketClosed} />}
         <Terms requirement={requirement} />
         {words !== null && <SimilarPrices words={words} />}
         <OnChain requirement={requirement} />

@@ -66,7 +66,9 @@ export function RequirementList({ selected }: { readonly selected: string | null
                   id: 'words',
                   header: t('requirement'),
                   width: '3fr',
-                  cell: ({ words: asked }) => <TitleCell title={titleOf(asked)}>{words(asked)}</TitleCell>,
+                  cell: ({ words: asked, state, marketClosed }) => (
+                    <TitleCell title={titleOf(asked)}>{marketClosed && state !== 'closed' ? t('marketClosed') : words(asked)}</TitleCell>
+                  ),
                 },
                 {
                   id: 'state',
