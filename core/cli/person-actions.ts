@@ -115,7 +115,7 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
   await byVersion(
     options,
     first,
-    async ({ trade, pseudonyms }) => {
+    async ({ network, trade, pseudonyms }) => {
       const offer = await trade.offer(offerIdArgument(offerId));
       if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
       addResult(offerView(offerId, offer));
@@ -124,7 +124,7 @@ export async function showActivity(offerId: string, options: HomeOptions): Promi
       const side = isOwn(offer.owner) ? 'owner' : 'buyer';
       print(`now: ${stateWord(offer.state, side)}`);
       if (isOwn(offer.owner) || isOwn(offer.buyer))
-        print(turnWords(participant.network, offer, offerId, side, await trade.timeSeconds(), options.home));
+        print(turnWords(network, offer, offerId, side, await trade.timeSeconds(), options.home));
     },
     { kind: 'offer', id: offerId },
   );

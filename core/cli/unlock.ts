@@ -56,6 +56,7 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
     const { isDroppedFromKeys } = await import('../services/ceremony/member.ts');
     if (await isDroppedFromKeys(participant))
       warn("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
+    await participant.reportPseudonyms();
     return await work(participant);
   } finally {
     await participant.close();

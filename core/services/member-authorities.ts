@@ -1,10 +1,13 @@
 /** A member's client of all authorities: the application, enrolments and identity keys. It follows changes of the list. */
+
 import { setTimeout as delay } from 'node:timers/promises';
+import { z } from 'zod';
 import { collectEnrolments } from '../adapters/http/enrolment-collector.ts';
 import { KeyCollector, type OnFaultyAuthority } from '../adapters/http/key-collector.ts';
 import { PanelClient } from '../adapters/http/panel-client.ts';
 import type { PkgClient } from '../adapters/http/pkg-client.ts';
 import type { RequestSigner } from '../adapters/http/request-signature.ts';
+import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
@@ -12,10 +15,10 @@ import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../crypto/scheme-algebra.ts';
 import { type Admission, jointStatus } from '../sharing/authorities/admission.ts';
-import { noMajority, panelOf } from '../sharing/authorities/panel.ts';
+import { noMajority, type PanelMember, panelOf } from '../sharing/authorities/panel.ts';
 import type { AuthoritiesReader } from '../sharing/authorities/reader.ts';
 import type { Documents } from '../sharing/documents.ts';
-import type { SignedEnrolment } from '../sharing/enrolment.ts';
+import { enrolmentBatchMax, type SignedEnrolment } from '../sharing/enrolment.ts';
 import type { Network } from '../sharing/network-file.ts';
 import { type Applicant, type ApplicationStatus, applicantSchema } from '../sharing/pkg-messages.ts';
 import type { TradePkg } from '../sharing/trade/ports.ts';
@@ -39,6 +42,13 @@ const applicantDocument = 'applicant';
 /** A request that overlaps a change of the list is repeated. */
 const RETRIES_MAX = 2;
 const RETRY_MS = 500;
+
+const reportedDocument = 'pseudonyms-reported';
+/** `counts` holds the number of pseudonyms that each authority has confirmed, by account. */
+const reportedSchema = z.strictObject({ version: z.literal(1), triedAtMs: z.int(), counts: z.record(z.string(), z.int()) });
+/** These limits keep an offline authority from delaying every command. */
+const REPORT_MS = 3000;
+const REPORT_INTERVAL_MS = 10 * 60_000;
 
 export class MemberAuthorities implements TradePkg {
   readonly #options: MemberOptions;
@@ -94,6 +104,37 @@ export class MemberAuthorities implements TradePkg {
       const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
       return collectEnrolments(authorities, this.#options.applicant, idAt, wanted);
     });
+  }
+
+  /** Sends the first `count` pseudonyms to each authority that may lack some. A later call retries the authorities that fail. */
+  async report(applicationId: Hex, count: number, keysOf: (index: number) => PseudonymKeys, nowMs: number): Promise<void> {
+    const { applicant, documents } = this.#options;
+    const authorities = this.#listed();
+    if (authorities.panel.size === 1) return;
+    const {
+      counts,
+      triedAtMs,
+    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(reportedDocument, reportedSchema)) ?? {
+      counts: {},
+      triedAtMs: 0,
+    };
+    const isComplete = authorities.panel.members.every(({ account }) => counts[account] === count);
+    if (isComplete || Math.abs(nowMs - triedAtMs) < REPORT_INTERVAL_MS) return;
+    const statusAt = this.#statusRequest(applicationId);
+    const signal = AbortSignal.timeout(REPORT_MS);
+    const reportTo = async (member: PanelMember) => {
+      const client = authorities.clientOf(member);
+      for (let first = counts[member.account] ?? 0; first < count; first += enrolmentBatchMax) {
+        const { applicationId: id, state, roles } = await statusAt(client, signal);
+        if (state !== 'approved') return;
+        const batch = Array.from({ length: Math.min(count - first, enrolmentBatchMax) }, (_, at) => ({ keys: keysOf(first + at), roles }));
+        await client.enrol(applicant, id, batch, { signal });
+        counts[member.account] = first + batch.length;
+      }
+    };
+    for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)))
+      if (result.status === 'rejected' && !isAppError(result.reason) && result.reason !== signal.reason) throw result.reason;
+    await ifWritable(() => documents.save(reportedDocument, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
   }
 
   #statusRequest(applicationId: Hex): StatusRequest {

@@ -352,6 +352,13 @@ export class Participant {
     return this.#enrolling(() => this.#enrol(count));
   }
 
+  /** Sends the pseudonyms to the authorities that missed their enrolment. An authority can revoke only the pseudonyms that it knows. */
+  async reportPseudonyms(): Promise<void> {
+    const { applicationId, pseudonyms } = this.#identity;
+    if (applicationId !== null && pseudonyms.length > 0)
+      await this.#enrolling(() => this.pkg.report(applicationId, pseudonyms.length, (index) => this.keysOf(index), this.clock.nowMs()));
+  }
+
   /** Enrols the first batch. Returns false if there are pseudonyms already. */
   enrolFirst(): Promise<boolean> {
     return this.#enrolling(async () => {

@@ -110,6 +110,11 @@ async function renewed(participant: Participant, log: (line: string) => void): P
   }
 }
 
+async function followNetwork(participant: Participant, { main, log }: Surroundings): Promise<void> {
+  if (await renewed(participant, log)) main.tell('renewed', {});
+  else await participant.reportPseudonyms();
+}
+
 async function serve(participant: Participant, warnings: Vault['warnings'], surroundings: Surroundings): Promise<StartedService> {
   const { main, log } = surroundings;
   const chain = new ChainMemory(participant);
@@ -150,7 +155,7 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
       wasOnline = online;
       changed('network', 'outbox', ...(newBlock ? (['offers', 'requirements', 'activity', 'identity'] as const) : []));
       if (newBlock) void notices.look(vault).catch(fault);
-      void renewed(participant, log).then((isNew) => isNew && main.tell('renewed', {}), fault);
+      void followNetwork(participant, surroundings).catch(fault);
     },
     onFault: fault,
   });

@@ -18,7 +18,7 @@ import { contractDomain, enrolmentTypes, type SignedEnrolment } from '../../../.
 import type { TradeOffer } from '../../../../core/sharing/trade/market.ts';
 import { type Company, type PanelScene, startPanel } from '../../../kit/panel-scene.ts';
 import { askOnChain, DAY, type RecordedDataset, recordDataset, setOffer } from '../../../kit/sale-scene.ts';
-import { codeOf, createWorld, freshKeySigner, freshPseudonym, network, type World } from '../../../kit/services-scene.ts';
+import { codeOf, createWorld, freshKeySigner, freshPseudonym, MemoryDocuments, network, type World } from '../../../kit/services-scene.ts';
 
 let world: World;
 let scene: PanelScene;
@@ -200,6 +200,28 @@ describe('an enrolment', () => {
     await expect(client.enrol(applicationId, [freshPseudonym()])).rejects.toMatchObject(error);
     await approve(applicationId, [e], 1);
     expect(expectMajority(await client.enrol(applicationId, [freshPseudonym()])).roles).toBe(1);
+  });
+
+  test('reaches the authorities that were offline or approved later', async () => {
+    const [home, keys] = [{ applicant: freshKeySigner(), documents: new MemoryDocuments() }, freshPseudonym()];
+    const { client } = scene.member(home);
+    const { applicationId } = await client.apply(person);
+    await approve(applicationId, [a, b, c, d]);
+    const withoutD = scene.member({ ...home, network: await answering([d], {}, 502) }).client;
+    await withoutD.enrol(applicationId, [keys]);
+    const knowingAfterReport = async (member: typeof client, minute: number) => {
+      await member.report(applicationId, 1, () => keys, minute * 60_000);
+      const knows = ({ documents }: Company) => [...documents.texts.values()].some((text) => text.includes(keys.account.address));
+      return scene.companies
+        .filter(knows)
+        .map(({ card }) => card.name)
+        .join('');
+    };
+    expect(await knowingAfterReport(scene.member({ ...home, network: await answering([d], null) }).client, 60)).toBe('ABC');
+    expect(await knowingAfterReport(client, 61)).toBe('ABC');
+    expect(await knowingAfterReport(client, 70)).toBe('ABCD');
+    await approve(applicationId, [e]);
+    expect(await knowingAfterReport(client, 80)).toBe('ABCDE');
   });
 
   test('of an old program is refused, and the updated program applies to the new authorities', async () => {
