@@ -21,7 +21,7 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { cardAddress } from '../sharing/authorities/address.ts';
 import { changeInvalid } from '../sharing/authorities/change-document.ts';
 import { contentWithList, hasCard, nextList, requireDistinct } from '../sharing/authorities/change-list.ts';
-import { isEarlierMarket } from '../sharing/authorities/split.ts';
+import { requireJudgeStays } from '../sharing/authorities/split.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../sharing/network-file.ts';
 import { surveyAuthorities } from './authorities-survey.ts';
 import { cardAt, infoAt, ownDestination } from './authority/cards.ts';
@@ -121,7 +121,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   const isNew = renews || next.length !== members.length || !next.every((card) => hasCard(members, card));
   let faulty: string[] = [];
   if (isNew) {
-    await requireJudgeStays(provider, known.network, next);
+    const registry = createEthersChainReader(provider, known.network.contracts, known.network.chain.confirmations);
+    await requireJudgeStays(known.network, next, createEthersMarkets(provider, known), registry);
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
     await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
@@ -156,25 +157,6 @@ export async function wantedList(
   const renamed = next.map((card) => (card.account === account ? { ...card, name: name.trim() } : card));
   requireDistinct(renamed);
   return renamed;
-}
-
-/** Refuses to remove a split PKG while it is the only judge of an open sale. @throws AppError `CHANGE_SALES_OPEN` */
-async function requireJudgeStays(provider: ChainProvider, network: Network, next: readonly AuthorityCard[]): Promise<void> {
-  const isPkg = ({ account }: AuthorityCard) => account === network.earlier?.enrolmentAddress;
-  const pkg = network.authorities?.members.find(isPkg);
-  if (pkg === undefined || next.some(isPkg)) return;
-  const trade = createEthersMarkets(provider, { network });
-  const registry = createEthersChainReader(provider, network.contracts, network.chain.confirmations);
-  let lastDue = 0n;
-  // Count only members of the new registry. Otherwise the old PKG could block its removal with sales by invented owners.
-  for (const { market, owner, dueAt } of await trade.soldOffers())
-    if (isEarlierMarket(network, market) && dueAt > lastDue && (await registry.entity(owner))?.revoked === false) lastDue = dueAt;
-  if (lastDue < (await trade.timeSeconds())) return;
-  throw new AppError('CHANGE_SALES_OPEN', {
-    what: say`Only ${pkg.name} can judge the open sales on the markets from before the split.`,
-    consequence: 'Nothing was changed.',
-    remedy: say`Repeat the change when these sales have ended. The last one ends by ${new Date(Number(lastDue) * 1000)}.`,
-  });
 }
 
 /** Pays each authority without coins, as long as the operator holds the treasury. Returns the authorities that still have no coins. */

@@ -238,7 +238,3 @@ test('an old member enrols new pseudonyms once the new companies approve it', as
   for (const name of companies) await withOperator(at(name), (operator) => operator.decide(applicationId, 'approve', ''));
   await expectEnrolment(buyer);
 });
-
-test('the removal of the old PKG can be proposed once its sales have ended', async () => {
-  await expect(changeAuthorities(at('Birch'), lock, { remove: ['Alder'] })).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
-});

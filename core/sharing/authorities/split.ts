@@ -1,7 +1,10 @@
 /** The rules for markets from before a split (docs/authorities.md, "Splitting a PKG"). */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import type { Network } from '../network-file.ts';
+import { say } from '../../base/sentence.ts';
+import type { ChainReader } from '../chain-reader.ts';
+import type { AuthorityCard, Network } from '../network-file.ts';
+import type { TradeReader } from '../trade/market.ts';
 
 /** Whether the market was deployed before the split. The old PKG judges its sales alone. */
 export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boolean {
@@ -18,5 +21,27 @@ export function requireCurrentJudges(network: Network, market: Hex): void {
     what: 'This request is on a market that closed when the PKG was split.',
     consequence: 'Nothing was proved, offered or sent.',
     remedy: 'Ask the buyer to publish the request again.',
+  });
+}
+
+/** Refuses to remove a split PKG while it is the only judge of an open sale. @throws AppError `CHANGE_SALES_OPEN` */
+export async function requireJudgeStays(
+  network: Network,
+  next: readonly AuthorityCard[],
+  trade: Pick<TradeReader, 'soldOffers' | 'timeSeconds'>,
+  registry: Pick<ChainReader, 'entity'>,
+): Promise<void> {
+  const isPkg = ({ account }: AuthorityCard) => account === network.earlier?.enrolmentAddress;
+  const pkg = network.authorities?.members.find(isPkg);
+  if (pkg === undefined || next.some(isPkg)) return;
+  let lastDue = 0n;
+  // Count only members of the new registry. Otherwise the old PKG could block its removal with sales by invented owners.
+  for (const { market, owner, dueAt } of await trade.soldOffers())
+    if (isEarlierMarket(network, market) && dueAt > lastDue && (await registry.entity(owner))?.revoked === false) lastDue = dueAt;
+  if (lastDue < (await trade.timeSeconds())) return;
+  throw new AppError('CHANGE_SALES_OPEN', {
+    what: say`Only ${pkg.name} can judge the open sales on the markets from before the split.`,
+    consequence: 'Nothing was changed.',
+    remedy: say`Repeat the change when these sales have ended. The last one ends by ${new Date(Number(lastDue) * 1000)}.`,
   });
 }
