@@ -64,7 +64,8 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
 function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
   const { protocol, hostname } = new URL(pkg.url);
   if (protocol !== 'https:') return null;
-  const ports = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls].map((url) => Number(new URL(url).port || 443));
+  const urls = [pkg.url, ...proxies.map(({ url }) => url), ...chain.rpcUrls].map((url) => new URL(url));
+  const ports = urls.filter((url) => url.hostname === hostname).map(({ port }) => Number(port || 443));
   return { host: hostname, firstPort: Math.min(...ports), lastPort: Math.max(...ports) };
 }
 
