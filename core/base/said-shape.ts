@@ -5,13 +5,22 @@
 import { z } from 'zod';
 import type { Said, Sentence, SentenceValue } from './sentence.ts';
 
+/** Formatting a date beyond this limit throws. */
+const DATE_MS_MAX = 8.64e15;
+
 /** Returns the schema of a sentence. `text` validates each string, and `depth` limits how deeply sentences can nest. */
 export function saidShape(text: z.ZodType<string>, depth: number): z.ZodType<Said> {
   return depth === 0 ? text : z.union([text, sentenceShape(text, depth)]);
 }
 
 function sentenceShape(text: z.ZodType<string>, depth: number): z.ZodType<Sentence> {
-  const plain = z.union([text, z.number(), z.strictObject({ atMs: z.number() })]);
+  const plain = z.union([text, z.number(), z.strictObject({ atMs: z.number().min(-DATE_MS_MAX).max(DATE_MS_MAX) })]);
   const value: z.ZodType<SentenceValue> = depth === 1 ? plain : z.union([plain, sentenceShape(text, depth - 1)]);
-  return z.strictObject({ template: text, values: z.array(value) });
+  return z.strictObject({ template: text.refine(usesEachValueOnce), values: z.array(value) });
+}
+
+/** With repeated placeholders, a few kilobytes of nested sentences would expand to gigabytes. */
+function usesEachValueOnce(template: string): boolean {
+  const indices = [...template.matchAll(/\{(\d+)\}/g)].map(([, index]) => Number(index));
+  return new Set(indices).size === indices.length;
 }

@@ -255,7 +255,16 @@ function signedBytes(network: unknown): Uint8Array {
 export function signNetworkFile(network: NetworkContent, secretKey: Uint8Array): string {
   const checked = contentSchema.parse(network);
   const signature = ed25519.sign(signedBytes(checked), secretKey);
-  return `${JSON.stringify({ network: checked, signer: toHex(ed25519.getPublicKey(secretKey)), signature: toHex(signature) }, null, 2)}\n`;
+  return fileText({ network: checked, signer: toHex(ed25519.getPublicKey(secretKey)), signature: toHex(signature) });
+}
+
+function fileText(file: unknown): string {
+  return `${JSON.stringify(file, null, 2)}\n`;
+}
+
+/** Detects extra white space and repeated keys. With these, a proposer could make a valid file too large to download. */
+export function isPadded(text: string): boolean {
+  return text !== fileText(JSON.parse(text));
 }
 
 /** Returns the SHA-256 by which the contract `Authorities` names a file. */
@@ -273,6 +282,8 @@ export function readNetworkFile(text: string): SignedNetwork {
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
+    // A number such as 1e999 can be parsed, but has no canonical form.
+    canonicalize(parsed);
   } catch {
     refuse('NETWORK_FILE_MALFORMED', say`The file is not a network file (it is not JSON).`, say`Ask the operator for the network file.`);
   }

@@ -5,8 +5,10 @@
  * Finding another key with the same code takes about 2^80 tries.
  */
 export function signerCode(signer: string): string {
-  return signer
-    .slice(2, 22)
-    .toUpperCase()
-    .replaceAll(/(.{4})(?=.)/g, '$1-');
+  return inGroups(signer.slice(2, 22));
+}
+
+/** Formats hexadecimal digits for reading aloud. */
+export function inGroups(digits: string): string {
+  return digits.toUpperCase().replaceAll(/(.{4})(?=.)/g, '$1-');
 }

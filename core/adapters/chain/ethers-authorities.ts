@@ -1,5 +1,5 @@
 /** Implements {@link AuthoritiesReader} with ethers. */
-import { Contract, type JsonRpcProvider, ZeroHash } from 'ethers';
+import { Contract, isError, type JsonRpcProvider, ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
@@ -8,19 +8,30 @@ import { asking, finalBlock, hex } from './contract-events.ts';
 export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex, confirmations: number): AuthoritiesReader {
   const contract = new Contract(address, loadContractArtifact('authorities').abi, provider);
   const finalTag = async () => (confirmations === 0 ? 'latest' : finalBlock(provider, confirmations));
+  const stateAt = (blockTag: number | string) => contract.getFunction('state').staticCall({ blockTag });
+  /** Reads time and state from the same block. An older state with a newer time would make a live share look expired. */
+  const timedState = async () => {
+    const tag = await finalTag();
+    const block = await provider.getBlock(tag);
+    try {
+      if (block !== null) return { values: await stateAt(block.number), blockSeconds: block.timestamp };
+    } catch (error) {
+      if (!isError(error, 'CALL_EXCEPTION')) throw error;
+    }
+    // The node lacks that block's state: it lags behind after a failover, or it has just added a block.
+    return { values: await stateAt(tag), blockSeconds: 0 };
+  };
   return {
     state: asking(async () => {
-      const blockTag = await finalTag();
-      // Read the time first. A later time could make a call look expired although it has just run.
-      const block = await provider.getBlock(blockTag);
-      const [changes, accounts, threshold, shares, file] = await contract.getFunction('state').staticCall({ blockTag });
+      const { values, blockSeconds } = await timedState();
+      const [changes, accounts, threshold, shares, file] = values;
       return {
         changes: Number(changes),
         accounts: [...accounts].map(hex),
         threshold: Number(threshold),
         shares: hex(shares),
         networkFile: file === ZeroHash ? null : hex(file),
-        blockSeconds: block?.timestamp ?? 0,
+        blockSeconds,
       };
     }),
     isMade: asking(async (call) => contract.getFunction('isMade').staticCall(call, { blockTag: await finalTag() })),

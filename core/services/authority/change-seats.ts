@@ -17,12 +17,11 @@ import {
   termsId,
   termsOf,
 } from '../../sharing/authorities/change-document.ts';
-import { hasCard, requireOnlyListChanged } from '../../sharing/authorities/change-list.ts';
+import { hasCard, requireOnlyListChanged, wrongCard } from '../../sharing/authorities/change-list.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
 import { requireKnownContracts } from '../network-renewal.ts';
 import type { AuthorityBase, AuthorityContext } from './context.ts';
-import { publicKeysOf } from './keys.ts';
 import type { Invitation } from './shares.ts';
 import type { Signatures } from './signatures.ts';
 
@@ -73,13 +72,12 @@ export function memberSeat({ followed, authorities, shares }: AuthorityContext, 
   };
 }
 
-export function newcomerSeat(base: AuthorityBase, onJoined: (file: string) => unknown): Seat {
+export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined: (file: string) => unknown): Seat {
   let checked: Proposal | undefined;
   return {
     present: () => null,
     async check(_, { next }) {
-      if (!next.some((card) => hasCard([card], { ...card, ...publicKeysOf(base.keys) })))
-        throw changeInvalid(say`The change does not involve this authority.`);
+      if (!hasCard(next, card)) throw wrongCard(card.name);
       return null;
     },
     async state(proposal) {

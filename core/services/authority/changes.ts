@@ -5,6 +5,7 @@ import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../sharing/authorities/change-document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../sharing/authorities/change-progress.ts';
+import type { AuthorityCard } from '../../sharing/network-file.ts';
 import { FOLLOW_MS } from '../network-following.ts';
 import { requireSignedBody } from '../request-authentication.ts';
 import type { Approvals } from './approvals.ts';
@@ -31,10 +32,10 @@ export interface NewcomerChanges extends Required<BackgroundTask> {
 export function addChanges(
   app: FastifyInstance,
   base: AuthorityBase,
-  options: { approvals: Approvals; onJoined(file: string): unknown },
+  options: { card: AuthorityCard; approvals: Approvals; onJoined(file: string): unknown },
 ): NewcomerChanges {
   return {
-    ...addRoutes(app, base, newcomerSeat(base, options.onJoined), options.approvals),
+    ...addRoutes(app, base, newcomerSeat(base, options.card, options.onJoined), options.approvals),
     founded: async () =>
       (await finalInvitations(base)).flatMap(({ proposal, parameters }) => (proposal.kind === 'founding' ? { proposal, parameters } : [])),
   };

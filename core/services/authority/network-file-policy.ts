@@ -10,7 +10,14 @@ import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { chainNodeWords, marketWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import { type Network, type NetworkContent, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import {
+  isPadded,
+  type Network,
+  type NetworkContent,
+  networkFileHash,
+  readNetworkFile,
+  type TradeMarket,
+} from '../../sharing/network-file.ts';
 import { nextNodes, requireServingNodes } from '../chain-nodes.ts';
 import type { AuthorityContext } from './context.ts';
 import { storeNetworkFile } from './network-files.ts';
@@ -53,7 +60,10 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
     remove: known.filter((url) => !proposed.includes(url)),
   });
   const present = rawContent(presentText);
-  if (!isDeepStrictEqual(rawContent(text), { ...present, serial: network.serial + 1, chain: { ...present.chain, rpcUrls } }))
+  if (
+    !isDeepStrictEqual(rawContent(text), { ...present, serial: network.serial + 1, chain: { ...present.chain, rpcUrls } }) ||
+    isPadded(text)
+  )
     return refuse(say`its network file must differ only by added or removed chain nodes`);
   await requireServingNodes(network, rpcUrls);
   return { kind: 'ask', words: chainNodeWords(known, rpcUrls) };
@@ -62,7 +72,7 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
   const known = followed.network;
   const { network: next } = readNetworkFile(text);
-  if (!addsOnlyMarket(followed.text, text)) return refuse(say`its network file must differ only by one new market`);
+  if (!addsOnlyMarket(followed.text, text) || isPadded(text)) return refuse(say`its network file must differ only by one new market`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
   const { address, verifier } = market;
   const isGenuine =

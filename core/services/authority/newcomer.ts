@@ -26,7 +26,7 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
     };
     const approvals = new Approvals(base);
     approvals.addRoutes(app);
-    const changes = addChanges(app, base, { approvals, onJoined: joinNetwork });
+    const changes = addChanges(app, base, { card, approvals, onJoined: joinNetwork });
     addFirstFile(app, base, changes);
     app.get('/v3/info', async (): Promise<AuthorityInfo> => ({ version: 3, card, network: null }));
 

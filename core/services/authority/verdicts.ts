@@ -24,6 +24,9 @@ import type { CallPolicy, Ruling, Signatures } from './signatures.ts';
 /** The judge logs a warning when its balance is below half a coin, because verdicts cost fees on an external chain. */
 const LOW_WEI = 5n * 10n ** 17n;
 
+/** The other judges get this long to show an opposite verdict. A stalling judge must not delay every sale by a minute. */
+const DISSENT_MS = 3000;
+
 const documentOf = (offerId: bigint) => `verdict-${offerId.toString(16)}`;
 
 /** Returns the call of a verdict. All judges build the same call, so their signatures can be combined. */
@@ -104,11 +107,15 @@ export class Verdicts implements CallPolicy {
     const { followed, keys, log } = this.#context;
     const value = { version: 3, call: opposite, signatures: [] };
     const request = { method: 'POST', path: '/v3/signatures', value, signer: keySigner(keys.requestKey) };
-    await new PanelClient(followed.network, panelOf(followed.network, null)).ask(async (_, member, signal) => {
-      if (member.account === keys.account.address) return;
-      const { signature } = await authorityConnection(member).requestJson({ ...request, signal }, signatureAnswerSchema);
-      if (signature !== null && signerOf(this.#signatures.idOf(opposite), signature) === member.account)
-        log({ event: 'judge-disagrees', data: { offerId: offerId.toString(), company: member.name, signature } });
-    });
+    await new PanelClient(followed.network, panelOf(followed.network, null)).ask(
+      async (_, member, signal) => {
+        if (member.account === keys.account.address) return;
+        const { signature } = await authorityConnection(member).requestJson({ ...request, signal }, signatureAnswerSchema);
+        if (signature !== null && signerOf(this.#signatures.idOf(opposite), signature) === member.account)
+          log({ event: 'judge-disagrees', data: { offerId: offerId.toString(), company: member.name, signature } });
+      },
+      () => true,
+      DISSENT_MS,
+    );
   }
 }

@@ -13,7 +13,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import type { ChainAccount } from '../../crypto/key-derivation.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { type AuthorityCard, authorityCard, NETWORK_FILE_BYTES_MAX, networkChain, readNetworkFile } from '../network-file.ts';
-import { signerCode } from '../signer-code.ts';
+import { inGroups } from '../signer-code.ts';
 import { signerOf } from './calls.ts';
 
 const placeSchema = z.object({
@@ -100,9 +100,9 @@ export function termsId(terms: ChangeTerms): Hex {
   return digestOf('terms', terms);
 }
 
-/** Returns the short code that operators compare before they approve. */
+/** Returns the code that operators compare. It has 160 bits, because a proposer could search for two lists with the same code. */
 export function proposalCode(proposal: Proposal): string {
-  return signerCode(termsId(termsOf(proposal)));
+  return inGroups(termsId(termsOf(proposal)).slice(2, 42));
 }
 
 /** Hashes an attempt with the pieces of its completed rounds. */

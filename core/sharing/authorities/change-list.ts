@@ -4,7 +4,7 @@ import { assert } from '../../base/assert.ts';
 import { authoritiesMax } from '../../base/limits.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { majorityOf } from '../../crypto/key-parts.ts';
-import type { AuthorityCard, NetworkContent } from '../network-file.ts';
+import { type AuthorityCard, isPadded, type NetworkContent, readNetworkFile } from '../network-file.ts';
 import { type Attempt, changeInvalid, proposalCode, termsOf } from './change-document.ts';
 
 type Cards = readonly AuthorityCard[];
@@ -44,13 +44,26 @@ export function contentWithList(text: string, next: Cards): NetworkContent {
 
 /** Operators approve only the list, so the proposed file must change nothing else. @throws AppError `CHANGE_INVALID` */
 export function requireOnlyListChanged(known: string, proposed: string, next: Cards): void {
-  if (canonicalize(contentOf(proposed)) !== canonicalize(contentWithList(known, next)))
+  if (canonicalize(contentOf(proposed)) !== canonicalize(contentWithList(known, next)) || isPadded(proposed))
     throw changeInvalid(say`The proposed network file is outdated, or changes more than the list of authorities.`);
+  const present = readNetworkFile(known).network.authorities?.members ?? [];
+  // An authority's keys never change. With exchanged keys, the proposer could pose as that authority's judge.
+  for (const { name, account, requestKey, messageKey } of present)
+    if (next.some((card) => card.account === account && (card.requestKey !== requestKey || card.messageKey !== messageKey)))
+      throw wrongCard(name);
+  if (canonicalize(present.filter((card) => hasCard(next, card))) !== canonicalize(next.filter((card) => hasCard(present, card))))
+    throw changeInvalid(say`The proposal changes the order of the authorities.`);
+}
+
+export function wrongCard(name: string): Error {
+  return changeInvalid(say`The proposed list has wrong details for ${name}.`);
 }
 
 /** Describes a proposal to an operator. `present` is null for an authority without a network. */
 export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
   const { next, network } = termsOf(proposal);
+  // The proposer could list its own keys under another company's name. Only that company can confirm its card.
+  const witnesses = new Set([proposer, ...next.filter((card) => !hasCard(present ?? [], card))].map(({ name }) => name));
   const invitation =
     proposal.kind === 'founding'
       ? say`${proposer.name} wants to found the network "${network.name}" with these authorities: ${named(next)}.`
@@ -59,7 +72,7 @@ export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | '
     [
       present === null ? invitation : differenceWords(proposer.name, present, next),
       say`The majority will be ${majorityOf(next.length)} of ${next.length}.`,
-      say`Before you approve, ask ${proposer.name} to confirm the code ${proposalCode(proposal)}.`,
+      say`Before you approve, check by phone that each of these companies sees the same code ${proposalCode(proposal)}: ${[...witnesses].join(', ')}.`,
     ],
     ' ',
   );

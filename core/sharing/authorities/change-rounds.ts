@@ -46,7 +46,7 @@ import {
   rounds,
   termsOf,
 } from './change-document.ts';
-import { requireDistinct } from './change-list.ts';
+import { hasCard, requireDistinct } from './change-list.ts';
 import type { AuthoritiesState } from './reader.ts';
 
 const changeInterface = new Interface(['function change(uint64 number, address[] next, bytes shares, bytes32 previousFile, bytes32 file)']);
@@ -95,7 +95,9 @@ export class ChangeRounds {
     requireDistinct(next);
     if (number !== state.changes + 1)
       throw changeInvalid(say`The change has the number ${number}, but the chain expects ${state.changes + 1}.`);
-    const fits = this.isFounding ? this.next.join() === state.accounts.join() : this.#parameters !== null;
+    const fits = this.isFounding
+      ? this.next.join() === state.accounts.join() && hasCard(next, attempt.proposer)
+      : this.#parameters !== null;
     if (!fits || !state.accounts.includes(attempt.proposer.account))
       throw changeInvalid(say`The change does not match the authorities on the chain.`);
     for (const round of pieces) {

@@ -13,7 +13,7 @@ export interface AuthoritiesState {
   readonly shares: Hex;
   /** The SHA-256 of the current network file, or null while the operator's signature decides which file is valid. */
   readonly networkFile: Hex | null;
-  /** The time of that block or a slightly older one, in Unix seconds. */
+  /** The time of that block in Unix seconds, or 0 if the time is unknown. */
   readonly blockSeconds: number;
 }
 

@@ -45,8 +45,8 @@ const partFrom = (company: Company, keys: AuthorityKeys, purpose: KeyPurpose = {
   clientOf(company).keyPart(pseudonymSigner(keys), { version: 3, identity: text, ...purpose });
 
 /** Returns a network in which the `faulty` companies always send `answer`. With null, they never answer. */
-async function answering(faulty: readonly Company[], answer: object | null, status = 200) {
-  const server = createServer((_, response) => answer && response.writeHead(status).end(JSON.stringify(answer)));
+async function answering(faulty: readonly Company[], answer: object | null, status = 200, headers = {}) {
+  const server = createServer((_, response) => answer && response.writeHead(status, headers).end(JSON.stringify(answer)));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -86,6 +86,19 @@ describe('a key', () => {
     await expectKey(member);
     await expectKey(member);
     expect(member.warnings).toEqual([expect.stringMatching(/^B did not send/), expect.stringMatching(/^E did not send/)]);
+  });
+
+  const repeating = (value: unknown) => ({ template: '{0}'.repeat(200), values: [value] });
+  test.each([
+    ['an impossible date', { template: '{0}', values: [{ atMs: 1e300 }] }],
+    ['a sentence that expands to gigabytes', repeating(repeating(repeating('x'.repeat(600))))],
+  ])('arrives although one authority refuses with %s', async (_, what) => {
+    const error = { code: 'PKG_NOT_APPROVED', what, consequence: '', remedy: '' };
+    await expectKey(scene.member({ network: await answering([b], { error }, 403) }));
+  });
+
+  test('arrives although one authority switches the protocol', async () => {
+    await expectKey(scene.member({ network: await answering([b], {}, 101, { connection: 'upgrade', upgrade: 'other' }) }));
   });
 
   test('arrives although two liars answer before a slow, honest authority', async () => {

@@ -1,11 +1,15 @@
 /** Tests the limits and error messages of third-party nodes, such as Besu, Nethermind and hosted providers. */
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ZeroAddress, ZeroHash } from 'ethers';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { loadContractArtifact } from '../../../../../core/adapters/chain/contract-artifacts.ts';
 import { logsUpTo } from '../../../../../core/adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../../../core/adapters/chain/ethers-authorities.ts';
 import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
@@ -15,7 +19,7 @@ vi.mock('node:timers/promises', () => ({ setTimeout: vi.fn(async () => undefined
 interface Call {
   readonly id: number;
   readonly method: string;
-  readonly params: [{ fromBlock: string; toBlock: string }];
+  readonly params: [{ fromBlock: string; toBlock: string }, blockTag?: string];
 }
 
 async function nodeThat(answer: (call: Call) => { status?: number; result?: unknown; refusal?: string }): Promise<ChainProvider> {
@@ -100,4 +104,26 @@ test('keeps its node while the node is listed, and leaves a removed node', async
   expect(await provider.getBlockNumber()).toBe(1);
   provider.setNodes([second]);
   expect(await provider.getBlockNumber()).toBe(2);
+});
+
+test.each([
+  ['has the same block', '0x9', 5000],
+  ['lags behind after a failover', '0x3', 0],
+])("the authorities' state never has a later block's time if the node %s", async (_, head, blockSeconds) => {
+  const block = {
+    number: 9,
+    timestamp: 5000,
+    parentHash: ZeroHash,
+    difficulty: 0,
+    gasLimit: 0,
+    gasUsed: 0,
+    extraData: '0x',
+    transactions: [],
+  };
+  const state = loadContractArtifact('authorities').abi.encodeFunctionResult('state', [1, [], 1, '0x', ZeroHash]);
+  const provider = await nodeThat(({ method, params: [, tag] }) => {
+    if (method !== 'eth_call') return { result: block };
+    return tag === 'latest' || tag === head ? { result: state } : { refusal: 'unknown block' };
+  });
+  expect(await createAuthoritiesReader(provider, ZeroAddress as Hex, 0).state()).toMatchObject({ changes: 1, blockSeconds });
 });

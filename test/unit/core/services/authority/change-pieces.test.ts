@@ -95,3 +95,12 @@ test('limits the unfinished shares of each proposer', async () => {
   await add(b);
   expect(storedShares(a)).toHaveLength(PENDING_SHARES_MAX + 1);
 });
+
+test('an interrupted change to a shorter list leaves the old list working, and its call cannot be replayed', async () => {
+  const { scene, a, b, c } = await sceneWith(3);
+  const withheld = await scene.drive([a]);
+  expect([await scene.canMakeKey([a]), await scene.canMakeKey([b, c])]).toEqual([false, true]);
+  expect([scene.send(await scene.drive([a, b])), scene.send(withheld)]).toEqual([true, false]);
+  expect(await scene.canMakeKey([a, b])).toBe(true);
+  expect(storedShares(a)).toEqual([2]);
+});

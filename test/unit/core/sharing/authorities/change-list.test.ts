@@ -1,9 +1,12 @@
 /** Checks how the next list of authorities is computed and described. */
+
 import { expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
-import { proposalCode } from '../../../../../core/sharing/authorities/change-document.ts';
+import { newcomerSeat } from '../../../../../core/services/authority/change-seats.ts';
+import type { AuthorityBase } from '../../../../../core/services/authority/context.ts';
+import { proposalCode, termsOf } from '../../../../../core/sharing/authorities/change-document.ts';
 import { changeWords, contentWithList, nextList, requireOnlyListChanged } from '../../../../../core/sharing/authorities/change-list.ts';
-import { type AuthorityCard, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { ChangeScene } from '../../../../kit/change-scene.ts';
 import { operatorKey } from '../../../../kit/network-file.ts';
 
@@ -46,4 +49,40 @@ test('describes a changed key as a replacement, with a different code', () => {
   expect(words).toContain('Company 1 wants to replace Company 2 (company-2.example) with Company 2');
   expect(words).toContain(proposalCode(proposal));
   expect(words).not.toContain(proposalCode(proposalOf([a, b])));
+});
+
+test('refuses a file that is padded until members cannot download it', () => {
+  const padded = proposalOf([b, c]).file.replace('{', `{"signer":"${'€'.repeat(600_000)}",`);
+  expect(() => requireOnlyListChanged(known, padded, [b, c])).toThrow('changes more than the list');
+});
+
+test('reports a file with an infinite number as malformed', () => {
+  const file = known.replace('"serial": 1', '"serial": 1e999');
+  expect(() => readNetworkFile(file)).toThrow(expect.objectContaining({ code: 'NETWORK_FILE_MALFORMED' }));
+});
+
+test.each(['requestKey', 'messageKey'] as const)("refuses a list that gives a present authority another company's %s", (field) => {
+  const next = [a, { ...b, name: 'Company 2 Ltd', [field]: c[field] }];
+  expect(() => requireOnlyListChanged(known, proposalOf(next).file, next)).toThrow('wrong details for Company 2');
+});
+
+test('refuses a new order, which the operator would see as a renewal', () => {
+  expect(() => requireOnlyListChanged(known, proposalOf([b, a]).file, [b, a])).toThrow('order');
+});
+
+test('asks the operator to compare a code of 160 bits with every company whose card is new', () => {
+  const proposal = proposalOf([a, b, c]);
+  const words = (present: AuthorityCard[] | null) => english(changeWords({ proposal, proposer: a }, present));
+  expect(words([a, b])).toMatch(/same code .*: Company 1, Company 3\.$/);
+  expect(words(null)).toMatch(/same code .*: Company 1, Company 2, Company 3\.$/);
+  expect(proposalCode(proposal)).toMatch(/^[0-9A-F]{4}(-[0-9A-F]{4}){9}$/);
+});
+
+test('a newcomer refuses an invitation that lists its keys under another name or address', async () => {
+  const check = (card: AuthorityCard) => {
+    const proposal = proposalOf([a, card]);
+    return newcomerSeat({} as AuthorityBase, c, () => undefined).check({ proposal, proposer: a }, termsOf(proposal));
+  };
+  expect(await check(c)).toBeNull();
+  for (const edit of [{ name: b.name }, { url: `${c.url}/other` }]) await expect(check({ ...c, ...edit })).rejects.toThrow('wrong details');
 });

@@ -1,7 +1,19 @@
 /** Checks that every round of a founding and of a change refuses invalid pieces. */
+
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { describe, expect, test } from 'vitest';
-import { fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import { concatBytes, fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import {
+  decodeContribution,
+  decodeDeal,
+  decodeSealingKey,
+  encodeContribution,
+  encodeDeal,
+  encodeSealingKey,
+} from '../../../../../core/crypto/authority-encodings.ts';
+import type { G2Element } from '../../../../../core/crypto/pairing-engine.ts';
+import { toScalar } from '../../../../../core/crypto/scalar.ts';
+import { checkDeal } from '../../../../../core/crypto/sealed-shares.ts';
 import { type Attempt, documentId, type Piece, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
 import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
 import { ChangeRounds } from '../../../../../core/sharing/authorities/change-rounds.ts';
@@ -91,4 +103,53 @@ test('refuses a wrong number, a proposer from outside and founders that the cont
   expect(() => new ChangeRounds(engine, { ...change.state, changes: 2 }, change.document)).toThrow('the chain expects 3');
   expect(() => scene.begin([a, c], c)).toThrow('does not match the authorities');
   expect(() => new ChangeRounds(engine, { ...founding.state, accounts: [a.card.account] }, founding.document)).toThrow('does not match');
+});
+
+test("refuses a proposer that claims a founder's account with another request key", () => {
+  const attempt = { ...founding.attempt, proposer: { ...a.card, requestKey: stranger.card.requestKey } };
+  expect(() => new ChangeRounds(engine, founding.state, { attempt, pieces: [] })).toThrow('does not match');
+});
+
+test.each([1n, -1n])("names an authority whose sealing key is another's key to the power of %i", async (power) => {
+  const first = Promise.withResolvers<Piece>();
+  const outcome = await scene.drive([a, c], async (account, document) => {
+    const round = rounds[document.pieces.length];
+    if (account !== c.card.account || round !== 'sealing-key') {
+      const piece = await scene.ask(account, document);
+      if (round === 'sealing-key') first.resolve(piece);
+      return piece;
+    }
+    const { point, twin } = decodeSealingKey(engine, fromHex((await first.promise).content));
+    const related = { point: engine.multiplyG1(point, toScalar(power)), twin: engine.multiplyG2(twin, toScalar(power)) };
+    return signPiece(c.keys.account, documentId(document), toHex(encodeSealingKey(engine, related)));
+  });
+  expect(outcome).toMatchObject({ kind: 'stopped', obstacles: [{ account: c.card.account }] });
+});
+
+test("refuses a founder's deal and contribution that cancel those of another founder", () => {
+  const { attempt, pieces } = founding.document;
+  const open = new ChangeRounds(engine, founding.state, { attempt, pieces: pieces.slice(0, 2) });
+  const [honest, own] = pieces[2] as [Piece, Piece];
+  const [bytes, minus] = [fromHex(honest.content), toScalar(-1n)];
+  const inverse = (point: G2Element) => engine.multiplyG2(point, minus);
+  const deal = decodeDeal(engine, bytes.subarray(0, 384), open.sealingKeys).map((sealed) => ({
+    ...sealed,
+    hint: inverse(sealed.hint),
+    body: inverse(sealed.body),
+  }));
+  const {
+    parameters: { pa, pb, zc },
+    twins,
+    challenge,
+    responses,
+  } = decodeContribution(engine, bytes.subarray(384));
+  const contribution = {
+    parameters: { pa: engine.negateG1(pa), pb: engine.negateG1(pb), zc: engine.powerGt(zc, minus) },
+    twins: { ha: inverse(twins.ha), hb: inverse(twins.hb) },
+    challenge: toScalar(-challenge),
+    responses,
+  };
+  const content = toHex(concatBytes(encodeDeal(engine, deal), encodeContribution(engine, contribution)));
+  expect(checkDeal(engine, deal, contribution.parameters.zc)).not.toBeNull();
+  expect(open.add(signPiece(scene.company(own.author).keys.account, documentId(open.document), content))).toBe(false);
 });
