@@ -24,6 +24,7 @@ export async function addContribution(options: HomeOptions & { readonly name: st
   if (isRehearsal) print("This is a rehearsal. Your contribution will not be part of the network's keys.");
   else print('Tell the code to the operators and to your trading partners. Only the code shows that this contribution is yours.');
   if (own.phase === 1) print('Contribute again when phase 2 has begun.');
+  else if (!isRehearsal) print('Phase 1 also needs one honest contributor. To list its contributors, run: vouchsafe ceremony check');
 }
 
 export async function check(options: HomeOptions): Promise<void> {
@@ -82,6 +83,8 @@ function printContributors(ceremony: Pick<Hosted, 'phase' | 'contributors'>, min
     print(`phase ${phase}  ${code}  "${name}"${mine.includes(code) ? '  (yours)' : ''}`);
   if (ceremony.contributors.length > 0)
     print('The names are self-chosen and not verified. To confirm a name, ask that member for the code.');
+  if (!usesPublicFile(ceremony))
+    print('Phase 1 is not the public file. Its contributors together could forge proofs, even if you contribute to phase 2.');
 }
 
 /** Prints each step once, and then its progress every ten seconds. */

@@ -10,6 +10,8 @@ import { hexOfLength, hexUpTo } from './enrolment.ts';
 /** The limit for each phase. The network file holds every contribution. */
 export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
+/** With more digits, a name could show the code of a contribution that the host has dropped. */
+export const CONTRIBUTOR_DIGITS_MAX = 6;
 export const TURN_MS = 30 * 60_000;
 export const CEREMONY_FILE_BYTES_MAX = 256 * 2 ** 20;
 export const CEREMONY_CHUNK_BYTES = 4 * 2 ** 20;
@@ -18,7 +20,8 @@ export const contributorName = z
   .string()
   .min(1)
   .max(CONTRIBUTOR_NAME_MAX)
-  .refine((name) => visibleLine(name) === name && !name.includes('"'), 'must be one line without quotation marks');
+  .refine((name) => visibleLine(name) === name && !name.includes('"'), 'must be one line without quotation marks')
+  .refine((name) => (name.match(/\p{N}/gu) ?? []).length <= CONTRIBUTOR_DIGITS_MAX, 'has too many digits');
 
 const phase = z.literal([1, 2]);
 export const contributorSchema = z.object({

@@ -22,6 +22,9 @@ declare module 'snarkjs' {
     verifyFromR1cs(r1cs: string, ptau: string, zkey: string): Promise<boolean>;
   };
   export const powersOfTau: {
+    newAccumulator(curve: unknown, power: number, ptau: string): Promise<unknown>;
+    beacon(ptau: string, next: string, name: string, hash: string, iterationsExponent: number): Promise<unknown>;
+    truncate(ptau: string, prefix: string): Promise<boolean>;
     preparePhase2(ptau: string, prepared: string): Promise<void>;
   };
   export const groth16: {

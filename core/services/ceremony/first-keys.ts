@@ -89,5 +89,5 @@ async function knownFirstKeys({ documents }: Workspace, origin: Origin): Promise
 }
 
 function cacheName(powers: CeremonyFile, circuits: readonly ArtifactFile[]): string {
-  return `first-keys-${digestOf([powers, ...circuits].map(({ sha256 }) => sha256)).slice(2)}`;
+  return `first-keys-${digestOf([powers, ...circuits].map(({ sha256, bytes }) => [sha256, bytes])).slice(2)}`;
 }

@@ -13,6 +13,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import {
   type CeremonyWatch,
+  CONTRIBUTOR_DIGITS_MAX,
   CONTRIBUTOR_NAME_MAX,
   type Contributor,
   contributorName,
@@ -47,9 +48,30 @@ export interface CeremonyState {
 
 export async function ceremonyState(participant: Participant): Promise<CeremonyState> {
   const open = (await findCeremony(participant.network))?.open ?? null;
-  const mine = (await participant.records(ownPrefix, ownSchema)).map(({ code }) => code);
+  const own = open && (await confirmListed(participant, open));
+  const isReplayed = (code: string) => open !== null && listsInOpenPhase(open, code) && code !== own?.code;
+  const mine = (await participant.records(ownPrefix, ownSchema)).map(({ code }) => code).filter((code) => !isReplayed(code));
   const dropped = (open?.isRehearsal === false && (await isMissingFrom(participant, open))) || (await isDroppedFromKeys(participant));
   return { open, mine, dropped };
+}
+
+/** Returns the member's contribution to the open phase if the host lists it, and stores that contribution as accepted. */
+async function confirmListed(participant: Participant, open: Hosted): Promise<Contributor | undefined> {
+  // A host could list the member's code from another phase or ceremony, so that the member adds no secret.
+  const own = (await participant.records(ownPrefix, ownSchema)).find(
+    ({ phase, replaces, isRehearsal, code }) =>
+      phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
+  );
+  if (own?.isAccepted === false) await storeOwn(participant, { ...own, isAccepted: true });
+  return own && contributorSchema.parse(own);
+}
+
+function listsInOpenPhase({ phase, contributors }: Hosted, code: string): boolean {
+  return contributors.some((listed) => listed.phase === phase && listed.code === code);
+}
+
+function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): Promise<void> {
+  return documents.save(`${ownPrefix}${own.code.toLowerCase()}`, ownSchema, own);
 }
 
 /** Whether the network's newest keys lack a contribution that their ceremony accepted from this member. Works offline. */
@@ -93,10 +115,8 @@ export async function contribute(
   const { open, client } = found;
   const { replaces, isRehearsal } = open;
   const space = workspaceOf(participant);
-  const store = (own: Contributor, isAccepted: boolean) =>
-    participant.documents.save(`${ownPrefix}${own.code.toLowerCase()}`, ownSchema, { ...own, replaces, isRehearsal, isAccepted });
-  const known = await participant.records(ownPrefix, ownSchema);
-  let own = open.contributors.find(({ phase, code }) => phase === open.phase && known.some((made) => made.code === code));
+  const store = (own: Contributor, isAccepted: boolean) => storeOwn(participant, { ...own, replaces, isRehearsal, isAccepted });
+  let own = await confirmListed(participant, open);
   if (own === undefined) {
     if (open.isClosed) throw ceremonyNotOpen();
     // The first keys can take minutes to compute, and other members need not wait for that.
@@ -158,7 +178,7 @@ function workspaceOf(participant: Participant): Workspace {
 function requireName(name: string): void {
   if (contributorName.safeParse(name).success) return;
   throw new AppError('CEREMONY_NAME_INVALID', {
-    what: say`A contributor's name must be one line of 1 to ${CONTRIBUTOR_NAME_MAX} characters, without quotation marks.`,
+    what: say`A contributor's name must be one line of 1 to ${CONTRIBUTOR_NAME_MAX} characters, with at most ${CONTRIBUTOR_DIGITS_MAX} digits and no quotation marks.`,
     consequence: 'Nothing was changed.',
     remedy: 'Correct it and try again.',
   });

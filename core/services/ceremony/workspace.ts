@@ -1,4 +1,5 @@
 /** A folder for the files of a ceremony. Each complete file is named by its SHA-256. */
+
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import type { CeremonyFile, CeremonyWatch } from '../../sharing/ceremony.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { ceremonyInvalid } from './errors.ts';
 import { ceremonySources } from './hosts.ts';
 
 export class Workspace {
@@ -25,10 +27,14 @@ export class Workspace {
     this.#holder = holder;
   }
 
-  /** Returns the path of a file after checking its hash. Downloads a missing or damaged file. */
+  /** Returns the path of a file after checking its hash and size. Downloads a missing or damaged file. */
   async fetch(file: CeremonyFile, { signal, onProgress }: CeremonyWatch): Promise<string> {
     const path = join(this.#folder, file.sha256.slice(2));
-    if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) return path;
+    if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) {
+      // Members could not download a file whose listed size is false.
+      if ((await this.blobs.size(file.sha256)) !== file.bytes) throw ceremonyInvalid(say`a file does not have its listed size`);
+      return path;
+    }
     const { network } = this.#holder;
     await new ArtifactStore(this.#folder, network, ceremonySources(network)).file(file, {
       compare: true,

@@ -22,7 +22,8 @@ export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
   const nodes = ({ proxies }: TradeMarket) => proxies.map(({ index: _, ...proxy }) => proxy);
   const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${shownUrl(url)}.`);
   const added = missingFrom(nodes(present), nodes(next)).map(
-    ({ url, signingKey }) => say`Add the storage node at ${shownUrl(url)} (key ${signingKey}).`,
+    ({ url, signingKey, messageKey, account }) =>
+      say`Add the storage node at ${shownUrl(url)} (key ${signingKey}, message key ${messageKey}, account ${account}).`,
   );
   const market = say`Open a new market, in which a delivery needs ${next.threshold} of ${next.proxies.length} storage nodes.`;
   const before = next.threshold === present.threshold ? [] : [say`The present market needs ${present.threshold}.`];

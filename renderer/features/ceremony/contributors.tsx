@@ -33,6 +33,7 @@ export function Contributors({ contributors, mine = [] }: ContributorsProps) {
           </li>
         ))}
       </ul>
+      {hasPhases && <Text>{t('notPublic')}</Text>}
       <Text size="small" tone="quiet">
         {t('names')}
       </Text>

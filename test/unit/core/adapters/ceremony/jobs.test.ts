@@ -1,4 +1,5 @@
 /** Runs both phases on a tiny circuit, compares the files with those of snarkjs, and tries changed files. */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +10,9 @@ import { groth16, powersOfTau, zKey } from 'snarkjs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Arithmetic } from '../../../../../core/adapters/ceremony/arithmetic.ts';
 import { contribute, type FirstKey, type KeyFacts } from '../../../../../core/adapters/ceremony/ceremony.ts';
+import { Constraints } from '../../../../../core/adapters/ceremony/constraints.ts';
 import { checkChain, encodeChain, extendChain } from '../../../../../core/adapters/ceremony/contribution-chain.ts';
+import { writeFirstKey } from '../../../../../core/adapters/ceremony/first-key.ts';
 import { jobs } from '../../../../../core/adapters/ceremony/jobs.ts';
 import { headerOffset, keySection } from '../../../../../core/adapters/ceremony/key-file.ts';
 import { extendKey, keyFactsOf, readCheckedKey } from '../../../../../core/adapters/ceremony/phase-two.ts';
@@ -149,6 +152,18 @@ describe('phase 1', () => {
     expect(readme).toContain(`final_${publicFile.power}.ptau)  | ${publicFile.blake2b} |`);
   });
 
+  it('computes the same first key as snarkjs from a truncated file with a beacon', async () => {
+    await powersOfTau.newAccumulator(curve, 3, file('new'));
+    await powersOfTau.beacon(file('new'), file('beacon'), 'Beacon', '0102', 10);
+    await powersOfTau.preparePhase2(file('beacon'), file('final'));
+    await powersOfTau.truncate(file('final'), file('final_'));
+    const truncated = file('final_02.ptau');
+    const { sections } = await readCheckedPowers(arithmetic, truncated, { power: 2, blake2b: await blake2b(readFileSync(truncated)) });
+    await writeFirstKey(arithmetic, sections, await Constraints.read(file('smaller')), out);
+    await zKey.newZKey(file('smaller'), truncated, file('snarkjs.zkey'));
+    expect(readFileSync(out, 'hex')).toBe(readFileSync(file('snarkjs.zkey'), 'hex'));
+  });
+
   it.each([
     ...allSeries.map(({ section, group }) => [section, group, empty] as const),
     ...allSeries.map(({ basesSection, group }) => [basesSection, group, prepared] as const),
@@ -270,6 +285,12 @@ describe('the transcript', () => {
     ['a response of small order', { response: smallOrderPoint() }],
   ])('is refused if a contribution has %s', async (_, change) => {
     expect(await checkChain(curve, encodeChain({ ...chain, links: chain.links.map((link) => ({ ...link, ...change })) }))).toBeNull();
+  });
+
+  it('is refused if contributions are reordered, repeated or skipped', async () => {
+    const { seed, links } = extendChain(curve, chain, 'Bob', 7n);
+    for (const wrong of [links.toReversed(), [...chain.links, ...chain.links], links.slice(1)])
+      expect(await checkChain(curve, encodeChain({ seed, links: wrong }))).toBeNull();
   });
 
   it('is refused if a factor is 0, is 1 or cancels the others', async () => {

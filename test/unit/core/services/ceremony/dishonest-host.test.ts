@@ -1,0 +1,70 @@
+/** A host lists codes, names and files that mislead a member or an operator. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { z } from 'zod';
+import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-store.ts';
+import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
+import { ceremonyState, contribute } from '../../../../../core/services/ceremony/member.ts';
+import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
+import type { Participant } from '../../../../../core/services/participant.ts';
+import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
+
+vi.mock('../../../../../core/services/ceremony/hosts.ts');
+vi.mock('../../../../../core/services/ceremony/first-keys.ts');
+vi.mock('../../../../../core/adapters/http/request-signature.ts');
+
+const ada = { phase: 2, name: 'Ada', code: contributionCode([]) };
+const ceremony = { phase: 2, replaces: digestOf('keys'), isRehearsal: false };
+
+/** Returns a member who has stored one contribution. */
+function memberWith(change: object): Participant {
+  const home = mkdtempSync(join(tmpdir(), 'vouchsafe-ceremony-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const stored = { ...ada, ...ceremony, isAccepted: true, ...change };
+  return {
+    ...{ home, network: { markets: [] }, pseudonyms: [], keysOf: vi.fn() },
+    records: async (_: string, schema: z.ZodType) => [schema.parse(stored)],
+    documents: { save: async (_name: string, _schema: z.ZodType, value: object) => Object.assign(stored, value) },
+  } as unknown as Participant;
+}
+
+function hostLists(...contributors: object[]): void {
+  const client = { post: (route: string) => Promise.reject(new Error(`asked for the ${route}`)) };
+  vi.mocked(findCeremony).mockResolvedValue({ open: { ...ceremony, contributors }, client } as never);
+}
+
+test.each([
+  ['phase 1', { phase: 1 }],
+  ['a rehearsal', { isRehearsal: true }],
+  ['an earlier ceremony', { replaces: digestOf('earlier keys') }],
+])('a code from %s does not count as a contribution to phase 2', async (_, origin) => {
+  const member = memberWith(origin);
+  hostLists(ada);
+  await expect(contribute(member, 'Ada')).rejects.toThrow('asked for the turn');
+  expect((await ceremonyState(member)).mine).toEqual([]);
+});
+
+test('warns if the host reports a failure, lists the contribution, and then drops it', async () => {
+  const member = memberWith({ isAccepted: false });
+  hostLists(ada);
+  expect(await ceremonyState(member)).toMatchObject({ mine: [ada.code], dropped: false });
+  hostLists();
+  expect(await ceremonyState(member)).toMatchObject({ dropped: true });
+});
+
+test("a name cannot contain another contributor's code", () => {
+  expect(contributorName.safeParse(`Ada” (${ada.code}), “Bob`).success).toBe(false);
+  expect(contributorName.safeParse("O'Neill at 3M (2026)").success).toBe(true);
+});
+
+test('refuses a false size for a file that is already on disk', async () => {
+  const member = memberWith({});
+  const space = new Workspace(member.home, member.documents, member);
+  const draft = await space.draft('key');
+  writeFileSync(draft, 'key');
+  const file = await space.keep(draft, { sha256: await sha256OfFile(draft), bytes: 3 });
+  await space.fetch(file, {});
+  await expect(space.fetch({ ...file, bytes: 4 }, {})).rejects.toMatchObject({ code: 'CEREMONY_INVALID' });
+});

@@ -1,0 +1,25 @@
+/** A proposer tries to hide facts about a market from the other operators. */
+import { expect, test } from 'vitest';
+import { english } from '../../../../../core/base/sentence.ts';
+import { marketWords } from '../../../../../core/sharing/authorities/call-words.ts';
+import { type FoundingProposal, matchesFounding } from '../../../../../core/sharing/authorities/founding-file.ts';
+import { noContract } from '../../../../../core/sharing/chain.ts';
+import type { Network, TradeMarket } from '../../../../../core/sharing/network-file.ts';
+import { paperNetwork } from '../../../../kit/network-file.ts';
+
+test.each(['account', 'messageKey'])('an operator sees the replaced %s of a storage node', (field) => {
+  const market = (change: object) =>
+    ({ threshold: 1, proxies: [{ ...paperNetwork.proxies[0], account: '0x01', ...change }] }) as unknown as TradeMarket;
+  expect(english(marketWords(market({}), market({ [field]: '0xbad0' })))).toContain('0xbad0');
+});
+
+test('founders refuse a first file that claims a ceremony', () => {
+  const { name, chain, pkg } = paperNetwork;
+  const [place, contract, next] = [{ name, chain, firstBlock: 0 }, pkg.enrolmentAddress, [{ url: pkg.url }]];
+  const proposal = { kind: 'founding', network: place, contract, next } as FoundingProposal;
+  const first = { ...place, pkg, serial: 1, development: true, contracts: { sharingMarket: noContract } };
+  const matches = (market: object) =>
+    matchesFounding({ ...first, authorities: { contract, members: next }, markets: [market] } as unknown as Network, proposal, pkg);
+  expect(matches({})).toBe(true);
+  expect(matches({ ceremony: { contributors: [] } })).toBe(false);
+});
