@@ -72,6 +72,8 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     shares = sealedShares;
     _replaceAccounts(next);
     _replaceFile(previousFile, file);
+    // Otherwise the former majority could hold back an order and send it later.
+    StorageSlot.getBytes32Slot(ORDER_SLOT).value = 0;
     emit Changed(number, next);
   }
 

@@ -73,7 +73,8 @@ contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
       enrolment.roles == 0 ||
       enrolment.roles > Roles.ALL
     ) revert EnrolmentInvalid();
-    if (enrolment.expiry > block.timestamp + UNSPLIT_SECONDS_MAX && _isSplitPending()) revert EnrolmentTooLong(enrolment.expiry);
+    // The limit outlasts the split, because the PKG could first change the list to accounts of its own.
+    if (enrolment.expiry > block.timestamp + UNSPLIT_SECONDS_MAX && address(earlier) != address(0)) revert EnrolmentTooLong(enrolment.expiry);
 
     Entity storage held = _entities[enrolment.pseudonym];
     if (held.revoked) revert PseudonymRevoked(enrolment.pseudonym);

@@ -45,7 +45,7 @@ interface IAuthorities is IERC1271 {
   /// @param signatures sorted by the signers' addresses, in ascending order
   function make(Call calldata made, bytes[] calldata signatures) external returns (bytes memory);
 
-  /// @notice Replaces the authorities, their shares and the network file together. Only {make} may call this.
+  /// @notice Replaces the authorities, their shares and the network file together. Cancels any order. Only {make} may call this.
   function change(uint64 number, address[] calldata next, bytes calldata sealedShares, bytes32 previousFile, bytes32 file) external;
 
   /// @notice Replaces the network file if `previousFile` is still current. Only {make} may call this.

@@ -51,7 +51,7 @@ interface IEntityRegistry {
   error ParametersInvalid();
   /// @notice There is no earlier registry, or the split is final.
   error AdoptionClosed();
-  /// @notice Until a split is final, an enrolment may last at most 730 days.
+  /// @notice In the registry of a split, an enrolment may last at most 730 days.
   error EnrolmentTooLong(uint64 expiry);
 
   /// @notice Copies newer entries from the earlier registry, for at most 730 days. Anyone may call this until the split is final.

@@ -178,6 +178,21 @@ contract AuthoritiesTest is Majority {
     vm.assertEq(vm.load(address(authorities), keccak256('vouchsafe.validators.order')), keccak256('validators'));
   }
 
+  function testCancelsAnUnsentOrderWhenTheListChanges() public {
+    makeBy(THREE, callTo(address(authorities), abi.encodeCall(IAuthorities.order, ('validators'))));
+    makeBy(THREE, changeCall(1, FIVE << 3, 0, 0));
+    vm.assertEq(vm.load(address(authorities), keccak256('vouchsafe.validators.order')), bytes32(0));
+  }
+
+  function testTooLittleGasNeverUsesUpACall() public {
+    IAuthorities.Call memory made = changeCall(1, THREE, 0, 'file');
+    bytes memory data = abi.encodeCall(IAuthorities.make, (made, signedBy(THREE, made)));
+    for (uint256 limit = 20_000; authorities.changes() == 0; limit += 10_000) {
+      (bool ran, ) = address(authorities).call{gas: limit}(data);
+      vm.assertTrue(ran == authorities.isMade(made) && ran == (authorities.changes() == 1));
+    }
+  }
+
   function testRefusesDirectCallsFromAnAuthority() public {
     address caller = accountsOf(1)[0];
     bytes[3] memory calls = [changeCall(1, 1, 0, 0).data, nameCall(0, 'file').data, abi.encodeCall(IAuthorities.order, (''))];

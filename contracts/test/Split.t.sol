@@ -101,6 +101,12 @@ contract SplitTest is TradeScene, Majority {
     enrolBy(SOLE, enrolmentOf(NEWCOMER, 3, START + 730 days + 1));
   }
 
+  function testSoleAuthorityCannotLiftTheLimitByAChange() public {
+    makeBy(SOLE, changeCall(1, SOLE, 0, 0));
+    vm.expectRevert(abi.encodeWithSelector(IEntityRegistry.EnrolmentTooLong.selector, type(uint64).max));
+    enrolBy(SOLE, enrolmentOf(NEWCOMER, 3, type(uint64).max));
+  }
+
   function testAdoptionKeepsANewerEnrolmentButCopiesARevocation() public {
     enrolBy(SOLE, enrolmentOf(owner, 3, START + 400 days));
     vm.prank(pkg);
