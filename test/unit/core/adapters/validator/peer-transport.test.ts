@@ -440,7 +440,7 @@ describe('observers', () => {
     const bytes = frameOf(encodeEnvelope({ epoch: 0, messages: [{ kind: 'transactions', transactions: [new Uint8Array(131_072)] }] })[0]!);
     socket.write(frameOf(encodeGreeting(genesisHash)));
     socket.resume();
-    for (let sent = 0; sent <= observerRate.burst + 10 * bytes.length; sent += bytes.length) socket.write(bytes);
+    for (let sent = 0; sent <= 2 * observerRate.burst; sent += bytes.length) socket.write(bytes);
     await closed(socket);
     await until(() => expect(node.transport.observers).toMatchObject([{ state: 'cut-off', fault: { code: 'PEER_FLOOD' } }]));
     expect(node.received.length * bytes.length).toBeLessThan(2 * observerRate.burst);
