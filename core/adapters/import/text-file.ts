@@ -143,7 +143,7 @@ async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Arr
     const { size } = file;
     // Read the tail from an even offset, to keep the two bytes of a UTF-16 character together.
     const last = Math.max(0, size - END_BYTES);
-    return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES) };
+    return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
   } finally {
     await file.close();
   }

@@ -2,6 +2,7 @@
 import { say } from '../../base/sentence.ts';
 import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
+import { intervalInvalid } from './refusals.ts';
 import type { RowSource } from './rows.ts';
 
 const DAY_MINUTES = 1440;
@@ -57,6 +58,7 @@ class Unfolder {
       this.#meter ??= cells[1];
       this.#channel = cells[1] === this.#meter ? (cells[4] ?? '') : `${cells[4]} ${cells[1]}`;
       this.#minutes = Number(cells[8]) || this.#minutes;
+      if (!Number.isInteger(this.#minutes) || this.#minutes < 0 || DAY_MINUTES % this.#minutes !== 0) throw intervalInvalid(line);
     } else if (cells[0] === '300') {
       this.#day = { cells, line };
       const count = DAY_MINUTES / this.#minutes;

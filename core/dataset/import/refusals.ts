@@ -266,3 +266,11 @@ export function notForFormat(): AppError {
     say`A choice does not apply to the format of this file. Only workbooks have sheets, and only text files have a delimiter. Ranges and line numbers work in workbooks and text files.`,
   );
 }
+
+export function intervalInvalid(line: number): AppError {
+  return new AppError('DATASET_FILE_DAMAGED', {
+    what: say`Line ${line} of the NEM12 file has an invalid interval length.`,
+    consequence: nothing,
+    remedy: 'Correct the line. The usual lengths are 5, 15 and 30 minutes.',
+  });
+}

@@ -29,6 +29,12 @@ test.each<[string, string | Uint8Array, what: string, remedy: string]>([
   ['a binary file without zero bytes', randomBytes(100_000).map((byte) => byte || 1), 'The file is binary', 'Export the data as CSV'],
   ['a PDF', '%PDF-1.7\n1 0 obj', 'a PDF document', 'Save the data as CSV'],
   ['a web page', '\n<!DOCTYPE html>\n<html><body>Log in</body></html>', 'a web page', 'Save the data as CSV'],
+  [
+    'a NEM12 file with 7-minute intervals',
+    '200,M1,E1,1,E1,N1,1,kWh,7,\n300,20240101,1,2,3,4,5,6,7,A\n',
+    'invalid interval',
+    'Correct the line',
+  ],
   ['an empty file', '', 'no rows of data', 'at least one row'],
   ['an empty workbook', workbookOf({ Data: '' }), 'no rows of data', 'at least one row'],
   [
