@@ -51,7 +51,7 @@ contract Authorities is IAuthorities, EIP712, Traceable {
       if (signer == address(0)) revert SignerInvalid(i);
     }
 
-    // Mark the call first, because the target may re-enter.
+    // Mark the call as made before running it, because the target may re-enter this function.
     _made[digest] = true;
     emit Made(digest, made.target);
     if (made.data.length != 0) return Address.functionCallWithValue(made.target, made.data, made.value);
@@ -123,7 +123,8 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     return _hashTypedDataV4(keccak256(abi.encode(CALL_TYPEHASH, made.target, made.value, keccak256(made.data), made.until)));
   }
 
-  /// @dev Returns the signer if it is an authority above `previous`, and zero otherwise. The order prevents double counting.
+  /// @dev Returns the signer if it is an authority whose address is greater than `previous`, and zero otherwise.
+  /// Addresses must ascend, so no authority counts twice.
   function _signerAfter(address previous, bytes32 digest, bytes calldata signature) private view returns (address) {
     (address signer, , ) = ECDSA.tryRecoverCalldata(digest, signature);
     return signer > previous && _isAuthority[signer] ? signer : address(0);

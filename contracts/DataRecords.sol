@@ -18,7 +18,7 @@ contract DataRecords is IDataRecords, EIP712, Traceable {
 
   /// @notice The enrolled pseudonyms.
   IEntityRegistry public immutable registry;
-  /// @notice The records that the network used before its PKG was split, or zero.
+  /// @notice The DataRecords contract from before the PKG was split among authorities, or zero if there is none.
   IDataRecords public immutable earlier;
 
   mapping(bytes32 datasetId => DataRecord) private _records;
@@ -61,7 +61,8 @@ contract DataRecords is IDataRecords, EIP712, Traceable {
 
   /// @inheritdoc IDataRecords
   function dataRecord(bytes32 datasetId) public view returns (DataRecord memory) {
-    // Our own record comes first, because the earlier contract would still accept a second record with this id.
+    // A record in this contract takes priority, because the earlier contract would still accept a second record with
+    // this id.
     if (_records[datasetId].owner != address(0) || address(earlier) == address(0)) return _records[datasetId];
     return earlier.dataRecord(datasetId);
   }

@@ -15,7 +15,8 @@ contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
       'Enrolment(address pseudonym,bytes32 requestKey,bytes32 messageKey,uint32 roles,uint64 expiry,uint256 secretCommitment)'
     );
   bytes32 private constant REVOCATION_TYPEHASH = keccak256('Revocation(address pseudonym)');
-  /// @dev Limits the enrolments that the PKG makes alone before a split. An honest PKG enrols for about 15 months at most.
+  /// @dev The maximum lifetime of an enrolment that the PKG signs alone, before it is split among authorities.
+  /// Enrolments from an honest PKG last about 15 months at most.
   uint64 private constant UNSPLIT_SECONDS_MAX = 730 days;
 
   /// @inheritdoc IEntityRegistry

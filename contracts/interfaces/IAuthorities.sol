@@ -28,9 +28,9 @@ interface IAuthorities is IERC1271 {
   error AccountsInvalid();
   /// @notice Changes must be numbered consecutively.
   error ChangeOutOfOrder(uint64 number, uint64 expected);
-  /// @notice The call was signed for another network file than the current one.
+  /// @notice The call's `previousFile` is not the hash of the current network file.
   error FileOutdated(bytes32 current);
-  /// @notice The hash of the network file cannot return to zero.
+  /// @notice Once the hash of the network file is set, it cannot be reset to zero.
   error FileMissing();
   /// @notice The call's deadline has passed.
   error TooLate(uint64 until);
@@ -51,10 +51,11 @@ interface IAuthorities is IERC1271 {
   /// @notice Replaces the network file if `previousFile` is still current. Only {make} may call this.
   function name(bytes32 previousFile, bytes32 file) external;
 
-  /// @notice Authorises a change of validators, and replaces the previous order. Only {make} may call this.
+  /// @notice Authorises a new list of validators (an "order") by storing its hash in place of the previous hash. Only
+  /// {make} may call this.
   function order(bytes calldata data) external;
 
-  /// @notice Returns the number of changes. It is 0 until the first shares are published.
+  /// @notice Returns how many times {change} has run. The number is 0 until the first shares are published.
   function changes() external view returns (uint64);
 
   /// @notice Returns the authorities in the order of their shares.
@@ -63,10 +64,12 @@ interface IAuthorities is IERC1271 {
   /// @notice Returns the size of the smallest majority.
   function threshold() external view returns (uint256);
 
-  /// @notice Returns the twins and the sealed shares. The contract cannot verify them, so clients must.
+  /// @notice Returns the public points Ha and Hb (see docs/authorities.md) and the authorities' encrypted shares.
+  /// Clients must verify these values, because the contract cannot.
   function shares() external view returns (bytes memory);
 
-  /// @notice Returns the SHA-256 of the network file, or 0 while the operator's signature decides which file is valid.
+  /// @notice Returns the SHA-256 of the network file, or 0 if no hash is stored yet. Until a hash is stored, the
+  /// operator's signature decides which file is valid.
   function networkFile() external view returns (bytes32);
 
   /// @notice Returns {changes}, {accounts}, {threshold}, {shares} and {networkFile} from the same block.

@@ -13,7 +13,7 @@ interface IDataRecords {
     bytes32 headerHash; // SHA-256 of the encoded context and encryption header (ctx, C1, C2, C4)
     bytes32 ciphertextHash; // SHA-256 of the encrypted file
     uint64 ciphertextSize; // bytes
-    uint64 recordedAt; // Unix seconds as the owner states them
+    uint64 recordedAt; // time of recording according to the owner, in Unix seconds
     uint64 blockTime; // Unix seconds of the block that includes the record
   }
 
@@ -52,7 +52,7 @@ interface IDataRecords {
     bytes calldata signature
   ) external;
 
-  /// @notice Returns the record of a dataset, from this contract or the earlier one.
+  /// @notice Returns the record of a dataset, from this contract or from the DataRecords contract that it replaced.
   function dataRecord(bytes32 datasetId) external view returns (DataRecord memory);
 
   /// @notice Returns the contract that stores a dataset's record, or zero. The dataset's identity contains this address.

@@ -2,8 +2,9 @@
 pragma solidity 0.8.37;
 
 /// @title The enrolled pseudonyms (paper, section 6.1)
-/// @notice Stores the roles, expiry and public keys of each pseudonym. The enrolment account signs every entry, with ERC-1271 if it is a
-/// contract. Real names never reach the chain. Invariant: an expiry only increases, and a revocation is permanent.
+/// @notice Stores the roles, expiry and public keys of each pseudonym. The enrolment account signs every entry. If that
+/// account is a contract, its signatures follow ERC-1271. Real names never reach the chain. Invariant: an expiry only
+/// increases, and a revocation is permanent.
 interface IEntityRegistry {
   /// @notice The EIP-712 struct that the PKG signs for one pseudonym.
   struct Enrolment {
@@ -49,13 +50,14 @@ interface IEntityRegistry {
   error NotEnrolmentAccount(address caller);
   /// @notice The enrolment account or the parameters hash is zero, or the earlier registry has other parameters.
   error ParametersInvalid();
-  /// @notice There is no earlier registry, or the split is final.
+  /// @notice There is no earlier registry, or the PKG has already been split among the authorities.
   error AdoptionClosed();
   /// @notice In the registry of a split, an enrolment may last at most 730 days.
   error EnrolmentTooLong(uint64 expiry);
 
-  /// @notice Copies newer entries from the earlier registry, for at most 730 days. Anyone may call this until the split is final.
-  /// After the split the earlier registry is never read. Otherwise the old PKG could replace an owner's keys and request its dataset keys.
+  /// @notice Copies revocations and newer enrolments from the earlier registry. A copied enrolment lasts at most 730
+  /// days. Anyone may call this until the PKG has been split among the authorities. After that, the earlier registry is
+  /// never read. Otherwise the old PKG could replace an owner's keys and request that owner's dataset keys.
   function adopt(address[] calldata pseudonyms) external;
 
   /// @notice Enrols or renews a pseudonym. Anyone may submit the PKG's signed enrolment.
@@ -67,7 +69,7 @@ interface IEntityRegistry {
   /// @notice Revokes a pseudonym if the PKG has signed `Revocation(address pseudonym)`. Anyone may send the transaction.
   function revoke(address pseudonym, bytes calldata signature) external;
 
-  /// @notice Returns the registry that the network used before its PKG was split, or zero.
+  /// @notice Returns the registry from before the PKG was split among authorities, or zero if there is none.
   function earlier() external view returns (IEntityRegistry);
 
   /// @notice Returns the account that signs enrolments, fixed at deployment.
@@ -82,6 +84,7 @@ interface IEntityRegistry {
   /// @notice Returns the stored state of a pseudonym.
   function entity(address pseudonym) external view returns (Entity memory);
 
-  /// @notice Returns whether the pseudonym is enrolled with every role bit of `role`, not expired and not revoked.
+  /// @notice Returns whether the pseudonym has every role bit of `role`, and its enrolment is neither expired nor
+  /// revoked.
   function isLive(address pseudonym, uint32 role) external view returns (bool);
 }

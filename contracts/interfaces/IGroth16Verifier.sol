@@ -40,8 +40,8 @@ interface IGroth16Verifier is IProofVerifier {
   error DeltaEqualsGamma();
   /// @notice The circuit expects a different number of public signals.
   error PublicSignalsMismatch(uint256 given, uint256 expected);
-  /// @notice A public signal is not below the scalar field's order, so a proof for its remainder modulo that order would be accepted for it
-  /// too.
+  /// @notice A public signal is at least r, the size of the scalar field. Without this check, a proof for the signal x
+  /// would also be accepted for x + r.
   error PublicSignalOutOfField(uint256 index);
 
   /// @notice Puts a verifying key on the list.

@@ -62,7 +62,7 @@ interface ISharingMarket {
     Slot[4] slots;
   }
 
-  /// @notice The conditions of trade, fixed when the requirement is published.
+  /// @notice The commercial terms, fixed when the requirement is published.
   struct Terms {
     uint128 price; // wei per offer
     uint128 bond; // from 1 wei up to the price. The owner pays it with {offer}, the consumer with {notDelivered}.
@@ -227,7 +227,7 @@ interface ISharingMarket {
   error WrongState(uint256 offerId, OfferState state);
   /// @notice There is no open requirement with this id.
   error RequirementNotOpen(bytes32 requestId);
-  /// @notice The publisher used this salt before.
+  /// @notice The publisher has already used this salt.
   error RequirementAlreadyPublished(bytes32 requestId);
   /// @notice An offer with this id already exists.
   error OfferAlreadyMade(uint256 offerId);
@@ -243,7 +243,7 @@ interface ISharingMarket {
   error WordsTooLong(uint256 length, uint256 max);
   /// @notice The requirement's escrow does not cover the price of another offer.
   error EscrowTooSmall(uint256 escrow, uint256 price);
-  /// @notice The dataset is not recorded for the caller.
+  /// @notice The dataset has no record that names the caller as its owner.
   error DatasetNotRecorded(bytes32 datasetId);
   /// @notice The template does not match the requirement's columns and width.
   error WrongTemplate(bytes32 templateId);
@@ -264,7 +264,7 @@ interface ISharingMarket {
   error WrongOwner();
   /// @notice The segment was accepted before.
   error SegmentAlreadyProved(uint256 segmentIndex);
-  /// @notice The index or the number of segments is beyond the template's capacity.
+  /// @notice The segment index or the number of segments exceeds the capacity of the circuit template.
   error SegmentOutOfRange(uint256 segmentIndex);
   /// @notice The proved segments are not exactly the first segmentCount segments.
   error SegmentsIncomplete(uint256 segmentIndex);
@@ -273,7 +273,7 @@ interface ISharingMarket {
   /// @notice The challenge or evaluation does not match the partial values stored for the segments.
   error PartialsMismatch();
 
-  /// @notice The record, header, ciphertext, price or arbiters in the acceptance differ from the chain.
+  /// @notice The record, header, ciphertext, price or arbiters in the acceptance differ from the values on the chain.
   error AcceptanceMismatch();
   /// @notice The grant's threshold, number of proxies, hash or lifetime is out of range.
   error GrantInvalid();
@@ -353,14 +353,15 @@ interface ISharingMarket {
   /// fragment, does not change the deadline.
   function post(uint256 offerId, Delivery calldata delivery) external;
 
-  /// @notice The consumer confirms the data. The owner is credited the price, and both get their bonds back.
+  /// @notice The consumer confirms the data. The owner is credited the price, and both parties get their bonds back.
   function confirm(uint256 offerId) external;
 
   /// @notice Credits the price and both bonds to the owner. Anyone may call this once confirmWindow has passed without a confirmation.
   function claim(uint256 offerId) external;
 
   /// @notice Credits the price and the consumer's bond to the consumer, after grantWindow or deliverWindow has expired. The consumer also
-  /// gets the owner's bond if the owner did not grant or did not answer {notDelivered}. Otherwise the owner gets it back. Anyone may call.
+  /// gets the owner's bond if the owner did not grant or did not answer {notDelivered}. Otherwise that bond returns to
+  /// the owner. Anyone may call.
   function refund(uint256 offerId) external;
 
   /// @notice Credits the bond to the owner of an offer that was not accepted. Anyone may call this after the offer's deadline.

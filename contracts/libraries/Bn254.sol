@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @title BN254 operations on the precompiles of EIP-196 and EIP-197
+/// @title BN254 operations that use the precompiles of EIP-196 and EIP-197
 /// @notice The precompiles refuse points that are non-canonical, off their curve or outside the subgroup. This library then returns
 /// `false`.
 library Bn254 {

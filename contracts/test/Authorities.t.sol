@@ -204,12 +204,13 @@ contract AuthoritiesTest is Majority {
   }
 }
 
-/// @notice Sends random payments and changes among five companies, and compares each outcome with a model.
+/// @notice Makes random payments and random changes to the list of authorities, which are drawn from five companies.
+/// Compares each outcome with a model.
 contract AuthoritiesWalker is Majority {
   uint256 private members = THREE;
   uint256 private formerMembers = THREE;
   uint64 private changes;
-  /// @dev Payment i is worth 2^i wei, so this sum is also the set of payments that ran.
+  /// @dev Payment i is worth 2^i wei, so bit i of this sum shows whether payment i ran.
   uint256 public paid;
 
   constructor() {

@@ -27,7 +27,7 @@ abstract contract Scene {
   IEntityRegistry internal constant NO_REGISTRY = IEntityRegistry(address(0));
   IDataRecords internal constant NO_RECORDS = IDataRecords(address(0));
 
-  // Precomputed, because sha256 is an external call and would consume a preceding expectRevert.
+  // Precomputed, because expectRevert applies to the next external call, and sha256 is such a call.
   bytes32 internal immutable headerHash = sha256(HEADER);
   bytes32 internal immutable ciphertextHash = sha256('ciphertext');
   bytes32 internal immutable grantHash = sha256(GRANT);

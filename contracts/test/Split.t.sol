@@ -12,7 +12,8 @@ import {vm} from './Cheatcodes.sol';
 import {Majority} from './Majority.sol';
 import {TradeScene} from './TradeMarket.t.sol';
 
-/// @notice A network with members and one dataset gets new contracts. One company is the sole authority until `finishSplit`.
+/// @notice Tests splitting a PKG among authorities. A network with members and one dataset gets new contracts. One
+/// company is the sole authority until `finishSplit`.
 contract SplitTest is TradeScene, Majority {
   uint256 private constant SOLE = 1;
   address private constant NEWCOMER = address(0xae);
@@ -31,7 +32,7 @@ contract SplitTest is TradeScene, Majority {
     adopt(consumer);
   }
 
-  /// @dev Points the scene's helpers at the old contracts.
+  /// @dev Makes the helpers of Scene.sol use the old contracts.
   modifier inOldContracts() {
     (EntityRegistry newRegistry, DataRecords newRecords) = (registry, records);
     (registry, records) = (oldRegistry, oldRecords);
