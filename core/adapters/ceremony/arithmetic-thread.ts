@@ -16,7 +16,7 @@ type CeremonyModule = Record<ModuleCall['name'], (...values: number[]) => void> 
   usable(): number;
 };
 
-/** 32 MiB hold the largest call with its scratch memory. */
+/** 32 MiB, which is enough for the inputs, result and scratch memory of the largest call. */
 const PAGES = 512;
 
 const memory = new WebAssembly.Memory({ initial: PAGES, maximum: PAGES, shared: true });

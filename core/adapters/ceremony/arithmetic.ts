@@ -1,4 +1,4 @@
-/** Arithmetic on long lists of points. It splits each list into batches and runs them on one thread for each core. */
+/** Arithmetic on long lists of points. Each list is split into batches, which worker threads process in parallel. */
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
@@ -12,10 +12,13 @@ const THREADS_MAX = 4;
 /** Must match `maxTerms` in circuits/groth16/linear-combinations.h. */
 const TERMS_PER_BATCH = 4096;
 const POINTS_PER_BATCH = 65_536;
-/** The smallest prime factor of G2's cofactor is 10069. Ten rounds miss a point outside G2 with a probability below 2^-128. */
+/**
+ * One round of the subgroup check misses a point outside G2 with a probability of about 1/10069, because 10069 is the smallest prime factor
+ * of G2's cofactor. Ten rounds reduce that probability to less than 2^-128.
+ */
 const SUBGROUP_ROUNDS = 10;
 
-/** The relative time that one term takes. */
+/** The relative time to compute one term (scalar * point) in each group. */
 export const TERM_COST = { G1: 1, G2: 3 } as const;
 
 export type Term = readonly [point: Uint8Array, scalar: Uint8Array];
@@ -35,12 +38,12 @@ export class Arithmetic {
     this.#threads = Array.from({ length: Math.min(availableParallelism(), THREADS_MAX) }, () => new Worker(program));
   }
 
-  /** Sets the scale of the progress reports. The whole job has this cost, in units of {@link TERM_COST}. */
+  /** Sets the scale of the progress reports. `cost` is the cost of the whole job, in units of {@link TERM_COST}. */
   expectCost(cost: number): void {
     this.#fractionPerCost = 1 / cost;
   }
 
-  /** Returns `count` points. Each is the sum of scalar * point over its terms. All points must be in the group. */
+  /** Returns `count` points. Result i is the sum of scalar * point over `termsOf(i)`. All input points must be in the group. */
   async combine(group: GroupName, count: number, termsOf: (index: number) => Iterable<Term>): Promise<Uint8Array> {
     const sums = new Uint8Array(count * POINT_BYTES[group]);
     await this.#run(termBatches(group, count, termsOf), (result, { call, targets }) => {
@@ -133,7 +136,7 @@ function* termBatches(group: GroupName, count: number, termsOf: (index: number) 
 
 /** Collects terms in the layout of circuits/groth16/linear-combinations.h. */
 class TermBatch {
-  /** The caller's index of each sum in the result. */
+  /** For each sum of this batch, its index in the list that `combine` returns. */
   readonly targets: number[] = [];
   readonly call;
   readonly #sumOf = new Uint32Array(TERMS_PER_BATCH);

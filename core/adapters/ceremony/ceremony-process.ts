@@ -1,4 +1,4 @@
-/** The entry point of the process that ceremony.ts starts for one job. It exits with its parent. */
+/** The entry point of the process that ceremony.ts starts for one job. The process exits when its parent exits. */
 import { type ErrorData, type ErrorText, isAppError } from '../../base/app-error.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import { singleThreadedCurve } from '../proving/snarkjs-prover.ts';

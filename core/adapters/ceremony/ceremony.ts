@@ -19,15 +19,18 @@ export interface JobOptions {
   readonly onProgress?: ((fraction: number) => void) | undefined;
 }
 
-/** Starts the members' own phase 1, with a file that fits the given r1cs files. */
+/** Starts the members' own phase 1, with a file that is large enough for the circuits in the given r1cs files. */
 export const beginPowers = inOwnProcess('beginPowers');
 /** Checks a phase 1 file, then appends a contribution. */
 export const contributeToPowers = inOwnProcess('contributeToPowers');
-/** Ends the members' phase 1. The result can replace the public file. */
+/** Ends the members' phase 1. The result can be used instead of the public phase 1 file (Powers of Tau). */
 export const preparePowers = inOwnProcess('preparePowers');
-/** Checks that a phase 1 file is the public file or a valid file of members. */
+/** Checks that a phase 1 file is either the public Powers of Tau file or a valid file that members made. */
 export const checkPowers = inOwnProcess('checkPowers');
-/** Checks a prepared phase 1 file, then writes the first key of each circuit. The result is deterministic. */
+/**
+ * Checks a prepared phase 1 file, then writes each circuit's first key: the proving key before any contribution. The result is
+ * deterministic.
+ */
 export const computeFirstKeys = inOwnProcess('computeFirstKeys');
 /** Like {@link computeFirstKeys}, but computes only the hashes that `checkTranscript` needs. */
 export const computeFixedParts = inOwnProcess('computeFixedParts');

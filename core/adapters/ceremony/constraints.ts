@@ -4,7 +4,7 @@ import type { Term } from './arithmetic.ts';
 import { type GroupName, pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';
 import { readSections, sectionOf, words } from './section-file.ts';
 
-/** A wire's number and its coefficient. */
+/** An entry in a constraint consists of a wire's number and its coefficient. */
 const ENTRY_BYTES = 4 + SCALAR_BYTES;
 
 /** The index of a, b or c in a constraint. */
@@ -16,10 +16,10 @@ export class Constraints {
   readonly publicWires: number;
   /** The circuit has at most 2^power rows. */
   readonly power: number;
-  /** The number of entries on each side. */
+  /** The total number of entries in a, b and c, respectively. */
   readonly sizes: [number, number, number] = [0, 0, 0];
   readonly #rows: Buffer;
-  /** The row and the coefficient's offset of each entry, at index 3 * wire + side. */
+  /** Index 3 * wire + side lists that wire's entries. Each entry has two numbers: its row, and its coefficient's offset in `#rows`. */
   readonly #columns: (number[] | undefined)[];
 
   static async read(path: string): Promise<Constraints> {
@@ -33,7 +33,7 @@ export class Constraints {
     this.wires = header.readUInt32LE(36);
     this.publicWires = 1 + outputs + publicInputs;
     this.power = Math.ceil(Math.log2(count + this.publicWires));
-    // Groth16 needs linearly independent polynomials for the public wires. Each of these wires gets the row wire * 0 = 0.
+    // Groth16 needs linearly independent polynomials for the public wires. Each of these wires gets an extra constraint, `wire * 0 = 0`.
     const added = Array.from({ length: this.publicWires }, (_, wire) => [words(1, wire), scalarBytes(1n), words(0, 0)]);
     this.#rows = Buffer.concat([rows, ...added.flat()]);
     this.#columns = Array.from({ length: 3 * this.wires });

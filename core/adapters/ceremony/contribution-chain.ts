@@ -72,7 +72,7 @@ export async function checkChain(curve: Curve, bytes: Uint8Array): Promise<Chain
   if (chain === null) return null;
   for (const [index, link] of chain.links.entries()) {
     if (!(await follows(curve, { seed: chain.seed, links: chain.links.slice(0, index) }, link))) return null;
-    // Pairings block the thread, so other work gets a turn between contributions.
+    // Pairings block the thread, so yield to the event loop between contributions.
     await nextTurn();
   }
   return chain;
@@ -80,7 +80,7 @@ export async function checkChain(curve: Curve, bytes: Uint8Array): Promise<Chain
 
 async function follows(curve: Curve, earlier: Chain, { product, base, scaledBase, response, challenge, name }: Link): Promise<boolean> {
   if (!isGenerator(curve, 'G1', product) || !isGenerator(curve, 'G1', scaledBase) || !isGenerator(curve, 'G2', response)) return false;
-  // A factor of 1 adds no secret, and a product of 1 makes delta equal gamma.
+  // A factor of 1 adds no secret, and factors whose product is 1 make delta equal to gamma, which allows forged proofs.
   if (equalBytes(base, scaledBase) || equalBytes(product, curve.G1.gAffine)) return false;
   if (!equalBytes(base, baseOf(curve, name)) || !equalBytes(challenge, challengeOf(curve, earlier, base, scaledBase))) return false;
   const factor = [challengePoint(curve, challenge), response] as const;
@@ -91,7 +91,7 @@ function isName(name: string): boolean {
   return name !== '' && name.isWellFormed() && visibleLine(name) === name && utf8(name).length <= NAME_BYTES_MAX;
 }
 
-/** The challenge covers the base but not the name. Deriving the base from the name prevents renaming. */
+/** The challenge hashes the base but not the name. The base is derived from the name, so changing the name invalidates the link. */
 function baseOf(curve: Curve, name: string): Uint8Array {
   return multiply(curve, 'G1', curve.G1.gAffine, fromBigEndian(blake2b(utf8(`vouchsafe/v3/contributor/${name}`))) % curve.r);
 }
@@ -132,6 +132,6 @@ function decodeChain(bytes: Uint8Array): Chain | null {
     rest = rest.subarray(end);
   }
   const chain = { seed: bytes.subarray(0, SEED_BYTES), links };
-  // Encoding the result again checks the count, the lengths and all constant bytes.
+  // Encode the result again and compare it with the input. This checks the count, the lengths and all constant bytes.
   return links.every(({ name }) => isName(name)) && equalBytes(encodeChain(chain), bytes) ? chain : null;
 }

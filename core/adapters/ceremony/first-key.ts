@@ -51,7 +51,7 @@ export async function writeFirstKey(arithmetic: Arithmetic, powers: Sections, ci
   const header = headerOf(curve, powers, circuit);
   const wires = await wirePoints(arithmetic, powers, circuit, circuit.wires);
   const publicWires = pointsAt('G1', wires, 0, circuit.publicWires);
-  // snarkjs represents the quotient by its values at the odd points of a domain of twice the size.
+  // snarkjs represents the quotient by its values at the odd-numbered points of a domain with 2 * size points.
   const doubleBasis = basisOf(powers, series.tau1, 2 * size);
   const key = new Map<number, Uint8Array>([
     [keySection.protocol, words(GROTH16)],
@@ -90,7 +90,7 @@ function wirePoints(arithmetic: Arithmetic, powers: Sections, circuit: Constrain
   });
 }
 
-/** Encodes the sides a and b. A key stores each coefficient times 2^512. */
+/** Encodes a and b of each constraint a * b = c. A key stores each coefficient multiplied by 2^512. */
 function matricesOf({ Fr, r }: Curve, circuit: Constraints): Uint8Array {
   const count = circuit.sizes[0] + circuit.sizes[1];
   const factor = Fr.e(2n ** 512n % r);
@@ -126,7 +126,8 @@ async function circuitHash(curve: Curve, powers: Sections, key: Sections, size: 
 
 /** Returns the points (tau^size - 1) * tau^i that snarkjs hashes. */
 function vanishingPoints({ G1 }: Curve, powers: Sections, size: number): Promise<Uint8Array> {
-  // For large circuits, snarkjs reads one point too many. If the series ends there, snarkjs reads the start of the next section.
+  // For large circuits, snarkjs reads one point too many. If the series lacks that point, snarkjs reads the start of the next section. We
+  // do the same to get the same hash.
   const length = size > SNARKJS_CHUNK ? size : size - 1;
   const next = sectionOf(powers, series.tau2.section);
   const file = [sectionOf(powers, series.tau1.section), words(series.tau2.section, next.length, 0), next];

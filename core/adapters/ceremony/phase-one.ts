@@ -30,7 +30,7 @@ export interface PowersFacts extends FileFacts {
   readonly power: number;
   readonly isPublic: boolean;
   readonly isPrepared: boolean;
-  /** The members' contributions. Together these contributors can forge proofs, regardless of phase 2. Empty for the public file. */
+  /** The members' contributions, or none for the public file. If all contributors collude, they can forge proofs despite phase 2. */
   readonly contributions: readonly Contribution[];
 }
 
@@ -48,7 +48,7 @@ export function initialPowers(curve: Curve, power: number): Powers {
   return { power, sections, chains };
 }
 
-/** Multiplies each secret of a checked file by its factor. */
+/** Multiplies each secret by its entry in `factors`. The caller must have checked `powers`. */
 export async function extendPowers(
   arithmetic: Arithmetic,
   powers: Powers,

@@ -1,4 +1,4 @@
-/** Phase 2: checks a whole proving key against the first key, and contributes to its secret delta. */
+/** Phase 2: checks a whole proving key against the ceremony's first key, and adds a contribution to the secret delta. */
 import { invert } from '@noble/curves/abstract/modular.js';
 import type { Curve } from 'ffjavascript';
 import { equalBytes, type Hex, toHex } from '../../base/bytes.ts';
@@ -86,7 +86,7 @@ function haveSameFixedBytes(first: Sections, latest: Sections): boolean {
   });
 }
 
-/** Checks delta, then compares all divided points with the first key in one random linear combination. */
+/** Checks delta, then uses one random linear combination to compare all points of `dividedSections` with the first key. */
 async function matchesChain(arithmetic: Arithmetic, first: Sections, { sections, chain }: Key): Promise<boolean> {
   const { curve } = arithmetic;
   const header = sectionOf(sections, keySection.header);

@@ -1,4 +1,7 @@
-/** Single points and scalars of BN254, in the formats of snarkjs. Points are affine, in Montgomery form, and all zeros at infinity. */
+/**
+ * Single points and scalars of BN254, in the formats of snarkjs. Points are affine and in Montgomery form. The point at infinity is encoded
+ * as all zeros.
+ */
 import { randomBytes } from 'node:crypto';
 import type { Curve } from 'ffjavascript';
 import { fromBigEndian } from '../../base/bytes.ts';
@@ -50,7 +53,7 @@ export function isGenerator(curve: Curve, group: GroupName, point: Uint8Array): 
   return group === 'G1' || curve.G2.isZero(curve.G2.timesScalar(point, curve.r));
 }
 
-/** Whether the same factor turns `a` into `b` in G1, and `c` into `d` in G2. Infinity has no ratio. */
+/** Whether the same factor turns `a` into `b` in G1, and `c` into `d` in G2. False if any point is infinity. */
 export async function haveSameRatio(curve: Curve, [a, b]: Pair, [c, d]: Pair): Promise<boolean> {
   const { G1, G2 } = curve;
   if (G1.isZero(a) || G1.isZero(b) || G2.isZero(c) || G2.isZero(d)) return false;

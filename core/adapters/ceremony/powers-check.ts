@@ -1,4 +1,4 @@
-/** Accepts two kinds of phase 1 files: the public file by its hash, and a file of the members by checking every point. */
+/** Checks a phase 1 file. The public Powers of Tau file is recognised by its hash. In a file that members made, every point is checked. */
 import type { Curve } from 'ffjavascript';
 import { createBLAKE2b } from 'hash-wasm';
 import { equalBytes } from '../../base/bytes.ts';
@@ -107,7 +107,7 @@ async function matchesChains(
   return haveSameRatio(curve, [curve.G1.gAffine, productOf(curve, chains.beta)], [curve.G2.gAffine, beta2]);
 }
 
-/** Whether each point is tau times the previous one. One random linear combination checks all neighbours. */
+/** Whether each point is tau times the previous one. One random linear combination checks all adjacent pairs. */
 async function risesByTau(arithmetic: Arithmetic, sections: Sections, one: Series, power: number): Promise<boolean> {
   const count = lengthOf(one, power) - 1;
   const weights = randomWeights(count);
@@ -118,7 +118,10 @@ async function risesByTau(arithmetic: Arithmetic, sections: Sections, one: Serie
   return one.group === 'G1' ? haveSameRatio(arithmetic.curve, sums, tau) : haveSameRatio(arithmetic.curve, tau, sums);
 }
 
-/** Evaluates a random polynomial at tau twice: from its values with a basis, and from its coefficients with the series. */
+/**
+ * Evaluates a random polynomial at tau in two ways, which must agree. One way combines the polynomial's values with the Lagrange basis. The
+ * other combines its coefficients with the series.
+ */
 async function hasCorrectBases(arithmetic: Arithmetic, sections: Sections, one: Series, power: number): Promise<boolean> {
   if (!(await arithmetic.areInGroup(one.group, sectionOf(sections, one.basesSection)))) return false;
   for (const size of basisSizesOf(one, power)) {

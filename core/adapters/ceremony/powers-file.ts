@@ -46,7 +46,7 @@ export function isPrepared(sections: Sections): boolean {
   return sections.has(series.tau1.basesSection);
 }
 
-/** Returns the number of points in a series. The quotient polynomial needs the longer series in G1. */
+/** Returns the number of points in a series. `tau1` is about twice as long, because the quotient polynomial needs higher powers. */
 export function lengthOf(one: Series, power: number): number {
   return one === series.tau1 ? 2 ** (power + 1) - 1 : 2 ** power;
 }

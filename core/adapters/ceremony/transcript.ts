@@ -7,13 +7,13 @@ import { type Contribution, checkChain, contributionsOf, productOf } from './con
 import { haveSameRatio, isGenerator } from './points.ts';
 
 interface CeremonyResult {
-  /** The fixed part of the first key. The caller must compute this hash itself, or use a pinned one. */
+  /** The result of {@link fixedPartOf} for the first key. The caller must compute this hash itself, or use a pinned one. */
   readonly fixedPart: Hex;
   readonly transcript: Hex;
   readonly verifyingKey: VerifyingKey;
 }
 
-/** Hashes the points of a verifying key that no contribution changes. */
+/** Hashes a verifying key's fixed part: the points that no contribution changes. */
 export function fixedPartOf(key: VerifyingKey): Hex {
   return toHex(sha256(utf8(JSON.stringify([key.vk_alpha_1, key.vk_beta_2, key.vk_gamma_2, key.IC]))));
 }

@@ -30,7 +30,7 @@ export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
 
 /**
  * Returns the hexadecimal arguments if `call` invokes `method` at `target`, and null otherwise.
- * A call with coins or extra bytes does not match, because a description of the arguments would hide them.
+ * A call with coins or extra bytes also returns null, because an operator who sees only the arguments would not notice these additions.
  */
 export function argumentsOf(call: CallEffect, contract: ContractName, target: Hex | undefined, method: string): Hex[] | null {
   if (call.target !== target) return null;

@@ -6,7 +6,10 @@ import { loadContractArtifact } from './contract-artifacts.ts';
 import { hex, logsUpTo } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-/** Compares the deploying transaction, because a modified constructor could return the expected code and forge balances or members. */
+/**
+ * Compares the creation code in the deploying transaction. Comparing the deployed code is not enough, because a modified constructor could
+ * return the expected code and still forge balances or members.
+ */
 export async function isKnownCode(provider: ChainProvider, name: ContractName, address: Hex): Promise<boolean> {
   return (await creationOf(provider, name, address))?.data.startsWith(loadContractArtifact(name).bytecode) ?? false;
 }
@@ -15,7 +18,7 @@ export async function isKnownCode(provider: ChainProvider, name: ContractName, a
 export async function creationOf(provider: ChainProvider, name: ContractName, address: Hex): Promise<TransactionResponse | null> {
   const { abi } = loadContractArtifact(name);
   const [log] = await logsUpTo(provider, { address, topics: abi.encodeFilterTopics('Deployed', []) }, await provider.getBlockNumber());
-  // Read the whole block, because many nodes drop old transactions from their index by hash.
+  // Read the whole block, because many nodes cannot look up an old transaction by its hash.
   const creation = log && (await provider.getBlock(log.blockNumber, true))?.prefetchedTransactions[log.transactionIndex];
   return creation?.to === null && hex(getCreateAddress(creation)) === address ? creation : null;
 }

@@ -42,7 +42,7 @@ export async function deployContracts(deployment: Deployment): Promise<Registers
   return { ...registers, ...(await deployNextMarket(deployment, registers)) };
 }
 
-/** Deploys the registry and the records. A split passes the contracts that they replace as `earlier`. */
+/** Deploys `EntityRegistry` and `DataRecords`. When a PKG is split among authorities, `earlier` names the contracts being replaced. */
 export async function deployRegisters(
   deployment: Deployer & Pick<Deployment, 'enrolmentAccount' | 'parametersHash' | 'development'>,
   earlier: Registers = { entityRegistry: noContract, dataRecords: noContract },

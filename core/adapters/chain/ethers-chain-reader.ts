@@ -1,4 +1,4 @@
-/** Implements {@link ChainReader} with ethers: reads the final chain over Ethereum JSON-RPC. */
+/** Implements {@link ChainReader} with ethers: reads the state of final blocks over Ethereum JSON-RPC. */
 
 import { Contract, type JsonRpcProvider } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';

@@ -24,8 +24,8 @@ const answerMsMax = 60_000;
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
 /**
- * After a failover, we wait for the new node to reach the previous node's height. The wait is limited, because that height may be
- * false.
+ * After a failover, we wait for the new node to reach the previous node's height. The wait is limited, because the previous node may have
+ * reported a false height.
  */
 const catchUpPollsMax = 50;
 const catchUpPollMs = 200;
@@ -51,7 +51,7 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
 }
 
 /**
- * Stays with one node so that reads see earlier writes, and switches to the next when it fails. The response cache of ethers is off,
+ * Stays with one node so that reads see earlier writes, and switches when that node fails. The response cache of ethers is off,
  * because it would return outdated nonces on a fast chain. The chain id is passed in instead of detected.
  */
 export class ChainProvider extends JsonRpcProvider {

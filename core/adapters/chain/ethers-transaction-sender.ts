@@ -220,7 +220,7 @@ export async function signWith(wallet: Wallet, request: TransactionRequest): Pro
   return { raw, hash: hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
 }
 
-/** Polls until a transaction that the node signed is in a block. {@link finalReceipt} explains why it polls. */
+/** Polls until a transaction that the node signed is in a block. {@link finalReceipt} explains why polling is needed. */
 export async function waitUntilIncluded(provider: ChainProvider, hash: string): Promise<void> {
   while ((await provider.getTransactionReceipt(hash)) === null) await delay(POLL_MS);
 }

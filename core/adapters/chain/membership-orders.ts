@@ -1,4 +1,7 @@
-/** Sends orders that change the validators, or that pass this power to the contract `Authorities`. */
+/**
+ * Sends membership orders. An order is an instruction that changes the validator list, or passes control of that list to the contract
+ * `Authorities`.
+ */
 import { Wallet } from 'ethers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';

@@ -22,7 +22,7 @@ export interface RecordedMisbehaviour {
   readonly epoch: bigint;
   readonly height: bigint;
   readonly view: bigint;
-  /** Time of the recording block, in Unix seconds. */
+  /** Time of the block that recorded the proof, in Unix seconds. */
   readonly recordedAt: bigint;
   /** The block and the transaction that recorded the proof. */
   readonly blockNumber: number;

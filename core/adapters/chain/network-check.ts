@@ -1,6 +1,6 @@
 /**
- * Checks a chain against the network file: chain id, genesis, contracts and their links, public parameters, and verifying keys. This
- * detects a wrong chain or wrong contracts before anything is signed.
+ * Checks a chain against the network file: chain id, genesis, contracts and their references to each other, public parameters, and
+ * verifying keys. This detects a wrong chain or wrong contracts before anything is signed.
  */
 
 import { Contract, concat, type JsonRpcProvider, keccak256, toBeHex } from 'ethers';
@@ -34,7 +34,7 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
   const { groth16Verifier, sharingMarket } = contracts;
   yield* registerDifferences(ask, network, { ...contracts, enrolmentAddress: pkg.enrolmentAddress });
   if (earlier !== undefined) yield* registerDifferences(ask, network, earlier);
-  // The contracts of version 1 have no function `earlier`.
+  // A network without authorities may have contracts of version 1, which have no function `earlier`.
   if (authorities !== undefined) {
     if (authorities.contract !== pkg.enrolmentAddress) yield say`its registry trusts another enrolment account`;
     for (const name of ['entityRegistry', 'dataRecords'] as const)

@@ -7,10 +7,10 @@ import type { Deployer } from './contract-deployment.ts';
 import { finalEvents, hex } from './contract-events.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
-/** A pseudonym costs about 85,000 gas, so a batch stays below the limit that validators set for remote gas estimates. */
+/** Copying a pseudonym costs about 85,000 gas. This batch size stays below the validators' gas limit for remote clients' estimates. */
 const BATCH = 50;
 
-/** Copies the entries that `registry` lacks. Safe to repeat until the split is final. */
+/** Copies the entries that `registry` lacks. Safe to repeat until the PKG has been split among the authorities. */
 export async function adoptMembers({ provider, deployerKey, confirmations = 0 }: Deployer, registry: Hex): Promise<void> {
   const { abi } = loadContractArtifact('entityRegistry');
   const current = new Contract(registry, abi, provider);

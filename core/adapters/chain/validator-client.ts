@@ -1,4 +1,4 @@
-/** A client for one validator's status, block timings and certificates. Its answers are untrusted. */
+/** A client for one validator's status, block timings and certificates. The validator's answers are untrusted. */
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
@@ -56,7 +56,7 @@ const statusSchema = z.object({
     .max(groupsMax * groupMembersMax),
   strangers: z.object({ refused: count, fault: fault.nullable() }),
   nowMs: z.int(),
-  /** The newest version of membership orders that the validator accepts. It is absent if that version is 1. */
+  /** The newest format version that the validator accepts for changes of the validator list. Absent if that version is 1. */
   orderVersion: count.optional(),
 });
 /** A validator's reported status, the wire form of {@link import('../validator/rbft-ordering.ts').OrderingStatus}. */
@@ -149,7 +149,9 @@ export class ValidatorClient {
     return found === null ? null : certifiedBytes(found);
   }
 
-  /** Returns the height of the last block before `epoch`, or null if this validator has not reached it. `epoch` must be at least 1. */
+  /**
+   * Returns the height of the last block before `epoch`, or null if this validator has not reached that epoch. `epoch` must be at least 1.
+   */
   async epochStart(epoch: number): Promise<number | null> {
     return (await this.#ask('vouchsafe_validators', [epoch], epochSchema))?.startHeight ?? null;
   }

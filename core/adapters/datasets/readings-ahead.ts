@@ -11,7 +11,7 @@ import type { TableFacts, TableWorkshop } from './table-datasets.ts';
 export interface ReadingsTools {
   readonly tables: TableWorkshop;
   readonly prover: Prover;
-  /** The SHA-256 of the proving key. A stored proof is valid only for its key. */
+  /** The SHA-256 of the proving key. A stored proof is valid only for the key that it was made with. */
   readonly key: Hex;
 }
 

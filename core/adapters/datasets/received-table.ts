@@ -32,7 +32,7 @@ export interface ExpectedTable {
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }
 
-/** The judge's steps that a payload can fail. Step 1 opens the header and runs elsewhere. */
+/** The step of the judge's check at which a payload failed. Step 1, which decrypts the header, is not part of this file. */
 export type FailedStep = 2 | 3 | 4;
 
 /** The result of checking a payload: either the table, or the failed step with a reason. */
@@ -56,7 +56,7 @@ const undecryptable: readonly string[] = [
   'FILE_CHANGED',
 ];
 
-/** Decrypts a payload into a new folder and compares it with the chain. A decryption error fails step 2. */
+/** Decrypts a payload into a new folder and compares it with the chain. A decryption error counts as a failure of step 2. */
 export async function openTable(
   ciphertext: string,
   folder: string,

@@ -146,7 +146,7 @@ export class TableDatasets {
     return removeDatasetFiles(this.#home, datasetId);
   }
 
-  /** Returns a file's column names, which are used to choose a preset. */
+  /** Returns a file's column names, which are used to choose an import preset. */
   header(source: string): Promise<readonly string[]> {
     return readHeader(source);
   }
@@ -185,7 +185,7 @@ export class TableDatasets {
     return { root, fileSha256: original === null ? null : await sha256OfFile(tablePaths.original(folder)) };
   }
 
-  /** Commits to an imported table and stores the commitment, because each proof needs it. */
+  /** Computes an imported table's commitment. The commitment is stored, because each proof needs it. */
   async commit(facts: TableFacts, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }> {
     const { root } = await this.commitment(facts, options);
     return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFolder(facts.datasetId), facts.seed)).bytes };
@@ -249,7 +249,7 @@ export class TableDatasets {
     const folder = `${this.ownFolder(facts.datasetId)}.check`;
     const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
     await rm(folder, { recursive: true, force: true });
-    // Proving comes next. It takes long and allocates little here, so V8 would keep the garbage of a large file meanwhile.
+    // Free the memory now. Proving comes next and allocates little in this process, so V8 would not collect garbage for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
     if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     throw new AppError('DATASET_NOT_SOUND', {
@@ -385,7 +385,7 @@ function noNumberColumn(name: string): AppError {
   });
 }
 
-/** Reads a cached result. Returns undefined if the file is missing or is not JSON, and the caller computes the result again. */
+/** Reads a cached result. Returns undefined if the file is missing or is not JSON. The caller then computes the result again. */
 async function readCache(path: string): Promise<unknown> {
   if (!existsSync(path)) return undefined;
   try {
