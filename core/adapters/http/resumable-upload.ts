@@ -1,6 +1,6 @@
 /**
- * Uploads a ciphertext over tus 1.0.0, signing each request. The upload's URL is derived from the file's owner and hash, so an upload
- * can resume after a crash without local state.
+ * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, signing each request. The upload's URL is derived from the file's
+ * owner and hash, so an upload can resume after a crash without local state.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { DetailedError, type HttpRequest, type HttpResponse, type HttpStack, Upload } from 'tus-js-client';
@@ -88,7 +88,7 @@ function isWorthRepeating(error: Error, failure: unknown): boolean {
   return status !== undefined && [409, 423, 429, 503].includes(status);
 }
 
-/** A chunk that tus-js-client passes from the source to the request. The library reads its `size`. */
+/** A chunk that tus-js-client passes from the source to the request. The library needs the field `size`. */
 interface FilePart {
   readonly bytes: Uint8Array;
   readonly size: number;

@@ -13,7 +13,7 @@ export interface CertificateFiles {
   readonly privateKey: string;
 }
 
-/** A certificate issued by the network's own authority, and its private key. Both are in PEM format. */
+/** A certificate issued by the network's own certificate authority, and the certificate's private key. Both are in PEM format. */
 export interface CertificatePair {
   readonly cert: string;
   readonly key: string;
@@ -46,7 +46,7 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
   }
 }
 
-/** Reloads the files every hour until the server closes. Calls `onFailure` if they are unusable. */
+/** Reloads the files every hour until the server closes. Calls `onFailure` if the files are unusable. */
 export function keepCertificateFresh(server: Server, files: ServiceCertificate, onFailure: (error: unknown) => void): void {
   if (!(server instanceof SecureServer) || 'cert' in files) return;
   const timer = setInterval(() => {

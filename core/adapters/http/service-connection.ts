@@ -18,7 +18,7 @@ import { type RequestSigner, signRequest } from './request-signature.ts';
 import { tellSlowService } from './slow-services.ts';
 
 interface ServiceConnectionOptions extends Destination {
-  /** The name in messages, such as "PKG" or "storage node 2". */
+  /** The service's name in error messages, such as "PKG" or "storage node 2". */
   readonly serviceName: Sentence;
   readonly clock: Clock;
   readonly random: Random;
@@ -34,7 +34,7 @@ interface ServiceRequest {
   readonly body?: Uint8Array;
   /** Without a signer, the request is sent unsigned. */
   readonly signer?: RequestSigner | undefined;
-  /** Set if the service must compute for seconds. The response may then begin at any time within the timeout. */
+  /** Set this if the service needs several seconds to compute its response. Then only `timeoutMs` applies, not `answerMsMax`. */
   readonly isSlow?: boolean;
   /** Size limit of the response. */
   readonly answerBytesMax?: number;
@@ -132,7 +132,7 @@ export class ServiceConnection {
     }
   }
 
-  /** Sends a request and returns the response. @throws AppError with the service's code and message if it refuses */
+  /** Sends a request and returns the response. @throws AppError with the service's code and message if the service refuses the request */
   async request(request: ServiceRequest): Promise<ServiceAnswer> {
     const answer = await this.exchange(request);
     if (answer.status >= 200 && answer.status < 300) return answer;
@@ -174,7 +174,7 @@ export class ServiceConnection {
   /** Converts an error response to an AppError. */
   refusalOf(answer: ServiceAnswer): AppError {
     const error = errorOf(answer.body);
-    // Our services always give a reason. A 5xx without one comes from a gateway whose service is down.
+    // Our services always give a reason. A 5xx response without a reason comes from a gateway that cannot reach the service.
     if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
     if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
     // Name the service as the source of the message. Otherwise a malicious service's instructions would look like our own.
@@ -229,7 +229,7 @@ function isClosedConnection(error: unknown): boolean {
 
 const codePattern = /^[A-Z][A-Z0-9_]{2,63}$/;
 const sentenceLengthMax = 600;
-/** A service's sentence, with up to two levels of nested reasons. */
+/** One sentence of a service's error message. It may contain other sentences, nested up to two levels deep. */
 const said = saidShape(
   z.string().overwrite((text) => text.slice(0, sentenceLengthMax)),
   3,

@@ -9,7 +9,7 @@ interface WebProxySettings {
   readonly address: string;
   /** Hosts that are reached directly: names, `*` patterns, IPv4 ranges, and `<local>` for names without a dot. */
   readonly exceptions: readonly string[];
-  /** Whether a proxy script (PAC) is set. If this process can run the script, its result overrides `address`. */
+  /** Whether a proxy script (PAC) is set. If this process can run the script, the script's result overrides `address`. */
   readonly hasScript?: boolean;
 }
 
@@ -29,7 +29,7 @@ const rereadMs = 60_000;
 const found = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim() ?? '';
 const listOf = (text = '') => text.match(/[^\s,;']+/g) ?? [];
 
-/** The command that prints a system's settings, and how to read them. */
+/** For each operating system, the command that prints its proxy settings and a parser for the output. */
 export const systems: Partial<Record<NodeJS.Platform, System>> = {
   win32: {
     command: [

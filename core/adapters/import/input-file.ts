@@ -12,7 +12,7 @@ export interface InputFile extends KeyedPath {
 
 /** A file that is being read. */
 export interface SourceFile extends KeyedPath {
-  /** Receives the progress, in any unit. Throwing stops the read. */
+  /** Receives the progress, in any unit. If this callback throws, reading stops. */
   readonly onRead: (done: number, total: number) => void;
 }
 
@@ -31,7 +31,7 @@ export async function inputFiles(inputs: Inputs): Promise<readonly InputFile[]> 
   return files;
 }
 
-/** Returns the original to store with the dataset: the input file, or a ZIP archive if there are several. */
+/** Returns the original to store with the dataset: the input file, or a ZIP archive if there are several input files. */
 export function originalOf(files: readonly InputFile[]): { readonly name: string; pieces(): AsyncIterable<Uint8Array> } {
   const [first] = files as [InputFile];
   if (files.length === 1) return { name: first.name, pieces: () => KeyedFile.pieces(first) };

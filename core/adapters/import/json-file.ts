@@ -51,7 +51,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     return {
       delimiter: ',',
       decisions,
-      // A `unit` property beside the list applies only if the records have just two fields: a time and a value.
+      // A `unit` property outside the list of records applies only if each record has two fields: a time and a value.
       header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) },
       first: sample.map(({ cells, line }) => ({ cells: rowOf(cells), line })),
       last: [],

@@ -99,7 +99,10 @@ function afterElement(schema: readonly SchemaElement[], index: number): number {
   return next;
 }
 
-/** Returns each column's UTC offset from the pandas metadata, in minutes east of UTC. Columns with a named zone are reported in UTC. */
+/**
+ * Returns each column's UTC offset from the pandas metadata, in minutes east of UTC. A column with a named zone, such as Europe/Berlin,
+ * gets no entry, so its times are written in UTC.
+ */
 function zonesOf({ key_value_metadata }: FileMetaData): ReadonlyMap<string, number> {
   const text = key_value_metadata?.find(({ key }) => key === 'pandas')?.value ?? '{}';
   const zones = new Map<string, number>();

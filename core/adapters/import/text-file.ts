@@ -45,7 +45,7 @@ const signatures: readonly (readonly [string, Sentence])[] = [
 export interface TextFile {
   readonly file: SourceFile;
   readonly encoding: Encoding;
-  /** Whether UTF-8 was assumed from the start of the file only. */
+  /** Whether UTF-8 is a guess, based only on the first part of the file. */
   readonly isGuessed: boolean;
   readonly size: number;
   readonly beginning: string;
@@ -91,7 +91,7 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
   yield decode();
 }
 
-/** Reports the encoding unless it is UTF-8. */
+/** Returns a note that tells the user the file's encoding, unless that encoding is UTF-8. */
 export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
   return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding] ?? encoding}.`];
 }

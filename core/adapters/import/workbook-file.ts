@@ -17,7 +17,7 @@ import type { RowSource } from '../../dataset/import/rows.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** The size limit for each XML file of the workbook whose content is kept in memory. */
+/** A workbook consists of XML files. This size limit applies to each file that is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
 /** A file with a compression ratio above this limit is refused as a zip bomb. */
 const RATIO_MAX = 300;
@@ -141,7 +141,7 @@ async function openZip({ path, key }: KeyedPath): Promise<ZipFile> {
 }
 
 function damaged(error: unknown): never {
-  // Refusals, cancellations and disk errors do not mean that the file is damaged.
+  // Our own AppErrors, cancellations and disk errors do not mean that the file is damaged.
   if (isAppError(error) || (error instanceof Error && ('syscall' in error || error.name === 'AbortError'))) throw error;
   throw damagedFile(say`Excel`, error);
 }
@@ -198,7 +198,7 @@ type Attributes = Readonly<Record<string, string | undefined>>;
 type OnTag = (tag: string, attributes: Attributes, parents: readonly string[]) => unknown;
 type OnText = (text: string, parents: readonly string[]) => unknown;
 
-/** Parses an XML part. Tags are reported without namespace prefixes. */
+/** Parses one XML file of the workbook. Tags are reported without namespace prefixes. */
 async function readPart(zip: ZipFile, entry: Entry | undefined, onTag: OnTag, onText?: OnText): Promise<void> {
   if (entry === undefined) return;
   if (entry.uncompressedSize > PART_BYTES_MAX) throw tooLarge(entry);

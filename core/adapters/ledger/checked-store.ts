@@ -10,8 +10,8 @@ import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-sto
 const checksumBytes = 4;
 const firstKey = Uint8Array.of(0);
 /**
- * Tracks the upgrade that adds checksums to an older store. This key sorts after all ledger keys. Its value is the first key that still
- * lacks a checksum, or `progressKey` itself once the upgrade is complete.
+ * Tracks the upgrade that adds checksums to an older store. This key sorts after all ledger keys. During the upgrade, its value is the
+ * first key that still lacks a checksum. Afterwards, its value is `progressKey` itself.
  */
 const progressKey = Uint8Array.of(255);
 /** Stores the sum of the checksums of all ledger entries, modulo 2^32. */

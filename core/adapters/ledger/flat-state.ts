@@ -111,7 +111,7 @@ export class FlatState {
   }
 
   /**
-   * Clears the caches if they are too large. Call this before read-only contract calls too, because they fill the caches even when no
+   * Clears the caches if they are too large. Call this before read-only contract calls too, because such calls fill the caches even when no
    * blocks arrive.
    */
   trim(): void {
@@ -174,7 +174,7 @@ export class StateOverlay implements StateManagerInterface {
     };
   }
 
-  /** Discards the overlay's changes. Sealed changes are not affected. */
+  /** Discards the overlay's changes. A change that `seal` has already returned is not affected. */
   reset(): void {
     this.#accounts = new Map();
     this.#slots = new Map();

@@ -18,7 +18,7 @@ class Guest implements RpcGuest {
   readonly #time = new TokenBucket(rate);
 
   async work<Result>(piece: () => Result): Promise<Awaited<Result>> {
-    // Long work can overdraw the budget. Wait until it has refilled.
+    // A long computation can make the time budget negative. Wait until the budget is back at zero.
     const waitSeconds = this.#time.secondsUntil(0, performance.now());
     if (waitSeconds > 0) await delay(1_000 * waitSeconds);
     const begunMs = performance.now();

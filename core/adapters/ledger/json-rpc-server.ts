@@ -24,12 +24,12 @@ export interface JsonRpcServer {
 }
 
 const loopbackNames = new Set(['127.0.0.1', 'localhost', '[::1]']);
-/** Connection and request limits per remote network. They are generous, because several users may share one IP address. */
+/** Connection and request limits per remote IP network. They are generous, because several users may share one IP address. */
 const connectionsPerNetwork = 128;
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
-/** Maximum size of a remote request. It fits the largest transaction in hexadecimal. */
+/** Maximum size of a remote request. It is large enough for the largest transaction in hexadecimal. */
 const guestRequestBytesMax = 524_288;
-/** If a response is longer than this, the client must read it before its next request is served. */
+/** If a response is longer than this, the server waits until the client has read it before serving that client again. */
 const answerAheadMax = 65_536;
 
 /** All servers in the process share these limits, because they share the same processor time. */

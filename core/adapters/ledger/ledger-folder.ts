@@ -35,7 +35,7 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
 
 /**
  * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. If a folder from earlier damage still
- * exists, it throws instead. Repeated damage suggests a failing disk, which the operator must check.
+ * exists, this function throws instead. Repeated damage suggests a failing disk, which the operator must check.
  */
 export async function replacingDamaged<Started>(
   folder: string,
@@ -81,7 +81,7 @@ export class CopyFolder {
     this.#freeBytesMin = options.freeBytesMin ?? freeBytesMin;
   }
 
-  /** Starts a copy from the current ledger's blocks. Returns null if cancelled. This call and later writes can throw DISK_FULL. */
+  /** Starts a copy, reusing the blocks of the current ledger. Returns null if cancelled. This call and later writes can throw DISK_FULL. */
   async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
     await this.discard();
     const opened = await openLevelLedgerStore(unfinished(this.#folder));

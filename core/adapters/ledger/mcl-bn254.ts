@@ -45,7 +45,7 @@ function requireOwnCopy(): Mcl {
   return copy;
 }
 
-/** Malformed input throws; the EVM turns that into a failed call which uses up its gas. */
+/** The methods throw on malformed input. The EVM then fails the call and consumes all of the call's gas. */
 class MclBn254 implements EVMBN254Interface {
   readonly #mcl: Mcl;
   readonly #one: Fp;

@@ -94,7 +94,7 @@ export class ArtifactStore {
         return file;
       } catch (error) {
         if (!(error instanceof AppError)) throw error;
-        // A source may lack the file. The errors of the other sources say more.
+        // It is normal for a source to lack the file, so prefer any other error to NOT_FOUND.
         if (failure === undefined || error.code !== 'NOT_FOUND') failure = error;
       }
     }

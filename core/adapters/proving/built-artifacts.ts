@@ -14,9 +14,9 @@ import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { sha256OfFile } from './artifact-store.ts';
 
-/** Name of the archive that holds a package's code. */
+/** Name of the archive that holds a packaged app's code. */
 const archiveName = 'app.asar';
-/** Folder of a package's artifacts, beside the archive. */
+/** Folder of a packaged app's artifacts, beside the archive. */
 export const packagedFolderName = 'artifacts';
 /** The manifest, inside the archive. */
 export const manifestName = join('build', 'artifacts.json');
@@ -48,7 +48,7 @@ class BuiltArtifacts {
     this.#manifest = manifest === null ? null : manifestSchema.parse(manifest);
   }
 
-  /** Whether the artifacts came in a package. A package cannot build missing artifacts. */
+  /** Whether the artifacts came with a packaged app. A packaged app cannot build missing artifacts. */
   get packaged(): boolean {
     return this.#manifest !== null;
   }
@@ -109,7 +109,7 @@ function missing(name: string, cause: unknown): AppError {
   );
 }
 
-/** Returns the artifacts of the program at `root`, which is a checkout or a package's archive. */
+/** Returns the artifacts of the program at `root`, which is a source checkout or a packaged app's archive. */
 export function artifactsOf(root: string): BuiltArtifacts {
   if (basename(root) !== archiveName) return new BuiltArtifacts(join(root, 'build'), null);
   const manifest = JSON.parse(readFileSync(join(root, manifestName), 'utf8')) as ArtifactManifest;

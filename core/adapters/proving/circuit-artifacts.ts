@@ -1,6 +1,6 @@
 /**
- * Provides a circuit's witness calculator and keys. A package ships them for some circuits, and a checkout builds them on demand. These
- * keys are for development only, because the single party that generates them could forge proofs.
+ * Provides a circuit's witness calculator and keys. A packaged app includes them for some circuits, and a source checkout builds them on
+ * demand. These keys are for development only, because the single party that generates them could forge proofs.
  */
 import { stat } from 'node:fs/promises';
 import { z } from 'zod';

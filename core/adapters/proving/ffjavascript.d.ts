@@ -1,4 +1,4 @@
-/** The part of ffjavascript that the project uses: the BN254 engine under snarkjs. */
+/** The part of ffjavascript that the project uses: the BN254 arithmetic that snarkjs is built on. */
 declare module 'ffjavascript' {
   /** A point's coordinates x, y and z. In G2, each coordinate is a pair of values. */
   export type Coordinates<Value> = readonly (Value | Value[])[];

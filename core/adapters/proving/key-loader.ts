@@ -1,4 +1,7 @@
-/** Loads a proving key (.zkey) into the fast prover's memory. It packs the matrices while reading, so the whole file is never in memory. */
+/**
+ * Loads a proving key (.zkey) into the fast prover's memory. The constraint matrices are converted to a compact form while they are read,
+ * so the whole file is never in memory.
+ */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { ArtifactFile } from './built-artifacts.ts';
@@ -22,10 +25,10 @@ export interface KeyFunctions {
   finishKey(): number;
 }
 
-/** Returns a range of the module's memory, which grows if needed. @throws RangeError when memory is short */
+/** Returns a range of the module's memory, growing the memory if needed. @throws RangeError when memory is short */
 type MemoryRange = (address: number, bytes: number) => Buffer;
 
-/** Rounds an address up to a cache line. */
+/** Rounds an address up to a multiple of the cache line size. */
 export function aligned(address: number): number {
   return Math.ceil(address / 64) * 64;
 }

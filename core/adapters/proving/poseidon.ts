@@ -21,7 +21,7 @@ async function compilePoseidon(): Promise<FieldHash> {
   const poseidon = await buildPoseidon();
   return {
     hash(inputs) {
-      // The library would silently reduce a larger integer, so two different inputs would have the same hash.
+      // The library would silently reduce an input modulo FIELD_ORDER, so two different inputs could have the same hash.
       assert(
         inputs.every((input) => input >= 0n && input < FIELD_ORDER),
         'inputs of Poseidon must be field elements',

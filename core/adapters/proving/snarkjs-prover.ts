@@ -7,7 +7,7 @@ import type { groth16, zKey } from 'snarkjs';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { type ProofEngine, readArtifact } from './proof-engine.ts';
 
-/** snarkjs caches its curve engine here. If the cache is empty, it creates an engine with threads. */
+/** snarkjs caches its curve engine here. If the cache is empty, snarkjs creates an engine with threads. */
 const shared = globalThis as { curve_bn128?: Curve | null };
 
 export class SnarkjsProver implements ProofEngine {

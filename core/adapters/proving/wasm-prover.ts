@@ -164,8 +164,8 @@ class WasmProver implements ProofEngine {
   }
 
   /**
-   * Stops all threads. If one thread has died, the others would otherwise wait for it forever. The proof is rejected only afterwards,
-   * so that no thread writes to memory that is already wiped.
+   * Stops all threads. If one thread has died, the others would otherwise wait for it forever. The proof's promise is rejected only after
+   * the threads have stopped. The rejection makes `prove` wipe the memory, and no thread may write after that.
    */
   async #end(reason: unknown): Promise<void> {
     if (this.ended !== undefined) return;
