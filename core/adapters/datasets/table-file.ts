@@ -155,7 +155,7 @@ function isFrameError(error: unknown): boolean {
   return code === 'ERR_BUFFER_TOO_LARGE' || (code.startsWith('ZSTD_error_') && code !== 'ZSTD_error_memory_allocation');
 }
 
-/** Checks the total size of the integer columns, which follows from the manifest alone. */
+/** Checks that the number and time columns together fit the size limit. Their size is known without reading the file. */
 function requireIntegers({ columns, rows }: TableShape): void {
   requireFrames(INTEGER_BYTES * rows * columns.filter(({ kind }) => kind !== 'text').length);
 }

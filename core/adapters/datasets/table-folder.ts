@@ -26,7 +26,7 @@ const documentShape = z.strictObject({
   version: z.literal(2),
   columns: z.array(columnShape),
   rows: z.int().positive(),
-  /** The key of the cells file, if that file is encrypted. The original file has its own key. */
+  /** The key of the file that holds the cells, if that file is encrypted. The original file has its own key. */
   key: keyShape.exactOptional(),
   original: z
     .strictObject({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex), key: keyShape.exactOptional() })
@@ -147,7 +147,7 @@ export async function withTable<Result>(
   }
 }
 
-/** Returns the length of a folder's payload and a function that reads it. The function can be called repeatedly. */
+/** Returns the length of a folder's payload and `source`, which reads the payload. `source` can be called repeatedly. */
 export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
   const { columns, rows, original, key } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };

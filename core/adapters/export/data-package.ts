@@ -28,8 +28,8 @@ const mediaTypes = {
 } as const;
 
 /**
- * Writes the description and returns its path. Returns null if a Data Package does not allow the file's name. Never overwrites another
- * program's package.
+ * Writes the description and returns its path. Returns null if the Data Package standard forbids the exported file's name.
+ * Never overwrites a `datapackage.json` that another program wrote.
  */
 export async function describeExport(file: ExportedFile): Promise<string | null> {
   const name = basename(file.path);

@@ -1,4 +1,4 @@
-/** Writes a table as a file for other programs, with a description of its columns beside it. */
+/** Exports a table to a file that other programs can read. A second file in the same folder describes the columns. */
 import { extname } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';

@@ -1,7 +1,7 @@
 /**
- * The backup file (docs/formats.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. Its header holds the random
- * key, sealed under a passphrase. Only the manifest and one chunk are in memory at a time.
- * Invariant: the reader validates the manifest first, and refuses any entry whose name, order, size or SHA-256 differs from it.
+ * The backup file (docs/formats.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. The file's header holds the
+ * random encryption key, sealed under a passphrase. Only the manifest and one chunk are in memory at a time.
+ * Invariant: the reader validates the manifest first. Each entry must then match the manifest in name, position, size and SHA-256.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -66,8 +66,8 @@ export interface BackupSink {
   /** Called with the validated manifest, before the first file. */
   begin(manifest: BackupManifest): Promise<void>;
   /**
-   * Called for each file. Always read `bytes` to the end. The iterator checks the file's hash after the last byte, and throws if it
-   * differs from the manifest.
+   * Called for each file. Always read `bytes` to the end. The iterator checks the file's hash after the last byte, and throws if the
+   * hash does not match the manifest.
    */
   file(entry: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): Promise<void>;
 }
@@ -115,8 +115,8 @@ export async function writeBackup(
 }
 
 /**
- * Streams a backup to `sink`. On return, every byte is authenticated and every file matches the manifest. Errors of the sink pass
- * through. If cancelled, throws `signal.reason`.
+ * Streams a backup to `sink`. On return, every byte is authenticated and every file matches the manifest. Errors from the sink are
+ * rethrown. If cancelled, throws `signal.reason`.
  * @throws AppError `BACKUP_NOT_A_BACKUP`, `BACKUP_NEWER_VERSION`, `BACKUP_WRONG_PASSPHRASE`, `BACKUP_DAMAGED`,
  * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`
  */
@@ -214,7 +214,7 @@ async function* checkedBytes(
   if (read !== size || toHex(hash.digest()) !== sha256) throw refusal();
 }
 
-/** Yields the sealed chunks. The caller must finish with each chunk before it asks for the next. */
+/** Yields the sealed chunks. They share one buffer, so a chunk is valid only until the caller asks for the next. */
 async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSealer): AsyncGenerator<Uint8Array> {
   const chunk = new Uint8Array(chunkBytes);
   const room = new Uint8Array(chunkBytes + aeadTagBytes);
@@ -397,7 +397,7 @@ async function openBackup(path: string): Promise<FileHandle> {
   }
 }
 
-/** Reads at `position`, into `room` if it is given. Returns fewer bytes at the end of the file. */
+/** Reads `length` bytes from `position`, or fewer if the file ends first. `room` is an optional buffer to read into. */
 async function readAt(input: FileHandle, position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {
   const bytes = room?.subarray(0, Math.max(0, length)) ?? new Uint8Array(Math.max(0, length));
   let filled = 0;

@@ -15,7 +15,7 @@ const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
 
 const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
-/** The files of a table or a dataset of version 1. A table's commitment and proofs are left out, because they can be recomputed. */
+/** The files of a version 1 dataset or of a table. A table's commitment and proofs are left out, because they can be recomputed. */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
@@ -26,7 +26,7 @@ const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|
 
 /**
  * The allowed and required files for each kind of home. The patterns reject absolute paths, `..`, and names that a file system could
- * confuse.
+ * confuse with each other.
  */
 const homeKinds = {
   person: {
@@ -103,7 +103,7 @@ export function kindOfBackup(manifest: { readonly version: number; readonly kind
   return manifest.kind ?? 'person';
 }
 
-/** Returns the document name in a backup path and, for a network, the home folder. Returns null if the file is not a document. */
+/** Splits a document's path into home folder and name. Only a network's backup has home folders. Returns null for other files. */
 export function documentAt(path: string): { readonly home: string; readonly name: string } | null {
   const [, home = '', name] = /^(?:([^/]+)\/)?documents\/([^/]+)$/.exec(path) ?? [];
   return name === undefined ? null : { home, name };

@@ -1,8 +1,8 @@
 /**
  * The home of a person or a service, with one sealed file per document. A random home key seals the documents. The passphrase or
- * keychain only wraps that key, so saving needs no Argon2id.
- * Invariants: documents are replaced atomically. One process uses a home at a time (home-lock.ts). The folder has mode 0700, files
- * 0600.
+ * keychain encrypts only the home key, so saving a document does not run the slow Argon2id.
+ * Invariants: documents are replaced atomically. One process uses a home at a time (home-lock.ts). The folder has mode 0700,
+ * and its files have mode 0600.
  */
 import { chmod, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -110,7 +110,7 @@ export class HomeStore {
   }
 
   /**
-   * Turns a folder of restored documents into a home by sealing their key with `lock`. The files must be named by {@link documentFile}.
+   * Turns a folder of restored documents into a home by sealing their key with `lock`. File names must follow {@link documentFile}.
    * @throws AppError `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
    */
   static async adopt(folder: string, lock: DocumentLock, key: Uint8Array, ports = systemSealing): Promise<void> {
@@ -164,7 +164,7 @@ export class HomeStore {
     return documentNames(this.folder);
   }
 
-  /** Reads all documents between two writes, for a consistent backup. */
+  /** Reads all documents for a backup. No write runs meanwhile, so the snapshot is consistent. */
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
       assert(!this.#closed, 'the home must be open');

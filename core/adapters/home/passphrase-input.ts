@@ -16,7 +16,7 @@ import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 const lineBytesMax = 4 * passphraseLengthMax + 2;
 
 export interface PassphraseRequest {
-  /** Read the next line of this descriptor instead of asking. */
+  /** If set, the next line is read from this file descriptor, and no prompt is shown. */
   readonly fd?: number;
   readonly prompt?: string;
   readonly terminal?: Terminal;
@@ -91,7 +91,7 @@ function readLine(fd: number): string {
   }
 }
 
-/** Keys that were typed or pasted before the prompt. */
+/** Keystrokes that arrived after the end of a line, for example in pasted text. The next prompt uses them. */
 const typedAhead: [text: string | undefined, key: Key][] = [];
 
 function ask(prompt: string, { input, output }: Terminal): Promise<string> {

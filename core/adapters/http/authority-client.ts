@@ -1,4 +1,4 @@
-/** Connections to an authority: the general one, and the client of its operator (docs/formats.md, "Version 3"). */
+/** A plain connection to any authority, and the client for an operator's own authority (docs/formats.md, "Version 3"). */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -20,7 +20,7 @@ import { ServiceConnection } from './service-connection.ts';
 const POLL_MS = 500;
 const ports = { clock: systemClock, random: systemRandom };
 
-/** Connects to a company's authority. The card's certificate authority takes precedence over the network's. */
+/** Connects to a company's authority. Uses the certificate authority (CA) in its `AuthorityCard`, or the network's CA by default. */
 export function authorityConnection(
   { name, url, authority }: Pick<AuthorityCard, 'name' | 'url' | 'authority'>,
   network?: Pick<Network, 'authority'>,
@@ -28,7 +28,7 @@ export function authorityConnection(
   return new ServiceConnection({ url, authority: authority ?? network?.authority, serviceName: say`authority of ${name}`, ...ports });
 }
 
-/** An operator's client for its own authority. */
+/** The client through which an operator controls their own authority. */
 export class AuthorityOperatorClient {
   readonly connection: ServiceConnection;
   readonly signer: RequestSigner;
@@ -44,7 +44,7 @@ export class AuthorityOperatorClient {
   }
 
   /**
-   * Decides a proposal and returns its new state. After the last approval of a call, it waits until the call is final.
+   * Approves or refuses a proposal and returns its new state. If a contract call now has enough approvals, waits until the call is final.
    * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
    */
   async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<Approval> {
@@ -55,7 +55,10 @@ export class AuthorityOperatorClient {
     return (await this.approvals()).find((approval) => approval.id === id) ?? decided;
   }
 
-  /** Approves a call and waits until it is final, or until all other authorities were asked. @throws AppError `CALL_REFUSED`, `CHAIN_*` */
+  /**
+   * Approves a contract call. Waits until the call is final on the chain, or until all other authorities have been asked to approve it.
+   * @throws AppError `CALL_REFUSED`, `CHAIN_*`
+   */
   async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {
     const request = { method: 'POST', path: '/v3/proposals', signer: this.signer, value: { version: 3, call, support }, signal };
     for (;;) {

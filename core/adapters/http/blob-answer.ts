@@ -24,7 +24,7 @@ export async function sendBlob(request: FastifyRequest, reply: FastifyReply, blo
   const size = await blobs.size(sha256);
   if (size === null) throw blobMissing();
   const range = rangeOf(request.headers.range, size);
-  // Open the blob before setting the headers, which would be wrong for an error response.
+  // Open the blob before setting the headers. If opening fails, the error response must not carry these headers.
   const bytes = request.method === 'HEAD' ? undefined : await blobs.read(sha256, range ?? undefined);
   reply
     .header('accept-ranges', 'bytes')

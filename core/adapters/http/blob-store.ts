@@ -27,7 +27,7 @@ export interface BlobStore {
   remove(sha256: Hex): Promise<void>;
   /**
    * Lists all blobs, so that orphans can be removed. An orphan is a blob that the database does not list. The S3 store omits this
-   * method. Otherwise, restoring an older database would delete all newer blobs from the bucket.
+   * method. Otherwise, after an older database is restored, all newer blobs in the bucket would be removed as orphans.
    */
   list?(): Promise<Hex[]>;
   close?(): void;

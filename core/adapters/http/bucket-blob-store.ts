@@ -1,6 +1,6 @@
 /**
  * Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the SDK is large.
- * Invariant: endpoint, region, credentials and modes are passed explicitly, so the SDK never queries a metadata service.
+ * Invariant: endpoint, region, credentials and modes are passed explicitly, so the SDK never queries a cloud metadata service.
  */
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -46,10 +46,10 @@ export class BucketBlobStore implements BlobStore {
       useFipsEndpoint: false,
       useDualstackEndpoint: false,
       forcePathStyle: !virtualHosted,
-      // Some services refuse the checksum trailer that the SDK sends otherwise.
+      // By default the SDK sends a checksum after the body, and some S3 providers refuse such requests.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
-      // With "Expect: 100-continue" the SDK would not use this agent.
+      // With "Expect: 100-continue" the SDK would ignore our `agent`.
       expectContinueHeader: false,
       requestHandler: { httpAgent: agent, httpsAgent: agent, connectionTimeout: 10_000, socketTimeout: 60_000 },
     });

@@ -35,7 +35,7 @@ export class CeremonyClient implements ArtifactSource {
     return this.#connection.requestJson({ method: 'POST', path: `/v3/ceremony/${route}`, signer: this.#signer, value }, schema);
   }
 
-  /** Repeats a request until the host has completed the step. */
+  /** Repeats a request until the authority that hosts the ceremony has completed the step. */
   async complete(route: string, value: object = {}, { signal, onProgress }: CeremonyWatch = {}): Promise<void> {
     for (;;) {
       signal?.throwIfAborted();

@@ -16,7 +16,7 @@ const yes = bytesOf('0101ff');
 const always = sequence(element(0x17, utf8('700101000000Z')), element(0x18, utf8('99991231235959Z')));
 const authorityName = 'Vouchsafe network authority';
 
-/** An authority that signs certificates of services, but no further authorities. */
+/** Creates a certificate authority (CA). It may issue certificates to services, but not to other CAs. */
 export function makeAuthority(): CertificatePair {
   const noneBelow = bytesOf('020100');
   const signsCertificates = bytesOf('03020204');

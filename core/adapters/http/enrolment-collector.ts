@@ -1,4 +1,4 @@
-/** Collects t authorities' signatures for each enrolment, in the form that `EntityRegistry` accepts. */
+/** Collects signatures for each enrolment from t authorities (a majority), in the form that `EntityRegistry` accepts. */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
@@ -8,7 +8,10 @@ import type { PanelClient } from './panel-client.ts';
 import type { PkgClient } from './pkg-client.ts';
 import type { RequestSigner } from './request-signature.ts';
 
-/** Slow authorities should sign too. An operator needs a member's pseudonyms for starting coins, settlement and revocation. */
+/**
+ * How long to wait for slow authorities once a majority has signed. An authority learns a member's pseudonyms when it signs them.
+ * Its operator needs the pseudonyms to send the member's first coins, to settle balances and to revoke the member.
+ */
 const GRACE_MS = 5000;
 
 type Wanted = { readonly keys: PseudonymKeys; readonly roles: number };
@@ -42,7 +45,8 @@ export async function collectEnrolments(
   for (const wanted of pseudonyms) {
     const signed = signaturesFor(wanted, all);
     let enrolment = joined(signed, panel.threshold);
-    // Expiries differ if a quarter began between two authorities' signatures. Propose each expiry, the latest first.
+    // Authorities that sign in different quarters of the year choose different expiry dates.
+    // In that case, ask them all to sign the same date. Try each of their dates, the latest first.
     for (const expiry of new Set(signed.map((entry) => entry.enrolment.expiry).sort((left, right) => right - left)))
       enrolment ??= joined(await ask([wanted], expiry), panel.threshold);
     if (enrolment === undefined)
@@ -60,7 +64,7 @@ function signaturesFor({ keys }: Wanted, signed: readonly Signed[]): Signed[] {
   return signed.filter(({ enrolment }) => enrolment.pseudonym === keys.account.address);
 }
 
-/** Joins t signatures that have the same expiry. The client has already checked the signatures and all other fields. */
+/** Joins t signatures that have the same expiry. `PkgClient` has already checked the signatures and all other fields. */
 function joined(signed: readonly Signed[], threshold: number): SignedEnrolment | undefined {
   const agreeing = largestGroup(signed, ({ enrolment }) => enrolment.expiry).slice(0, threshold);
   const enrolment = agreeing[threshold - 1]?.enrolment;

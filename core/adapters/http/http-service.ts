@@ -14,7 +14,7 @@ import { systemClock } from '../system/system-clock.ts';
 import { networkOf, type RateLimit, RateLimiter } from './rate-limiter.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from './service-certificate.ts';
 
-/** The address that a service listens on. It needs a certificate if other machines can reach it. */
+/** The address that a service listens on. The service needs a certificate if other machines can reach this address. */
 export interface ListenAddress {
   /** For example `127.0.0.1`. */
   readonly host: string;
@@ -98,10 +98,10 @@ export interface RunningService {
   stop(): Promise<void>;
 }
 
-/** Every connection may buffer a body of this size. Routes that accept more must authenticate first. */
+/** Every connection may buffer a body of this size. A route that accepts larger bodies must authenticate the client before reading. */
 const smallBodyBytesMax = 256 * 1024;
 
-/** A refused body is drained up to this size, so the client can read the response. */
+/** The server reads and discards a refused request's body up to this size. The client can then finish sending and read the error. */
 const droppedBodyBytesMax = 16 * 2 ** 20;
 
 export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
@@ -204,7 +204,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
 /** Limits TLS handshakes per client address, across all services of the process. Each costs a few milliseconds of CPU time. */
 const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
 
-/** Drops new connections from an address that already has `max` open, or connects too often. */
+/** Drops new connections from an address that already has `max` open connections, or that starts TLS handshakes too often. */
 export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: number): void {
   const open = new Map<string, number>();
   const isSecure = app.server instanceof SecureServer;

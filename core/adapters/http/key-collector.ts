@@ -1,6 +1,7 @@
 /**
  * Collects the parts of an identity key from the authorities, and combines them (docs/authorities.md).
- * Invariant: every returned key matches the public parameters. If the parts give a wrong key, their commitments identify the liars.
+ * Invariant: every returned key matches the public parameters. If the parts give a wrong key, each part is checked against
+ * its authority's commitment to find the false parts.
  */
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
@@ -55,7 +56,7 @@ export class KeyCollector {
       const isGood: PartCheck = ({ index }, part) =>
         checkKeyPart(this.#engine, this.#parameters, commitments[index - 1] as GtElement, identity, part);
       const liars = [...answers.values].flatMap(([member, part]) => (isGood(member, part) ? [] : [member]));
-      // False parts can end the wait before slow, honest authorities have answered.
+      // The first request counted false parts towards the majority, so it may not have waited for slow, honest authorities. Ask again.
       if (answers.values.size - liars.length < panel.threshold)
         answers = await this.#ask(authorities, wanted, (member, part) => !liars.includes(member) && isGood(member, part));
       answers = {
@@ -76,7 +77,7 @@ export class KeyCollector {
   ): Promise<PanelAnswers<IdentityKey>> {
     const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
       const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
-      // An honest authority may see a change a moment before or after the requester does.
+      // A different count is no sign of lying. An authority may see a change of the authorities just before or after the requester.
       if (changes !== (authorities.panel.state?.changes ?? 0)) throw shareMissing();
       const plaintext = await openBox(keys.messageKey, keyPartLabel(wanted.identity), fromHex(box));
       return plaintext === null ? null : decodedKey(this.#engine, plaintext);
@@ -88,7 +89,7 @@ export class KeyCollector {
     });
   }
 
-  /** Combines all parts, so that a false surplus part is noticed too. Returns null if there are fewer than t. */
+  /** Combines all parts, even if fewer would do, so that a false part is noticed. Returns null if there are fewer than `threshold`. */
   #combine({ threshold }: Panel, { values }: PanelAnswers<IdentityKey>): IdentityKey | null {
     const parts = [...values].map(([{ index }, part]) => ({ index, part }));
     return parts.length < threshold ? null : combineKeyParts(this.#engine, parts);
@@ -99,7 +100,10 @@ export class KeyCollector {
     this.#warned.set(account, warning?.template);
   }
 
-  /** Returns Z_1..Z_n, checked against the public parameters. Any t matching parts therefore give a valid key. */
+  /**
+   * Returns the authorities' commitments Z_1..Z_n, after checking them against the public parameters.
+   * If a majority of the parts match their commitments, those parts therefore give a valid key.
+   */
   #commitmentsOf({ state, size }: Panel): readonly GtElement[] {
     const [engine, { zc }] = [this.#engine, this.#parameters];
     if (state === null || size === 1) return [zc];

@@ -6,7 +6,7 @@ import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { PkgClient } from './pkg-client.ts';
 
-/** Once there are enough answers, the other authorities get this long. Without the wait, a slow liar would never be noticed. */
+/** How long to wait for the other authorities once enough have answered. Otherwise a slow authority's false answers would go unnoticed. */
 const GRACE_MS = 500;
 
 export class PanelClient {
@@ -25,7 +25,7 @@ export class PanelClient {
     return new PkgClient({ url, authority, company, network, clock: systemClock, random: systemRandom });
   }
 
-  /** Returns when all members have answered, or `graceMs` after `isEnough` holds. By default, a majority of successes is enough. */
+  /** Returns when all authorities have answered, or `graceMs` after `isEnough` becomes true (by default, when a majority has succeeded). */
   async ask<Value>(
     request: (client: PkgClient, member: PanelMember, signal: AbortSignal) => Promise<Value>,
     isEnough = (values: readonly Value[]) => values.length >= this.panel.threshold,

@@ -134,7 +134,7 @@ export class PkgClient {
     return (await this.#connection.requestJson(request, comparisonAnswerSchema)).comparison;
   }
 
-  /** Returns the judgement of an offer, or null while it is in progress. Only the operator may call this. */
+  /** Returns the judgement of an offer, or null while the judge is still checking. Only the operator may call this. */
   async judgement(operator: RequestSigner, offerId: bigint, decide: boolean): Promise<JudgementAnswer['judgement']> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString(), decide };
     const request = { method: 'POST', path: '/v2/judgements', value, signer: operator };
@@ -222,7 +222,7 @@ export class PkgClient {
     throw keyInvalid();
   }
 
-  /** Asks for this authority's part of a key. The caller opens and checks the part. */
+  /** Asks for this authority's part of a key. The caller decrypts and checks the part. */
   async keyPart(signer: RequestSigner, value: KeyPartRequest, signal?: AbortSignal): Promise<KeyPartAnswer> {
     return this.#connection.requestJson({ method: 'POST', path: '/v3/key-parts', value, signer, signal }, keyPartAnswerSchema);
   }

@@ -1,4 +1,4 @@
-/** A token bucket for each client, with one token per request. Memory use is bounded. */
+/** A token bucket for each client. Each request costs one token. Memory use is bounded. */
 import type { Clock } from '../../base/ports.ts';
 import { type RateLimit, TokenBucket } from '../../base/token-bucket.ts';
 

@@ -12,11 +12,11 @@ import { type CertificateFiles, readCertificate } from './service-certificate.ts
 const answerMs = 10_000;
 
 /**
- * Listens briefly on the port and connects to it through `host`. It cannot detect a firewall that blocks other machines.
+ * Listens briefly on `port` and connects to `host:port` from this machine. This check cannot detect a firewall that blocks other machines.
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`, `HOST_NOT_REACHED`
  */
 export async function requireReachable(host: string, port: number, files?: CertificateFiles): Promise<void> {
-  // Use a temporary certificate authority, because the network's real authority is created only after this check.
+  // Use a temporary certificate authority, because the network's own certificate authority is created only after this check.
   const trial = makeAuthority();
   const token = randomBytes(16).toString('hex');
   const server = createServer(readCertificate(files ?? issueCertificate(trial, host)), (_, response) =>

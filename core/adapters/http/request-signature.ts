@@ -1,7 +1,7 @@
 /**
  * Signs and verifies requests (docs/formats.md, "Signed requests"), using RFC 9421 with Ed25519 and the Content-Digest of RFC 9530.
- * Invariant: a signature covers exactly the components that the format lists. One component is the target host (`@authority`), so one
- * service cannot replay a request to another.
+ * Invariant: a signature covers exactly the components listed in docs/formats.md. They include the target host (`@authority`), so a
+ * service that receives a request cannot replay it to a different service.
  */
 import { createHash } from 'node:crypto';
 import { httpbis } from 'http-message-signatures';
@@ -93,8 +93,8 @@ function malformed(what: Sentence): AppError {
 }
 
 /**
- * Reads the claimed signer from the headers. Refuses a missing signature, wrong components, or a time outside the window. The body is
- * checked separately by {@link requireSignedDigest}.
+ * Reads the claimed signer from the headers. Refuses a missing signature, wrong components, or a time outside `signatureWindowMs`.
+ * The body is checked separately by {@link requireSignedDigest}.
  * @throws AppError `REQUEST_UNSIGNED`, `REQUEST_SIGNATURE_MALFORMED`, `REQUEST_STALE`
  */
 export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, clock: Clock): SignatureClaim {

@@ -1,6 +1,6 @@
 /**
- * Downloads a file of known size and hash in ranges, and resumes earlier attempts. The file gets its final name only if its hash
- * matches.
+ * Downloads a file with HTTP range requests, and resumes earlier attempts. The file's size and hash must be known in advance.
+ * The file gets its final name only if its hash matches.
  * Invariant: only one download runs in a folder at a time, across all processes. Otherwise a process could append to a file that is
  * already verified.
  */
@@ -79,8 +79,8 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
   }
   if ((await sha256Of(partial)) !== sha256) {
     await rm(partial, { force: true });
-    // Another service or a power cut may have corrupted the earlier part. Download the whole file again before reporting this service
-    // as faulty.
+    // The bytes kept from an earlier attempt may have come from a different server, or been damaged by a power cut.
+    // Download the whole file again before reporting this server as faulty.
     if (kept > 0) return downloadAlone(connection, download);
     throw new AppError(
       'DOWNLOAD_HASH_MISMATCH',
