@@ -124,7 +124,7 @@ async function tellVerdict(trading: Trading): Promise<void> {
   await tellReaders(trading);
 }
 
-/** Sells the dataset for a new request, and returns the offer's id. */
+/** Publishes a new request, sells the dataset to the buyer, and returns the offer's id. */
 async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { confirm }: { confirm: boolean }): Promise<bigint> {
   const deadline = Number(await buyer.trade.timeSeconds()) + 7 * DAY_SECONDS;
   const terms = { price: PRICE.toString(), deadline, exclusiveUntil: 0, everyReading: false };
@@ -144,7 +144,7 @@ async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { conf
   return BigInt(offerId);
 }
 
-/** Admits, funds and enrols a member, then runs `work` with it. */
+/** Admits, funds and enrols a member, then runs `work` as that member. */
 async function withMember(scene: Scene, role: 'owner' | 'consumer', work: (member: Participant) => Promise<void>): Promise<void> {
   const { plan, companies, listener, warnings } = scene;
   const name = role === 'owner' ? 'owner' : 'buyer';

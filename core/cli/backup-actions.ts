@@ -65,7 +65,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   tell(kinds[summary.kind].next(options.home));
 }
 
-/** Rebuilds the history of a home from its phrase. */
+/** Restores a home's pseudonyms, datasets and trades from the network, using the recovery phrase. */
 export async function restoreIdentity(options: HomeOptions): Promise<void> {
   const { participant, report } = await restoreHome({ home: options.home, lock: await lockOf(options) });
   await participant.close();
@@ -87,7 +87,7 @@ function contentsOf({ kind, documents, datasets, received, ciphertexts }: Backup
   return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
 }
 
-/** Selects the source of the backup's passphrase. It is separate from the home's passphrase, because backups are stored elsewhere. */
+/** Selects the source of the backup's passphrase. A backup has its own passphrase, because it is stored apart from the home. */
 function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
   return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
 }

@@ -162,7 +162,7 @@ function stepOf(decimals: number): string {
   return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
 }
 
-/** Advances a purchase. It buys or confirms only if `decided` allows that step. */
+/** Runs the next steps of a purchase. Buys or confirms only if `decided` allows that step. */
 export async function goOn(
   participant: Participant,
   offer: string,
@@ -210,7 +210,7 @@ async function nextStep({ trade, network }: Participant, work: BoughtWork, home:
   return work.state === 'fetched' && offer?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
-/** Returns the version 1 name of a purchase's state, because scripts depend on these names. */
+/** Returns the name that version 1 uses for the purchase's state, because users' scripts depend on these names. */
 function listedState(work: BoughtWork): string {
   if (work.state === 'fetched') return 'keyed';
   if (work.state === 'bought') return 'accepted';
@@ -232,7 +232,7 @@ export async function listBought(participant: Participant, home: string): Promis
   });
 }
 
-/** Copies the received file. */
+/** Copies the received original file to `file`. */
 export async function save(participant: Participant, offerId: string, file: string): Promise<void> {
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
   addResult({ file, name, bytes, sha256: sha256.slice(2) });
@@ -240,7 +240,7 @@ export async function save(participant: Participant, offerId: string, file: stri
   await saveNote(participant, offerId, file);
 }
 
-/** Writes the origin note next to a saved file. */
+/** Writes a note next to a saved file. The note states the data's origin and terms of use. */
 export async function saveNote(participant: Participant, offerId: string, file: string): Promise<void> {
   const path = await writeOriginNote(participant, String(offerIdArgument(offerId)), file, {
     spoken: english,

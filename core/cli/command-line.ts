@@ -77,6 +77,6 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, args: re
   addResult({ error: errorView(argumentInvalid(what)) });
 }
 
-// Loads the web proxy settings for electron/headless.ts. If that file imported the module directly, it would configure a separate,
-// bundled copy.
+// Loads the web proxy settings for electron/headless.ts. That file is bundled, so a direct import would give it a separate copy of
+// the module. The commands would not see the settings in that copy.
 export const webProxySettings = () => import('../adapters/http/web-proxy-settings.ts');

@@ -5,7 +5,10 @@
 import { Argument, Command } from 'commander';
 import { addResult, print } from './output.ts';
 
-/** The completions for the command `path`. `words` holds its subcommands and argument choices. Both lists are separated by spaces. */
+/**
+ * The completions for one command. `path` is its full name, such as "vouchsafe backup". `words` holds its subcommands and argument
+ * choices. `words` and `options` are space-separated lists.
+ */
 interface Completions {
   readonly path: string;
   readonly words: string;

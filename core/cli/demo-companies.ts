@@ -78,7 +78,7 @@ export class DemoCompanies {
     return work(operator).finally(() => operator.close());
   }
 
-  /** Lets all operators approve a proposal. */
+  /** Awaits `proposing`. If the proposal needs more approvals, all operators approve it. */
   async agreeTo(proposing: Promise<unknown>): Promise<void> {
     if (await isWaiting(proposing)) await this.#approve();
   }
@@ -88,7 +88,7 @@ export class DemoCompanies {
     this.present = this.present.filter((other) => other !== company);
   }
 
-  /** Replaces a company's share with a wrong value, so its authority sends false parts. */
+  /** Replaces a company's share with a wrong value, so its authority sends false key parts. */
   async corrupt(company: Company): Promise<void> {
     const home = join(company.home, 'pkg');
     const [engine, { changes, shares }] = [await createMclEngine(), await this.state()];
@@ -111,7 +111,7 @@ export class DemoCompanies {
     return this.#onChain((provider, { pkg }) => createAuthoritiesReader(provider, pkg.enrolmentAddress, 0).state());
   }
 
-  /** Moves the validators' clocks forward. `sender` then sends an empty transaction, because only a block carries the new time. */
+  /** Moves the validators' clocks forward. `sender` then sends an empty transaction, because the chain's time changes only in a block. */
   async skip(seconds: number, sender: ChainAccount): Promise<void> {
     this.#skippedMs += seconds * 1000;
     await this.#onChain((provider) => sendAndWait(provider, new Wallet(toHex(sender.privateKey), provider), { to: sender.address }, 0));
@@ -129,7 +129,7 @@ export class DemoCompanies {
     return work(provider, network).finally(() => provider.destroy());
   }
 
-  /** Creates and starts authorities without a network. Returns their addresses. */
+  /** Creates and starts authorities that have not joined a network yet. Returns their addresses. */
   async #addCompanies(count: number): Promise<string[]> {
     for (let added = 0; added < count; added++) {
       const company = await this.#create();

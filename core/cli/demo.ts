@@ -31,14 +31,14 @@ import { printTrial } from './trade-words.ts';
 
 const SAMPLE = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const OWN_CHAIN_ID = 76401;
-/** The smallest network that keeps a majority after two authorities fail. */
+/** The smallest number of authorities that still leaves a majority after two of them fail. */
 const COMPANIES_MIN = 5;
-/** All authorities share this machine. More of them could exceed each other's timeouts. */
+/** All authorities run on this machine. More of them could slow it down until their requests to each other time out. */
 const COMPANIES_MAX = 7;
 
 /**
- * The passphrase is 18 random bytes, so it needs no slow hash. The lowest cost saves time, because the passphrase is hashed for each of
- * the network's many homes.
+ * The passphrase is 18 random bytes, so it needs no slow hash. The lowest Argon2id cost saves time, because the passphrase is hashed for
+ * each of the network's many homes.
  */
 const leastCost: PassphraseCost = { memoryKibibytes: 8, passes: 1, lanes: 1 };
 

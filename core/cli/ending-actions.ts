@@ -27,7 +27,7 @@ const steps: Record<Step, { readonly done: readonly SaleState[]; readonly early?
   refund: { done: ['at-fault', 'no-verdict'], early: 'sold', failure: 'Nothing was refunded.' },
 };
 
-/** Runs an owner's step. An offer that has timed out is settled, even if the step then fails. */
+/** Runs `offer revoke`, `expire` or `claim`. An offer that has timed out is settled first, even if the command then fails. */
 export async function endSale(participant: Participant, step: Exclude<Step, 'refund'>, text: string): Promise<void> {
   const offerId = offerIdArgument(text);
   const work = await saleNamed(participant, String(offerId));
@@ -45,7 +45,7 @@ export async function endSale(participant: Participant, step: Exclude<Step, 'ref
 export async function refund(participant: Participant, text: string): Promise<void> {
   const offerId = offerIdArgument(text);
   const before = await recordedOffer(participant, offerId);
-  // Fail early, because advancing a running purchase would download its data.
+  // Fail now if no refund is possible. Otherwise `advanceBuying` would download the data of a purchase that is still running.
   if (!turnOf('buyer', before, await participant.trade.timeSeconds()).actions.includes('settle')) requireDone('refund', before);
   addResult(purchaseView(await advanceBuying(participant, offerId, { buy: false, confirm: false })));
   await printEnd(participant, 'refund', await recordedOffer(participant, offerId));

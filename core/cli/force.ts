@@ -1,6 +1,6 @@
 /**
  * `demo --force` offers data that does not meet the requirement. The circuit finds no witness for the false statement, and the contract
- * refuses a valid proof of another statement.
+ * refuses a valid proof of a weaker statement.
  */
 import { join } from 'node:path';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

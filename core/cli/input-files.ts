@@ -18,8 +18,8 @@ const STANDARD_INPUT = '-';
 const SIGNAL_MS = 1000;
 
 /**
- * Runs `work` on files, where `-` is standard input. Piped data is stored in an encrypted file, because it is read more than once.
- * Ctrl-C stops the work, removes its files, and exits.
+ * Runs `work` on the files in `paths`, where `-` means standard input. `work` reads each file more than once, so piped data is first
+ * copied to an encrypted temporary file. Ctrl-C stops the work, removes the temporary files, and exits.
  */
 export async function withFiles<Result>(
   paths: readonly string[],
@@ -48,7 +48,7 @@ export async function withFiles<Result>(
   }
 }
 
-/** Returns the path of a regular file, or an encrypted copy of a pipe's data. */
+/** If `path` is a pipe, copies its data to an encrypted file at `place` and returns that file. Otherwise returns `path`. */
 async function throughPipe(path: string, place: string, signal: AbortSignal): Promise<string | InputFile> {
   if (path !== STANDARD_INPUT) {
     const found = await stat(path).catch(() => null); // a missing file is reported when it is read

@@ -118,7 +118,7 @@ async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<v
   }
 }
 
-/** Upgrades a network whose services run separately. */
+/** Changes the proxies or the threshold, if an option asks for that. Otherwise upgrades a running network to version 2. */
 export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult({ upgraded: false });
   if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);

@@ -1,4 +1,4 @@
-/** Reads a command's network settings from a home, an external chain or its options. */
+/** Reads network settings from a home, from an external chain or from a command's options. */
 
 import { join, resolve } from 'node:path';
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';

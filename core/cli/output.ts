@@ -48,12 +48,12 @@ export function chooseJson(): void {
   isJson = true;
 }
 
-/** Prints one line of the human-readable result. `--json` leaves it out. */
+/** Prints one line of the human-readable result. Prints nothing with `--json`. */
 export function print(line: string): void {
   if (!isJson) process.stdout.write(`${line}\n`);
 }
 
-/** Prints progress or a hint, never a secret. `--json` moves it to standard error. */
+/** Prints progress or a hint. With `--json`, the line goes to standard error. Never pass a secret. */
 export function tell(line: string): void {
   (isJson ? process.stderr : process.stdout).write(`${line}\n`);
 }

@@ -46,7 +46,7 @@ export async function join(options: JoinOptions): Promise<void> {
     addResult({ home: options.home, phrase: restored ? null : participant.phrase });
     if (!restored)
       print(`Write these 24 words down and keep them secret. They restore everything that is yours:\n\n  ${participant.phrase}\n`);
-    // An older file may list companies that have left. They must not receive the application.
+    // An outdated network file may list companies that have left the network. They must not receive the application.
     participant = await withCurrentNetwork(participant, joining);
     await apply(participant, applicant, options.home, restored);
   } finally {
@@ -54,7 +54,7 @@ export async function join(options: JoinOptions): Promise<void> {
   }
 }
 
-/** Submits the application if that failed during `join`. */
+/** Submits the membership application again. This is needed if `join` could not submit it. */
 export async function applyAgain(options: HomeOptions & ApplicantOptions): Promise<void> {
   const applicant = applicantOf(options);
   await withParticipant(options, (participant) => apply(participant, applicant, options.home));
@@ -139,7 +139,7 @@ function printTimeline(timeline: readonly TimelineEntry[]): void {
 /** Prints the person's identity, with its status from the PKG and the chain. */
 async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
   const { applied, chain, market, pseudonyms } = participant;
-  // `ask` catches errors and continues. Bypass it if the user has not applied yet, because that error must end the command.
+  // If the user has not applied yet, `application()` throws an error that must end the command. `ask` would catch that error.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
   if (status instanceof AppError) {
     addResult({

@@ -18,7 +18,7 @@ import { type HomeOptions, withParticipant } from './unlock.ts';
 
 const version2 = () => import('./buying-actions.ts');
 
-/** Advances a purchase. It buys or confirms only if `decided` allows that step. */
+/** Runs the next steps of a purchase. Buys or confirms only if `decided` allows that step. */
 export async function goOn(
   offerId: string,
   decided: { readonly accept: boolean; readonly confirm: boolean },
@@ -37,7 +37,7 @@ export async function goOn(
   });
 }
 
-/** Copies the received file. */
+/** Copies the received original file to `file`. */
 export async function save(offerId: string, file: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { sha256, bytes, name } = await saveReceivedFile(participant, String(offerIdArgument(offerId)), file);
@@ -103,7 +103,7 @@ export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offe
   );
 }
 
-/** Describes the buyer's next step, or whose turn it is. It asks the chain only if the stored state is not enough. */
+/** Describes the buyer's next step, or whose turn it is. Queries the chain only if the stored state is not enough. */
 async function nextStep({ market }: Participant, work: PurchaseWork, home: string): Promise<string> {
   const { offerId } = work;
   if (work.state === 'received')

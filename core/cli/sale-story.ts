@@ -1,6 +1,6 @@
 /**
- * Demonstrates a version 2 trade from request to payment, then a second sale that exclusivity forbids. Each stage checks the existing
- * state first, so the demo can resume after it is killed.
+ * Demonstrates a version 2 trade from request to payment, then tries a second sale, which fails because the first was exclusive.
+ * Each stage checks the existing state first, so the demo can resume after it is killed.
  */
 
 import { rm } from 'node:fs/promises';
@@ -38,7 +38,7 @@ export class DataNotFitting extends Error {
 
 export const PRICE = 5n * 10n ** 18n;
 export const DAY_SECONDS = 24 * 3600;
-/** The buyer's exclusivity lasts this many days after the deadline. */
+/** The buyer's exclusivity lasts this many days after the request's deadline. */
 const EXCLUSIVE_DAYS = 30;
 
 /** Runs and narrates a trade between two members. @throws {@link DataNotFitting}, and the AppErrors of the steps */
