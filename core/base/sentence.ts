@@ -1,6 +1,6 @@
 /**
  * Translatable sentences: an English template and its values. The template is also the key in the translation catalogues. The command
- * line and logs use English, and windows use the user's language.
+ * line and logs use English, and the app's screens use the user's language.
  */
 
 /** A point in time, in Unix milliseconds. */

@@ -5,7 +5,7 @@ import { type Hex, isHex } from './bytes.ts';
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
   // JSON and CSV files begin with an ASCII character, which has one zero byte in UTF-16.
-  // That byte reveals UTF-16 without a byte-order mark.
+  // That zero byte identifies UTF-16 even if the file has no byte-order mark.
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
   // TextDecoder removes the byte-order mark.

@@ -1,4 +1,4 @@
-/** Lets list commands show a home's entries even while the PKG or the chain is offline. */
+/** Helps the `list` commands to show a home's entries even while the PKG or the chain is offline. */
 import { AppError } from '../base/app-error.ts';
 import { printError } from './output.ts';
 

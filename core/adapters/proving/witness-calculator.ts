@@ -11,7 +11,9 @@ import { freeAtOnce, readArtifact } from './proof-engine.ts';
 
 /** The program's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
-/** V8 optimises the program after about 50 witnesses in spite of {@link compileOnce}. Loading it again earlier avoids that. */
+/**
+ * V8 optimises the program after about 50 witnesses in spite of {@link compileOnce}. Reloading the program before then avoids this cost.
+ */
 const WITNESSES_PER_LOAD = 32;
 
 /** The statement is false: a constraint of the circuit fails. */
@@ -49,7 +51,7 @@ export class WitnessCalculator {
 
 /**
  * Compiles a circuit's program and stops V8 from recompiling it with the optimising compiler. Optimising costs 3 s of processor time
- * and 50 MB, and does not speed up witnesses.
+ * and 50 MB, and does not make computing witnesses faster.
  */
 function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   setFlagsFromString('--wasm-tiering-budget=2000000000');

@@ -37,7 +37,7 @@ export class AtomicFile {
     return new AtomicFile(path, partialPath, await writing(path, () => open(partialPath, 'wx', mode)));
   }
 
-  /** Appends all of `bytes`, which must stay as they are until the promise settles. */
+  /** Appends all of `bytes`. The caller must not modify `bytes` until the promise settles. */
   async write(bytes: Uint8Array): Promise<void> {
     await writing(this.path, async () => {
       for (let offset = 0; offset < bytes.length; ) {
@@ -52,7 +52,7 @@ export class AtomicFile {
     await writing(this.path, () => this.#handle.datasync());
   }
 
-  /** Makes the file appear under its name, durably. */
+  /** Gives the file its final name. Both the content and the name then survive a power cut. */
   async commit(): Promise<void> {
     assert(!this.#ended, 'the file must still be open');
     await writing(this.path, async () => {
@@ -139,8 +139,8 @@ export async function renameDurably(from: string, to: string): Promise<void> {
 }
 
 /**
- * On Windows, virus scanners and indexers briefly lock new files. If `step` fails because of such a lock, this function retries it for
- * about ten seconds.
+ * On Windows, virus scanners and indexers briefly lock new files. If `step` fails because of such a lock, this function retries the step
+ * for about ten seconds.
  */
 export async function retryWhileHeld<T>(step: () => Promise<T>, platform = process.platform, wait = (ms: number) => delay(ms)): Promise<T> {
   for (let waitMs = 10; ; waitMs *= 2) {

@@ -1,4 +1,4 @@
-/** Encodes the subset of X.690 DER that our certificates need. Parsing is left to the runtime. */
+/** Encodes the subset of X.690 DER that our certificates need. Parsing is left to Node. */
 import { concatBytes } from '../../base/bytes.ts';
 
 export function sequence(...parts: readonly Uint8Array[]): Uint8Array {

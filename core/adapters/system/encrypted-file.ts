@@ -45,8 +45,8 @@ interface EncryptToFileOptions extends Supervision {
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
   /**
-   * The committed SHA-256 of the plaintext. Checking the hash costs three times as much as encrypting. Omit it if the data is verified
-   * in another way, as a dataset's payload is.
+   * The expected SHA-256 of the plaintext. Checking the hash costs three times as much as encrypting. Omit this option for data that is
+   * verified in another way, such as a dataset's payload.
    */
   readonly plaintextSha256?: Uint8Array;
 }
@@ -67,7 +67,7 @@ interface EncryptedFileReport {
 
 /**
  * Encrypts a source to `outputPath`. A failure leaves no output.
- * @throws AppError `FILE_SOURCE_CHANGED` if the source does not match the size in `label` or `plaintextSha256`
+ * @throws AppError `FILE_SOURCE_CHANGED` if the source's size differs from `label`, or its hash differs from `plaintextSha256`
  * @throws AppError `FILE_CANCELLED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function encryptToFile(options: EncryptToFileOptions): Promise<EncryptedFileReport> {
@@ -129,7 +129,7 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
 }
 
 /**
- * Decrypts a file to `outputPath`, which appears only after the last chunk has authenticated.
+ * Decrypts a file to `outputPath`. The output file appears only after the last chunk has been authenticated.
  * @throws AppError `FILE_NOT_ENCRYPTED`, `FILE_NEWER_VERSION`, `FILE_HEADER_INVALID`, `FILE_TRUNCATED`,
  * `FILE_TRAILING_BYTES`, `FILE_CHANGED` (data.chunk), `FILE_NOT_READABLE`, `FILE_CANCELLED`, `DISK_FULL`,
  * `DISK_NOT_WRITABLE`. In every case no output remains.

@@ -69,7 +69,7 @@ export class KeyedFile {
     this.#size += bytes.length;
   }
 
-  /** Returns fewer than `length` bytes at the end of the file. */
+  /** Reads `length` bytes from `position`, or fewer if the file ends first. */
   async read(position: number, length: number): Promise<Uint8Array> {
     const bytes = new Uint8Array(Math.max(0, Math.min(length, this.#size - position)));
     let filled = 0;

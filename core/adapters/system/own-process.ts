@@ -15,9 +15,9 @@ type OwnProgram = keyof typeof programs;
 
 /** Switch of the app that makes it run without windows. */
 export const headlessSwitch = '--headless';
-/** After {@link headlessSwitch}, these arguments select a program. Any other argument goes to the command line. */
+/** After {@link headlessSwitch}, these arguments select a program. Any other argument is treated as a `vouchsafe` command. */
 export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process' } as const;
-/** Tells the services of a packaged app where its executable is. On macOS, their own `execPath` is a different program. */
+/** This environment variable gives services the path of the packaged app. On macOS, a service's `execPath` is a different program. */
 export const executableVariable = 'VOUCHSAFE_EXECUTABLE';
 
 /** Electron's additions to Node's `process`. */
@@ -32,7 +32,8 @@ export function startOwnProcess(program: OwnProgram, args: readonly string[], st
   const { type, defaultApp } = process as unknown as ElectronProcess;
   const own = program === 'command-line' ? args : [programWords[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
-  // On Linux, a service's child may lack the privilege to start Chromium's sandbox. The sandbox covers only pages, and the child has none.
+  // Turn off Chromium's sandbox, because on Linux a service's child process may lack the privilege to start it. This is safe, because the
+  // sandbox applies only to web pages, and the child opens none.
   if (executable) return spawn(executable, ['--no-sandbox', headlessSwitch, ...own], { stdio });
   if (type !== 'browser') {
     const file = fileURLToPath(new URL(programs[program], import.meta.url));

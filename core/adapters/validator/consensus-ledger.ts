@@ -1,6 +1,6 @@
 /**
- * Adapts the ledger to the consensus. Operations run one at a time, in order. Execution results are cached until their height is final,
- * so a block is executed only once.
+ * Adapts the ledger to the consensus. Operations run one at a time, in order. Execution results are cached until the next block is
+ * committed, so each block is executed only once.
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -91,7 +91,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
       const { ledger, keccak256 } = this.#options;
       const epoch = ledger.certifiedAt(fromHeight)?.block.header.epoch ?? 0;
       const found: CertifiedBlock[] = [];
-      // Reading large blocks is expensive, so stop as soon as their total size exceeds the limit of the reply.
+      // Reading large blocks is expensive, so stop as soon as their total size exceeds the size limit for a reply.
       let bytes = 0;
       for (let height = fromHeight; found.length < catchUpBlocksMax && bytes <= catchUpBytesMax; height++) {
         const final = ledger.certifiedAt(height);

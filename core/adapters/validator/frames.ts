@@ -17,7 +17,7 @@ export function frameOf(payload: Uint8Array): Uint8Array {
 export class FrameReader {
   #buffer = new Uint8Array(lengthBytes);
   #filled = 0;
-  /** Bytes needed to complete the length prefix or the frame. */
+  /** The full size of the length prefix or frame that is being read. */
   #wanted = lengthBytes;
   #isLength = true;
 

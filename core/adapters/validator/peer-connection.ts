@@ -21,12 +21,13 @@ const ping = frameOf(new Uint8Array(0));
 /** The size limit of one peer's send queue. Dropping the oldest frames is safe, because the consensus retransmits and polls. */
 export const queueBytesMax = 16_777_216;
 /**
- * Limits the bytes that a peer may send. Each signed part of a message is charged `partCostBytes` extra, because it must be verified.
+ * Limits the bytes that a peer may send. Each signed part of a message counts as `partCostBytes` additional bytes, because verifying a
+ * signature takes time.
  * This allows about 1,000 parts per second, ten times the traffic of a view change in a large network.
  */
 export const inboundRate: RateLimit = { burst: 134_217_728, perSecond: 33_554_432 };
 export const partCostBytes = 32_768;
-/** The limits for an observer, which only requests blocks and forwards transactions. Its queue fits the largest message. */
+/** The limits for an observer, which only requests blocks and forwards transactions. Its queue can hold the largest message. */
 export const observerRate: RateLimit = { burst: 8_388_608, perSecond: 1_048_576 };
 export const observerPartCostBytes = 4_096;
 export const observerQueueBytesMax = 7_340_032;
@@ -60,7 +61,7 @@ interface PeerConnectionOptions {
   readonly allowance: Allowance;
   readonly onGreeted: () => void;
   readonly onEnvelope: (envelope: Envelope) => void;
-  /** Called once, also after {@link PeerConnection.close}. `code` is null for a deliberate local close. */
+  /** Called once when the connection ends, even if {@link PeerConnection.close} ended it. `code` is null for a deliberate local close. */
   readonly onClosed: (code: PeerFaultCode | null, cause?: unknown) => void;
 }
 

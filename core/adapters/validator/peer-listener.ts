@@ -10,7 +10,10 @@ import { networkOf, type RateLimit, RateLimiter } from '../http/rate-limiter.ts'
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 
 export interface ListenerLimits {
-  /** The limit of unfinished handshakes. At the limit, the oldest handshake is dropped, preferably from the new client's IP network. */
+  /**
+   * The limit of unfinished handshakes. At the limit, the oldest handshake from the new client's IP network is dropped. If that network has
+   * none, the oldest of all handshakes is dropped.
+   */
   readonly strangersMax: number;
   /** The handshake timeout. */
   readonly handshakeMs: number;
@@ -46,7 +49,7 @@ export class PeerListener {
       socket.on('error', () => socket.destroy());
       onCaller(socket);
     });
-    // Counts accept errors. `listen` handles its own errors.
+    // Counts errors that occur while accepting a connection. `listen` handles its own errors.
     this.#server.on('error', (error) => this.#count('PEER_HANDSHAKE_FAILED', 'unknown', error));
     this.#server.on('tlsClientError', (error, socket) => {
       this.#strangers.delete(remoteOf(socket));

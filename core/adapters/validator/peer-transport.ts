@@ -41,7 +41,7 @@ export interface TransportLimits extends ListenerLimits {
   readonly queueBytesMax: number;
   /** The keepalive interval. */
   readonly tickMs: number;
-  /** A connection closes after this many silent ticks. */
+  /** A connection closes if the peer sends nothing for more than this many keepalive intervals. */
   readonly silentTicksMax: number;
   /** The first reconnect delay. It doubles up to the maximum. */
   readonly retryMs: number;
@@ -49,8 +49,8 @@ export interface TransportLimits extends ListenerLimits {
   /** How long a misbehaving peer is banned. */
   readonly cutOffMs: number;
   /**
-   * The limit of connected observers. At the limit, a new observer evicts the oldest, preferably from its own IP network. This way no
-   * observer is locked out.
+   * The limit of connected observers. At the limit, a new observer replaces an old one, so nobody is locked out. Disconnected observers are
+   * replaced first, then those from the new observer's IP network.
    */
   readonly observersMax: number;
   /**
@@ -189,12 +189,12 @@ export class PeerTransport {
     }
   }
 
-  /** Asks the peers that should dial this node to do so now, without waiting for their backoff. */
+  /** Signals to disconnected peers that this node is online. Each such peer then skips its backoff and dials this node. */
   announce(): void {
     for (const peer of this.#peers.values()) if (isIdle(peer)) this.#call(peer);
   }
 
-  /** Sends an envelope. It is dropped if the peer is offline or too slow. */
+  /** Sends an envelope (a batch of messages). The envelope is dropped if the peer is offline or too slow. */
   send(to: Hex, envelope: Envelope): void {
     const peer = this.#peers.get(to) ?? this.#observers.get(to);
     if (peer === undefined) return; // the peer was removed

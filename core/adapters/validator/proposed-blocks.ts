@@ -1,4 +1,4 @@
-/** Converts blocks between the forms of the ledger and the consensus. */
+/** Converts blocks between the ledger's type (`Block`) and the consensus's type (`ProposedBlock`). */
 import { encodeAs, optional } from '../../base/binary-format.ts';
 import { equalBytes, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';

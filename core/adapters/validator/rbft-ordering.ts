@@ -56,9 +56,9 @@ interface RbftOptions {
   /** The address on which the other validators connect. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly keccak256: Keccak256;
-  /** Decodes blocks. Validators in one process share its cache. */
+  /** Decodes blocks. Validators in one process share the cache of decoded blocks. */
   readonly blocks: ProposedBlocks;
-  /** Verifies signatures. Validators in one process share its cache. */
+  /** Verifies signatures. Validators in one process share the cache of valid signatures. */
   readonly verify: Verify;
   /** Receives events for the validator's log. */
   readonly onEvent: (event: OrderingEvent) => void;
@@ -70,11 +70,11 @@ export type OrderingEvent =
   | { readonly kind: 'consensus'; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /** Peers hold votes that the vote log lacks. The validator stops voting, and its key must be replaced. */
+  /** Peers hold votes by this validator that its vote log lacks. The validator stops voting, and its key must be replaced. */
   | { readonly kind: 'votes-lost' }
   /** The snapshot failed, so the validator catches up block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
-  /** The ledger lost blocks. The validator neither votes nor answers clients until it has them again. */
+  /** The ledger lost blocks. The validator neither votes nor answers clients until it has fetched those blocks again. */
   | { readonly kind: 'ledger-refilling'; readonly from: number; readonly to: number }
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence; readonly accused: Hex; readonly epoch: number };
 
@@ -84,11 +84,11 @@ export interface OrderingStatus {
   readonly epoch: number;
   readonly groups: readonly (readonly Hex[])[];
   readonly height: number;
-  /** The number of blocks that this ledger is behind the highest height that a peer claims. */
+  /** How many blocks this ledger is behind, compared with the greatest height that any peer claims. */
   readonly lag: number;
   readonly view: number;
   readonly isViewEntered: boolean;
-  /** Whether signing is disabled, because the vote log may be incomplete or the ledger is being refilled. */
+  /** Whether signing is disabled, because the vote log may be incomplete or lost blocks are being fetched again. */
   readonly isMute: boolean;
   readonly term: number;
   /** The leader of this validator's group, if known. */
@@ -206,9 +206,9 @@ export async function openVoteLog(
     onEvent({ kind: 'ledger-refilling', from: settledHeight(), to: refillTo });
     return { log, refillTo, voter: { ...observer, restored: recordsOfLedger(ledger, []) } };
   }
-  // Do not extend a truncated log from the ledger. The ledger lacks the lost votes, so the validator must first recover them from its
-  // peers. The exception is the empty log after a restore from backup. That log starts at the ledger's height, because all peers may
-  // have been restored too.
+  // If the log was truncated, do not add records from the ledger. The ledger lacks the lost votes, so the validator must first recover them
+  // from its peers. The exception is the empty log after a restore from backup. That log does get the ledger's records, because all peers
+  // may have been restored too and have empty logs themselves.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -275,7 +275,7 @@ function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): He
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
 
-/** Keeps the transport's peers in line with the ledger's validator list. */
+/** Keeps the transport's peers in sync with the ledger's validator list. */
 class LedgerPeers {
   readonly #ledger: OrderedLedger;
   readonly #ownKey: Hex;
@@ -348,7 +348,7 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
     if (present > view) port.sift();
     view = present;
   };
-  // After a stall, setImmediate lets queued messages arrive before the tick.
+  // If the event loop was blocked, messages may be waiting. setImmediate lets them be handled before the tick checks for timeouts.
   return setInterval(() => setImmediate(tick), tickMs);
 }
 

@@ -15,10 +15,10 @@ const answerMs = 10_000;
 
 /** The destination of a snapshot. */
 export interface CopyPlace {
-  /** Discards any earlier copy and starts one from the ledger's blocks. Returns null if cancelled. */
+  /** Discards any earlier copy and starts a new one, reusing the current ledger's blocks. Returns null if cancelled. */
   begin(isWanted: () => boolean): Promise<LedgerCopy | null>;
   discard(): Promise<void>;
-  /** Restarts the validator. It uses the copy if there is one, and the existing ledger otherwise. */
+  /** Restarts the validator. The validator then uses the copy if there is one, and the existing ledger otherwise. */
   install(): void;
 }
 

@@ -67,7 +67,7 @@ export class SnapshotServer {
     }
   }
 
-  /** Waits for the running reply. The store may be closed afterwards. */
+  /** Waits until the request in progress is answered. The store may be closed afterwards. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#serving;
@@ -94,7 +94,7 @@ export class SnapshotServer {
     return { kind: 'past', fromHeight, blocks: pastBlocks(this.#options.store, fromHeight) };
   }
 
-  /** Reads the next part of a node's frozen state. Returns null if that state has expired. */
+  /** Reads the next part of the state that was frozen for `node`. Returns null if that state has expired. */
   async #state(node: Hex, after: Uint8Array): Promise<SnapshotMessage | null> {
     if (after.length === 0) await this.#freeze(node);
     const state = this.#states.get(node);

@@ -1,7 +1,7 @@
 /**
  * The vote log's file format: a header, then one batch per fsync (docs/formats.md, "Messages of validators and their vote log"). A
- * batch is written only after the previous one is durable. A crash can therefore tear only the last batch, and a bad checksum anywhere
- * earlier means damage.
+ * batch is written only after the previous one is durable. A crash can therefore leave only the last batch incomplete. A bad checksum in an
+ * earlier batch means damage.
  */
 import { crc32 } from 'node:zlib';
 import { AppError } from '../../base/app-error.ts';
@@ -138,7 +138,7 @@ function checksum(bytes: Uint8Array): Uint8Array {
   return new Encoder().uint(crc32(bytes), checksumBytes).finish();
 }
 
-/** The consequence and remedy shared by the errors of an untrusted log. */
+/** The consequence and remedy for a log that is missing, is damaged, or belongs to another key. */
 const lostVotes = {
   consequence:
     'The validator did not start, and the file was not changed. Without its vote log, the validator could cast conflicting votes, which looks like fraud.',

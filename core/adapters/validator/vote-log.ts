@@ -17,7 +17,7 @@ import { encodeBatch, encodeHeader, logIdBytes, missingLog, readLog } from './vo
 /** The name of the log in its folder. */
 export const voteLogName = 'vote-log';
 const partialName = voteLogName + partialSuffix;
-/** An empty marker file. It exists from a truncation of the log until recovery is complete. */
+/** An empty marker file. It is created when the log is truncated, and deleted when recovery is complete. */
 const cutName = `${voteLogName}-cut`;
 /** Maximum record bytes per fsync. A larger append is split. */
 const batchBytesMax = 33_554_432;
@@ -42,9 +42,9 @@ export interface OpenedVoteLog {
   /** The stored records that are still needed, in order. */
   readonly records: readonly DurableRecord[];
   /**
-   * Whether a torn last batch was truncated. Disk damage looks like a torn write, so the batch may have held votes that were already
-   * sent. The validator must therefore run recovery before it signs. The flag survives restarts until {@link FileVoteLog.confirmCut} is
-   * called.
+   * Whether an invalid last batch was removed. Disk damage looks like an interrupted write, so the batch may have held votes that were
+   * already sent. The validator must therefore recover its votes from its peers before it signs. The flag survives restarts until {@link
+   * FileVoteLog.confirmCut} is called.
    */
   readonly isCut: boolean;
 }
@@ -136,7 +136,7 @@ export class FileVoteLog implements VoteLog {
   }
 
   append(records: readonly DurableRecord[], done: () => void): void {
-    // Dropping the append is safe, because its messages are sent only after `done`.
+    // Dropping the records is safe, because the messages that depend on them are sent only after `done` is called.
     if (this.#hasFailed || this.#isClosed) return;
     if (records.length === 0 && !this.#isWriting) {
       done();
@@ -157,7 +157,10 @@ export class FileVoteLog implements VoteLog {
     });
   }
 
-  /** Flushes and closes the log. It appends an empty batch, so damage to the last records cannot be mistaken for a torn write. */
+  /**
+   * Flushes and closes the log. An invalid last batch counts as an interrupted write, so this method appends an empty batch. Damage to the
+   * newest records is then recognised as damage.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#writing;
