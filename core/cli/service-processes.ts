@@ -29,7 +29,7 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
   return child;
 }
 
-/** Waits until the child has printed `times` ready lines. If it exits first, the error includes its output. */
+/** Waits until the child has printed a "ready:" line as often as `times` says. If the child exits first, the error includes its output. */
 export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';
@@ -44,7 +44,7 @@ export function ready(child: ChildProcess, kind: string, times = 1): Promise<voi
         }),
       );
     const hear = (chunk: Buffer) => {
-      // Count before cutting the text, because log lines can push earlier ready lines out of it.
+      // Keep a running count. `text` holds only the latest output, so earlier "ready:" lines may be missing from it.
       readyLines += count(text + chunk.toString()) - count(text);
       text = (text + chunk.toString()).slice(-4096);
       if (readyLines < times) return;

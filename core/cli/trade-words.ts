@@ -68,8 +68,8 @@ export function notNeeded(why: string): void {
 }
 
 /**
- * Returns the version 1 name of a state, because scripts depend on these names. After a sale, an owner's script expects "accepted" and
- * a buyer's script expects "granted".
+ * Returns the name that version 1 uses for a state, because users' scripts depend on these names.
+ * After a sale, an owner's script expects "accepted" and a buyer's script expects "granted".
  */
 export function stateWord(state: SaleState, side: TradeSide): string {
   return {

@@ -1,4 +1,4 @@
-/** Describes whose turn it is in a trade, and which command continues it. */
+/** Describes whose turn it is in a trade, and which command continues the trade. */
 import type { MarketOffer } from '../version-1/market.ts';
 import { formatSeconds } from './output.ts';
 

@@ -16,13 +16,13 @@ export interface HomeOptions {
 
 let read: Promise<string> | undefined;
 
-/** Returns the lock for an existing home. The passphrase is read only once per command. */
+/** Returns the passphrase of an existing home as a `DocumentLock`. The passphrase is read only once per command. */
 export async function lockOf(options: Pick<HomeOptions, 'passphraseFd'>): Promise<DocumentLock> {
   read ??= readPassphrase(secretFrom(options.passphraseFd, '--passphrase-fd', 'Passphrase: '));
   return { passphrase: await read };
 }
 
-/** Reads a new passphrase, and returns it as the lock for a new home. */
+/** Reads the passphrase for a new home, and returns it as a `DocumentLock`. */
 export async function newLockOf(options: Pick<HomeOptions, 'passphraseFd'>, prompt: string): Promise<DocumentLock> {
   read ??= readNewPassphrase(secretFrom(options.passphraseFd, '--passphrase-fd', prompt));
   return { passphrase: await read };
@@ -63,7 +63,7 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
   }
 }
 
-/** Looks for a newer network file. If there is one, it closes the participant and returns a reopened one. */
+/** Returns a participant that uses the latest network file. If a newer file is found, `participant` is closed and opened again. */
 export async function withCurrentNetwork(participant: Participant, config: ParticipantConfig): Promise<Participant> {
   const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
     if (!isAppError(error)) throw error;

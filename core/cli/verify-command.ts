@@ -1,4 +1,4 @@
-/** Defines `vouchsafe verify`, which checks that a block is final using only the genesis document. */
+/** Defines `vouchsafe verify`, which checks that a block is final. The check trusts only the genesis document. */
 import { Command } from 'commander';
 
 export function verifyCommand(): Command {

@@ -1,6 +1,6 @@
 /**
  * Encodings shared by messages and the vote log (docs/formats.md, "Messages of validators and their vote log").
- * Signatures are computed over different encodings, such as `voteBytes` in vote.ts.
+ * These encodings are not signed. Signatures cover separate encodings, such as `voteBytes` in vote.ts.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';
 import type { Evidence } from './evidence.ts';
@@ -11,7 +11,7 @@ import type { MemberSignature } from './signing.ts';
 import type { EpochStart, LockedBlock, NewView, ProvenViewChange, ViewChange } from './view-change.ts';
 import type { Certificate, GroupVote, MemberVote, Phase } from './vote.ts';
 
-/** The maximum size of an encoded block. It allows for the transactions, their length prefixes and the header. */
+/** The maximum size of an encoded block. This includes the transactions, their length prefixes and the header. */
 export const proposedBlockBytesMax = 4_198_400;
 /** The length of an Ed25519 signature (RFC 8032). */
 export const signatureBytes = 64;

@@ -40,7 +40,7 @@ export const envelopeMessagesMax = 1_024;
 /** Maximum size of an encoded transaction. */
 export const spreadTransactionBytesMax = 131_072;
 
-/** Maximum sizes of a certificate and of a block's receipts. Gas bounds the receipts, because each byte of a log costs 8 gas. */
+/** Maximum sizes of a certificate and of a block's receipts. The gas limit restricts receipts, because EVM logs cost 8 gas per byte. */
 const certificateBytesMax = 524_288;
 const receiptsBytesMax = 4_194_304;
 /** Maximum size of a state key, which consists of a kind byte, an address and a storage slot. */
@@ -190,7 +190,7 @@ function encodePieces(whole: Message): readonly Uint8Array[] {
   return pieces;
 }
 
-/** Splits a message into two with the same combined meaning. Returns null if it cannot be split. */
+/** Splits a message into two messages that together have the same effect. Returns null if the message cannot be split. */
 function halve(whole: Message): readonly [Message, Message] | null {
   switch (whole.kind) {
     case 'blocks': {

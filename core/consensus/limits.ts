@@ -18,14 +18,14 @@ export const viewTimeoutMaxMs = 30_000;
 export const voteGraceMs = 500;
 /** How long followers wait for their leader to replicate an expected entry before they suspect the leader. */
 export const replicationTimeoutMs = 500;
-/** How often a member polls another group while it makes no progress. */
+/** How often a member that makes no progress polls another group. */
 export const pollMs = 250;
 /** Minimum time between two replies to the same member's polls. */
 export const pollAnswerMs = 50;
 export const heartbeatMs = 100;
 /** Minimum election timeout. Each follower picks a random timeout of up to twice this value. */
 export const electionMs = 500;
-/** The length of an election cooldown, as a multiple of the longest election timeout. */
+/** How long a recent candidate gets no votes (its cooldown), as a multiple of the longest election timeout. */
 export const cooldownTimeouts = 3;
 /** How often votes and VIEW-CHANGEs are resent while there is no progress. */
 export const resendMs = 1_000;
@@ -53,7 +53,7 @@ export const voteSlotsMax = 16;
 export const knownVotesMax = 32;
 /** Maximum number of conflicting votes kept per member and slot. Two are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;
-/** Maximum number of its own votes and proposals that a member keeps for resending. Only those from earlier views are evicted. */
+/** A member keeps this many of its own votes and proposals for resending. It evicts only those from earlier views. */
 export const ownVotesMax = 64;
 /** Votes and PRE-PREPAREs are kept for this many heights above the last final block, because peers may be one block ahead. */
 export const heightsAheadMax = 2;
@@ -66,14 +66,14 @@ export const bodiesBytesMax = 67_108_864;
 export const verdictsMax = 64;
 /** Maximum number of outstanding requests for block bodies. */
 export const wantedBodiesMax = 8;
-/** Maximum number of entries that a follower expects from its leader. The set of replicated entries has the same limit. */
+/** Maximum number of entries that a follower expects from its leader, and of entries that it remembers as replicated. */
 export const expectedEntriesMax = 256;
 /** Maximum number of proofs of misbehaviour that a member tracks, one per signer and kind. */
 export const proofsMax = 256;
 /** Maximum count and total size of the blocks in one catch-up reply. The first block is sent even if it exceeds the size. */
 export const catchUpBlocksMax = 16;
 export const catchUpBytesMax = 4_194_304;
-/** Maximum number of nodes tracked by the rate limit for catch-up replies. This covers all members and observers. */
+/** Maximum number of nodes tracked by the rate limit for catch-up replies. This is enough for all members and observers. */
 export const servedNodesMax = 8_192;
 /** Maximum number of transactions that are watched until they are final. */
 export const spreadTransactionsMax = 10_000;

@@ -1,6 +1,6 @@
 /**
- * One member's PBFT replica (paper section 6.10, steps 2 to 7). It decides when to vote, lock, finalize and change the view. It trusts
- * only verified certificates and messages, regardless of their sender. Its view never decreases, and it votes at height h only after
+ * One member's PBFT replica (paper section 6.10, steps 2 to 7). It decides when to vote, lock, finalize and change the view. It relies
+ * on verified signatures, never on who delivered a message. Its view never decreases, and it votes at height h only after
  * block h - 1 is final. Rules V1 to V4 are in docs/consensus.md, "View change".
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -55,7 +55,7 @@ export class Replica {
   readonly #epochStart: EpochStart;
   readonly #book: VoteBook;
   readonly #out: ReplicaOutput;
-  /** Whether the view is active. Any view after view 0 needs a NEW-VIEW or a certificate from that view. */
+  /** Whether this member has entered its current view. To enter a view above 0, it needs a NEW-VIEW or a certificate from that view. */
   #isEntered = true;
   #newView: NewView | null = null;
   #final: FinalHead;
@@ -68,7 +68,7 @@ export class Replica {
   /** Whether the last final block ended the epoch. The replica signs nothing after that. */
   #isEpochOver = false;
   readonly #bodies = new Map<Hex, ProposedBlock>();
-  /** Blocks that this member PREPAREd at the next height. Their bodies are kept, because peers may request them. */
+  /** Blocks at the next height for which this member signed a PREPARE. Their bodies are kept, because peers may request them. */
   readonly #prepared = new Set<Hex>();
   /** Execution results by `executionKey`. The value is `undefined` while execution runs. */
   readonly #executed = new Map<string, boolean | undefined>();
@@ -226,7 +226,7 @@ export class Replica {
   onProposal({ member, view }: Proposal, block: ProposedBlock): void {
     if (this.#isEpochOver || view !== this.view || block.height !== this.#final.height + 1) return;
     if (block.parentHash !== this.#final.blockHash) return;
-    // Each proposer gets one block per slot. A second block is misbehaviour and is not executed.
+    // A proposer may propose one block per height and view. A second block is misbehaviour and is not executed.
     if (this.#proposedBy.has(member)) return;
     // A member that has not voted yet may switch to a new leader's block.
     if (this.#book.voteIn({ phase: 'prepare', height: block.height, view }) !== undefined && this.#proposal !== null) return;
@@ -283,7 +283,7 @@ export class Replica {
     this.#joinViewChange();
   }
 
-  /** Handles a verified NEW-VIEW. It never clears the lock: only a later COMMIT or a final block does (V2). */
+  /** Handles a verified NEW-VIEW. This member keeps its lock: only a later COMMIT or a final block changes the lock (V2). */
   onNewView(newView: NewView): void {
     if (this.#isEpochOver || newView.view < this.view || (newView.view === this.view && this.#newView !== null)) return;
     const isEntry = newView.view > this.view || !this.#isEntered;
@@ -308,8 +308,8 @@ export class Replica {
   }
 
   tick(): void {
-    // V3: an isolated member moves at most one view ahead. A member that just recovered has sent no VIEW-CHANGE yet, so it may send
-    // one.
+    // V3: after sending a VIEW-CHANGE, a member waits until a quorum has requested that view or a higher view. An isolated member thus
+    // moves at most one view ahead. A member that has just recovered has sent no VIEW-CHANGE yet, so it does not wait.
     const mayLeave =
       this.#isEntered || this.ownViewChange === null || this.#viewChanges.groupsAtOrAbove(this.view) >= this.#committee.quorum;
     if (!this.hasPendingWork || !mayLeave) {
@@ -320,7 +320,7 @@ export class Replica {
     if (this.#elapsed >= this.#timeout()) this.#startViewChange(this.view + 1, 'the view timer expired');
   }
 
-  /** Resumes after recovery. The member adopts the lock that it may have held, and signs nothing below `view`. */
+  /** Resumes after recovery. The member adopts the lock that it may have held, and signs nothing in views below `view`. */
   rejoin(view: number, lock: Certificate | null): void {
     if (lock !== null && lock.view > (this.#lock?.view ?? -1)) {
       this.#lock = lock;
@@ -408,7 +408,7 @@ export class Replica {
     if (block === null || block.height !== this.#final.height + 1) return;
     const permission = this.#permission();
     if (permission.kind === 'none' || (permission.kind !== 'any' && permission.hash !== block.hash)) return;
-    // A header holds the view of the block's first proposal. That view may be earlier only if the NEW-VIEW locks the block.
+    // `block.view` is the view of the block's first proposal. It may be below the current view only if the NEW-VIEW locks the block.
     const isFresh = block.view === this.view;
     if (!isFresh && !(permission.kind === 'locked' && block.view < this.view)) return;
     if (this.verdict(block) !== true) return;
@@ -473,7 +473,7 @@ export class Replica {
     this.#joinViewChange();
   }
 
-  /** Moves to a view without entering it or sending a VIEW-CHANGE. The member enters it when the others do, or times out. */
+  /** Raises the view number without sending a VIEW-CHANGE. The member then waits until its peers enter that view or its timer expires. */
   #skipTo(view: number): void {
     if (view <= this.view) return;
     this.#book.enter(view);

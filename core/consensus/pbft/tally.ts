@@ -1,7 +1,7 @@
 /**
  * Combines member votes into group votes, and group votes into certificates.
- * Memory is bounded per member and per group, so a member that sends too many votes evicts only its own.
- * The votes of the lowest views are evicted first, because honest members vote in ascending order.
+ * Memory is bounded per member and per group, so if a member sends too many votes, only that member's votes are evicted.
+ * The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -91,7 +91,7 @@ export class Tally {
     return this.votesOf(member).filter(({ phase }) => phase === 'commit');
   }
 
-  /** Drops the votes up to the final height. */
+  /** Drops the votes at or below the height of the last final block. */
   settle(finalHeight: number): void {
     this.#finalHeight = finalHeight;
     for (const votes of [...this.#memberVotes, ...this.#groupVotes])

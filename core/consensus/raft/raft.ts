@@ -1,7 +1,7 @@
 /**
  * Raft inside a group (Ongaro and Ousterhout, 2014), with pre-vote and check-quorum. Each term has at most one leader. Entries carry
- * their own signatures and are delivered on arrival, so block safety never depends on this file. docs/consensus.md, "Leader election",
- * explains the differences from standard Raft: signed votes, cooldowns and one log per term.
+ * their own signatures, so a follower uses them on arrival, without waiting for a Raft commit. Block safety never depends on this file.
+ * docs/consensus.md, "Leader election", explains the differences from standard Raft: signed votes, cooldowns and one log per term.
  */
 import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
@@ -189,7 +189,10 @@ export class Raft<Entry> {
   #base = 0;
   #commitIndex = 0;
   readonly #followers = new Map<MemberId, Follower>();
-  /** Recent candidates and leaders, for which this member does not vote. `until` is a value of `#elections`, and `since` is a tick. */
+  /**
+   * Recent candidates and leaders. This member does not vote for them.
+   * A cooldown began at tick `since`, and ends at the latest when `#elections` reaches `until`.
+   */
   readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
   /** The number of terms that this member has seen. Cooldowns use this count, because a faulty candidate can skip term numbers. */
   #elections = 0;
@@ -323,13 +326,13 @@ export class Raft<Entry> {
   }
 
   #onPreVoteRequest(from: MemberId, term: number): void {
-    // Peers may have seen a higher term, so the allowed gap grows with the time without a leader.
+    // Limit how far a candidate can raise the term. The limit grows while there is no leader, because peers may be in a higher term.
     const termMax = this.#logTerm + termLeapMax * (1 + this.#now - this.#leaderHeardAt);
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
     // A member with a healthy leader grants no pre-vote.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
-    // If two members campaign at once, the member with the higher id yields, which avoids a split vote. The member with the lower id
-    // yields only after it has waited for replies to its own campaign.
+    // If two members campaign at once, the member with the higher id grants the other a pre-vote. This avoids a tie.
+    // The member with the lower id grants a pre-vote only after it has waited for replies to its own campaign.
     const isCampaigning = this.#role === 'pre-candidate' && this.#now - this.#campaignedAt < ticks(2 * heartbeatMs);
     if (isCampaigning && from > this.#options.self) return;
     this.#options.send(from, { kind: 'pre-vote', term, signature: this.#signTerm('pre-vote', term, from) });
@@ -404,7 +407,7 @@ export class Raft<Entry> {
   #onAppend(from: MemberId, message: Extract<RaftMessage<Entry>, { kind: 'append' }>): void {
     if (this.#leader !== from || this.#term !== message.term) {
       const isAbandoned = from === this.#abandoned?.leader && message.term <= this.#abandoned.term;
-      // After a failed campaign a member has no leader. It then accepts the leader that the others kept, even from an older term.
+      // After a failed campaign a member has no leader. It then accepts the leader that its peers still follow, even in an older term.
       if (this.#leader !== null && (isAbandoned || message.term <= this.#logTerm)) return;
       // The member returns to an abandoned leader only after that leader has replicated the missing entries.
       if (!isAbandoned || !this.#isLeaderSuspected) this.#becomeFollower(message.term, from);
@@ -477,7 +480,7 @@ export class Raft<Entry> {
     follower.next = previous + 1 + entries.length;
   }
 
-  /** Commits the entries that a majority has, as in standard Raft. Delivery does not wait for this index. */
+  /** Commits the entries that a majority has, as in standard Raft. `onEntry` does not wait for the commit. */
   #advanceCommit(): void {
     const matches = [this.#lastIndex, ...[...this.#followers.values()].map(({ match }) => match)].sort((left, right) => right - left);
     this.#commitIndex = Math.max(this.#commitIndex, matches[this.#majority - 1] ?? 0);

@@ -64,7 +64,7 @@ export class CatchUp {
     this.#parts.out.apply({ kind: 'serve', to, fromHeight });
   }
 
-  /** Requests a body from this group and one random peer. Each poll repeats the request. */
+  /** Requests a body from all members of this group and from one random peer. Each poll repeats the request. */
   want(blockHash: Hex): void {
     if (this.#wanted.has(blockHash)) return;
     // If there are too many requests, drop the oldest one. It may be for a block that does not exist.

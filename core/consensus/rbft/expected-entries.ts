@@ -1,6 +1,6 @@
 /**
  * Detects a leader that sends heartbeats but does not replicate entries.
- * When a follower receives an entry from another peer, it expects the leader to send the same entry.
+ * When a follower receives an entry from a peer other than its leader, it expects the leader to send the same entry.
  * If the leader does not do so in time, the follower suspects the leader of being faulty.
  */
 import { expectedEntriesMax, replicationTimeoutMs, tickMs } from '../limits.ts';
@@ -34,11 +34,11 @@ export class ExpectedEntries {
     return true;
   }
 
-  /** Starts the deadline for an entry that came from another peer. */
+  /** Starts the deadline for an entry that did not come from the leader. */
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
-    // Only the oldest COMMIT certificate gets a deadline. The leader can meet it by replicating that certificate or a later one.
+    // Only the oldest COMMIT certificate gets a deadline. The leader meets the deadline by replicating that certificate or a later one.
     if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
@@ -74,7 +74,7 @@ function isFinality(entry: LogEntry): entry is CertificateEntry & { certificate:
   return entry.kind === 'certificate' && entry.certificate.phase === 'commit';
 }
 
-/** Returns the final height that an entry implies. */
+/** Returns the height of the last block that is final according to this entry. */
 function finalHeightBy(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':

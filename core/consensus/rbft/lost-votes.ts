@@ -1,6 +1,6 @@
 /**
  * Recovers a validator whose vote log was truncated or restored from a backup (docs/consensus.md, "Vote recovery").
- * Before the validator signs again, it asks a quorum of groups for any signatures that they have received from it.
+ * Before the validator signs again, it asks a quorum of groups to send back its own earlier signatures.
  * It then skips every view in which it may have voted, and adopts the highest lock that its peers report.
  */
 import { assert } from '../../base/assert.ts';
@@ -137,7 +137,8 @@ export class LostVotes {
       const views = members
         .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
         .sort((left, right) => right - left);
-      // In a safe group, every majority has at least m - q + 1 honest members.
+      // In a safe group of m members, every majority (q members) includes at least m - q + 1 honest members.
+      // So take the highest view that this many members have reached.
       const view = views[members.length - committee.majority(group)];
       assert(view !== undefined, 'a majority must not be larger than its group');
       return view;

@@ -218,7 +218,7 @@ export class RbftMachine {
   /** Returns the effects since the last `advance`, or null if there are none. */
   ready(): Ready | null {
     if (!this.#hasReady) return null;
-    // Attach the acknowledgement to other messages for the leader.
+    // If messages are going to the leader anyway, send the pending Raft acknowledgement with them.
     if (this.#raft.leader !== null && this.#out.hasFor(this.#raft.leader)) this.#raft.flushAck();
     return this.#out.ready;
   }
@@ -231,7 +231,7 @@ export class RbftMachine {
 
   /**
    * Returns and clears the log lines that describe state transitions.
-   * Unlike the effects in `ready`, the caller may output them before the records are durable.
+   * These lines, unlike the effects in `ready`, need not wait until the records are durable.
    */
   takeTransitions(): readonly string[] {
     return this.#out.takeTransitions();
@@ -356,7 +356,7 @@ export class RbftMachine {
     }
   }
 
-  /** Returns whether a height is within the voting window. */
+  /** Returns whether a height is above the last final block by at most `heightsAheadMax`. */
   #isNear(height: number): boolean {
     return height > this.#replica.final.height && height <= this.#replica.final.height + heightsAheadMax;
   }
@@ -371,7 +371,7 @@ export class RbftMachine {
     this.#watch.onProposal(proposal);
     const isOwn = this.#committee.primaryOf(proposal.view) === this.#group;
     // A proposal from another group is accepted only with that group's vote.
-    // Members of the primary group also accept it from their leader's log.
+    // Members of the primary group also accept a proposal without a group vote, if it comes from their leader's log.
     if (groupVote === null && !(isOwn && (byLeader || this.#raft.isLeader))) return;
     if (groupVote !== null) this.#countGroupVote(groupVote);
     if (proposal.view < this.#replica.view) return;
@@ -478,7 +478,7 @@ export class RbftMachine {
     if (this.#committee.primaryOf(view) === this.#group) {
       if (isEntered || this.#replica.makeNewView() === null) this.#newViewSince = null;
       else this.#newViewSince ??= this.#now;
-      // A proposal is due only in an entered view. Waiting for a NEW-VIEW must not trigger elections.
+      // The leader must propose only after the view has been entered. Waiting for a NEW-VIEW must not trigger elections.
       const shouldPropose = isEntered && proposal === null && this.#replica.mayPropose;
       isIdle = this.#isOld(this.#newViewSince) || (shouldPropose && this.#isOld(this.#executableSince));
     }
@@ -559,7 +559,7 @@ export class RbftMachine {
 
   /**
    * Forwards another group's message to this member's leader.
-   * The supervisor skips this step, because senders address both it and the leader.
+   * The supervisor skips this step, because other groups that send to the supervisor also send to the leader.
    */
   #forward(from: MemberId, message: Message): void {
     const leader = this.#raft.leader;
