@@ -47,7 +47,10 @@ function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
   return whole;
 }
 
-/** Returns the indexes of the records that determine the view, how it was entered, the latest VIEW-CHANGE and the Raft term. */
+/**
+ * Returns the indexes of the records needed to restore four things: the current view, how the member entered that view, the latest
+ * VIEW-CHANGE, and the Raft term.
+ */
 function viewRecords(records: readonly DurableRecord[]): number[] {
   let view = 0;
   let risenAt = -1;
@@ -68,7 +71,7 @@ function viewRecords(records: readonly DurableRecord[]): number[] {
   ];
 }
 
-/** Returns the minimum view that a record implies. */
+/** Returns a view that the member must have reached, according to this record. */
 function viewOf(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':

@@ -10,7 +10,7 @@ export type DurableRecord =
   | SignedRecord
   /** The lock, written with the COMMIT vote that it belongs to. */
   | { readonly kind: 'lock'; readonly certificate: Certificate }
-  /** The member entered a view. `newView` is null if it entered through a certificate. */
+  /** The member entered a view. `newView` is null if a certificate, rather than a NEW-VIEW, moved the member to this view. */
   | { readonly kind: 'entry'; readonly view: number; readonly newView: NewView | null }
   /** A block's body, kept until its height is final. */
   | { readonly kind: 'body'; readonly block: ProposedBlock }
@@ -18,7 +18,7 @@ export type DurableRecord =
   | { readonly kind: 'raft'; readonly state: RaftState }
   /** The member resumed after recovery. It signs nothing below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
-  /** A peer held a signature by this member that is missing from this log. The member never signs with this key again, in any epoch. */
+  /** This log lacks one of the member's signatures, which a peer presented. The member never signs with this key again, in any epoch. */
   | { readonly kind: 'lost' }
   /** Starts an epoch. The following records belong to it. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

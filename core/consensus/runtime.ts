@@ -27,7 +27,10 @@ export interface VoteLog {
 export interface ConsensusLedger {
   /** The highest block that is durable in the ledger. */
   readonly height: number;
-  /** Executes a block on top of the head. The timestamp is checked only for a fresh block, which was first proposed in the current view. */
+  /**
+   * Executes a block on top of the head. The timestamp is checked only if `isFresh` is set, which means that the block was first proposed
+   * in the current view.
+   */
   execute(block: ProposedBlock, isFresh: boolean, done: (isValid: boolean) => void): void;
   /** Builds a block on the head. The result is null if there are no transactions or the head has changed. */
   build(
@@ -68,11 +71,11 @@ interface RuntimeOptions {
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether the vote log was truncated or restored. If so, the member asks its peers for its earlier votes before it signs again. */
+  /** Whether the vote log was truncated or restored. If so, the member fetches its own earlier votes from peers before it signs again. */
   readonly needsRecovery: boolean;
   /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
-  /** Called when a peer holds a vote that the log lacks. The member stops signing, and the operator must replace its key. */
+  /** Called when a peer holds a vote that the log lacks. The member stops signing, and the operator must replace the member's key. */
   readonly onVotesLost: () => void;
   readonly log: VoteLog;
   readonly ledger: ConsensusLedger;
@@ -191,7 +194,7 @@ export class Runtime {
     const authentic = messages.filter((message) => {
       // Blocks carry certificates, so any node may send them.
       if (member === undefined && message.kind !== 'blocks') return false;
-      // A validator runs as an observer while it refills its ledger.
+      // A validator runs as an observer while it fetches blocks that its ledger has lost.
       // Drop the Raft messages from its group, because an observer cannot verify them.
       if (self === undefined && message.kind === 'raft') return false;
       if (!this.#isRelevant(message)) return false;
@@ -247,7 +250,7 @@ export class Runtime {
     this.#pump();
   }
 
-  /** Notifies the state machine that too many blocks with spare room have left out an executable transaction. */
+  /** Notifies the state machine that an executable transaction was left out of too many blocks, although they had room for it. */
   notifyLeftOut(): void {
     this.#spreadWaiting();
     this.#machine?.step({ kind: 'left-out' });
@@ -409,7 +412,7 @@ export class Runtime {
     }
   }
 
-  /** Commits a final block to the ledger, after it is durable in the vote log. */
+  /** Commits a final block to the ledger, after the block is durable in the vote log. */
   #commit(block: ProposedBlock, certificate: Certificate): void {
     // If the vote log was truncated, the ledger may already have this block.
     if (block.height > this.#options.ledger.height) this.#options.ledger.commit(block, certificate, () => this.notifyExecutable());

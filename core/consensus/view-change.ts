@@ -75,7 +75,7 @@ export function isViewChangeSigned(committee: Committee, verify: Verify, viewCha
   );
 }
 
-/** V1: checks the signature and the proof of every field. One unproven field invalidates the whole message. */
+/** Rule V1: checks the signature and the proof of every field. One unproven field invalidates the whole message. */
 export function isProvenViewChange(
   committee: Committee,
   verify: Verify,
@@ -130,8 +130,9 @@ export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: nu
 }
 
 /**
- * Verifies a NEW-VIEW. Majorities in Q groups must have signed exactly this view. The highest final block and the highest lock after it
- * must be certified. No VIEW-CHANGE may claim a different lock from the same or a higher view.
+ * Verifies a NEW-VIEW. In a quorum of groups, a majority of each group must have signed a VIEW-CHANGE for exactly this view. The highest
+ * final block and the highest lock at the next height must both have certificates. No VIEW-CHANGE may claim a different lock from the same
+ * or a higher view.
  */
 export function isNewView(committee: Committee, verify: Verify, epochStart: EpochStart, newView: NewView): boolean {
   const { view, viewChanges, finalCertificate, lockCertificate } = newView;
@@ -145,7 +146,7 @@ export function isNewView(committee: Committee, verify: Verify, epochStart: Epoc
   if (summary === null) return false;
   const { finalHeight, finalHash, lock } = summary;
   if (!isFinal(committee, verify, epochStart, finalHeight, finalHash, finalCertificate)) return false;
-  // Two hashes at the same final height mean that one VIEW-CHANGE is false.
+  // Different hashes at the same final height mean that one VIEW-CHANGE is false.
   if (viewChanges.some((viewChange) => viewChange.finalHeight === finalHeight && viewChange.finalHash !== finalHash)) return false;
   if (lock === null) return lockCertificate === null;
   if (

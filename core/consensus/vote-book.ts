@@ -65,7 +65,7 @@ export class VoteBook {
     return this.#view;
   }
 
-  /** Raises the current view. Lower views get no more signatures. */
+  /** Raises the current view. The member then signs nothing in a lower view. */
   enter(view: number): void {
     this.#view = Math.max(this.#view, view);
   }

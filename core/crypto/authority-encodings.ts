@@ -1,5 +1,5 @@
 /**
- * Binary encodings of sealing keys, deals and founders' contributions (docs/formats.md, "Version 3").
+ * Binary encodings of the values in sealed-shares.ts and founding.ts (docs/formats.md, "Version 3").
  * Invariant: decoders throw DecodeError for a wrong length, the identity element, or an element outside the group of order p.
  */
 import { concatBytes } from '../base/bytes.ts';
@@ -42,7 +42,7 @@ export function decodeSealingKey(engine: PairingEngine, bytes: Uint8Array): Seal
   return { point, twin };
 }
 
-/** Returns 192 bytes per authority. The sealing keys are left out, so a dealer cannot replace them. */
+/** Returns 192 bytes per authority. The sealing keys are left out, so the sender of a deal cannot replace them. */
 export function encodeDeal(engine: PairingEngine, deal: Deal): Uint8Array {
   return concatBytes(...deal.flatMap(({ hint, body }) => [engine.encodeG2(hint), engine.encodeG2(body)]));
 }

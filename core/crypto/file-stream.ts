@@ -23,7 +23,7 @@ export const chunkBytesMax = 4 * 1024 * 1024;
 /** This size is far below the AES-GCM limit for one key. With 2^36 blocks, an attacker's advantage is below 2^-56. */
 export const plaintextBytesMax = 2 ** 40;
 
-/** The header needs no authentication tag. The file key is derived from it, so a changed header makes decryption fail. */
+/** The header needs no authentication tag. The file key is derived from the header, so a changed header makes decryption fail. */
 interface FileHeader {
   /** The number of plaintext bytes in a full chunk. It is a power of two from {@link chunkBytesMin} to {@link chunkBytesMax}. */
   readonly chunkBytes: number;
@@ -174,7 +174,7 @@ export class FileSealer {
   #ended = false;
 
   /**
-   * @param encapsulatedKey 32 bytes of a fresh encapsulation. Passing the same array twice fails an assertion, because key reuse leaks
+   * @param encapsulatedKey a new 32-byte key from `encapsulate`. Passing the same array twice fails an assertion, because key reuse leaks
    * plaintext.
    * @param context the encoded source context.
    */

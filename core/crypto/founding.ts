@@ -1,7 +1,8 @@
 /**
  * Generates a network's secret jointly, so that no founder learns it (docs/authorities.md).
  * Each founder contributes its own public parameters. The network's parameters are the product of all contributions.
- * Invariant: each founder proves that it knows its secrets. Otherwise the last founder could cancel the other contributions.
+ * Invariant: each founder proves that it knows its secrets. Otherwise the last founder could choose values that cancel out the other
+ * contributions, and so learn the network's secret.
  */
 import { Encoder } from '../base/codec.ts';
 import type { Random } from '../base/ports.ts';
@@ -25,7 +26,7 @@ export interface Contribution {
 }
 
 /**
- * Draws a founder's secrets and deals h^c to `keys`. The secrets are not returned.
+ * Generates a founder's secrets, and splits h^c into one encrypted share for each of `keys`. The secrets are not returned.
  * @param context Must identify the chain, the contract, the founder and all sealing keys, so that nobody can reuse the proof.
  */
 export function contribute(
@@ -45,7 +46,10 @@ export function contribute(
   };
 }
 
-/** Checks the proof and the twins. The caller must also check the founder's deal against `parameters.zc`. */
+/**
+ * Checks the proof, and that Ha and Hb (`twins`) match the parameters. The caller must also check the founder's encrypted shares against
+ * `parameters.zc`, with `checkDeal`.
+ */
 export function checkContribution(engine: PairingEngine, contribution: Contribution, context: Uint8Array): boolean {
   const { parameters, twins, challenge, responses } = contribution;
   const negated = toScalar(-challenge);
@@ -57,7 +61,7 @@ export function checkContribution(engine: PairingEngine, contribution: Contribut
   return challengeOf(engine, parameters, nonces, context) === challenge && checkTwins(engine, parameters, twins);
 }
 
-/** Returns the network's public parameters and twins. */
+/** Returns the network's public parameters, and the matching points Ha and Hb (`twins`). */
 export function addContributions(
   engine: PairingEngine,
   contributions: readonly Contribution[],

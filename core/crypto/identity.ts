@@ -9,7 +9,7 @@ import type { Hex } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
 
 interface IdentityOwner {
-  /** The id of the contract's chain. It is below 2^64. */
+  /** The id of the chain on which `contract` is deployed. The id is below 2^64. */
   readonly chainId: bigint;
   /** The address of the contract that records the dataset (DataRecords) or the offer (the market). 20 bytes. */
   readonly contract: Hex;

@@ -1,7 +1,8 @@
 /**
- * Makes identity keys from the parts of t of n authorities (docs/authorities.md). Comments write all groups multiplicatively.
+ * Builds an identity key from key parts, made by any t of the n authorities (docs/authorities.md). Comments write all groups
+ * multiplicatively.
  * The network's secret is H = h^c. Authority i holds the share H_i, and its commitment Z_i = e(g, H_i) is public.
- * Invariant: each part uses fresh randomness. Two parts with the same randomness would reveal the parts of all identities.
+ * Invariant: each part uses fresh randomness. Two parts with the same randomness would reveal that authority's part for every identity.
  */
 import type { Random } from '../base/ports.ts';
 import { checkIdentityKey } from './identity-encryption.ts';
@@ -10,7 +11,7 @@ import { lagrangeCoefficient, randomScalar } from './scalar.ts';
 import type { IdentityKey, MasterSecret, PublicParameters } from './scheme-algebra.ts';
 import { identityScalar } from './scheme-hashes.ts';
 
-/** Ha = h^a and Hb = h^b, the public counterparts of Pa and Pb in G2. */
+/** The public points Ha = h^a and Hb = h^b in G2. They are "twins" of Pa = g^a and Pb = g^b, because they have the same exponents. */
 export interface Twins {
   readonly ha: G2Element;
   readonly hb: G2Element;
@@ -23,12 +24,12 @@ export interface KeyShare {
   readonly share: G2Element;
 }
 
-/** Returns t, the majority of `count` authorities. */
+/** Returns t, the size of the smallest majority among `count` authorities. */
 export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** Converts a master secret to the share of a single authority. Each part made from this share is a complete key. */
+/** Converts a master secret to the share of a network's only authority. Each part made from this share is a complete key. */
 export function wholeShareOf(engine: PairingEngine, { a, b, c }: MasterSecret): KeyShare {
   const { g2 } = engine;
   return { twins: { ha: engine.multiplyG2(g2, a), hb: engine.multiplyG2(g2, b) }, share: engine.multiplyG2(g2, c) };

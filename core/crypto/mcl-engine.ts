@@ -1,6 +1,6 @@
 /**
  * Implements the pairing engine with mcl-wasm, which gives the same results as @noble/curves and is two to three times as fast.
- * The JavaScript wrapper of mcl-wasm supports only one curve per process, and the ledger uses it for BN254.
+ * The JavaScript wrapper of mcl-wasm supports only one curve per process, and the ledger uses that wrapper for BN254.
  * This file therefore creates a separate WebAssembly instance for BLS12-381.
  * Invariant: elements are stored outside the module's memory, in mcl's internal representation.
  */

@@ -57,8 +57,8 @@ export function generateReEncryptionKey(
 }
 
 /**
- * Splits a re-encryption key so that any `threshold` proxies can re-encrypt, and fewer cannot. `proxies` are their distinct Ed25519
- * keys, at most 32. Only `proxies[i - 1]` may see share i.
+ * Splits a re-encryption key so that any `threshold` proxies can re-encrypt, and fewer cannot. `proxies` lists the distinct Ed25519 keys of
+ * all proxies (at most 32). Only `proxies[i - 1]` may see share i.
  */
 export function shareReEncryptionKey(
   engine: PairingEngine,
@@ -89,8 +89,8 @@ function firstPoints(grant: Grant): [SharedValue, ...SharedValue[]] {
 }
 
 /**
- * Returns whether W_1..W_n lie on one polynomial of degree below t. Otherwise only some sets of fragments would work, and the wrong
- * party would be blamed. Proxies and receivers refuse such a grant.
+ * Returns whether the commitments W_1..W_n lie on one polynomial of degree below t. Otherwise only some sets of fragments would work, and
+ * the wrong party would be blamed. Proxies and receivers refuse such a grant.
  */
 export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
   const points = firstPoints(grant);
@@ -193,11 +193,11 @@ type OpenFault =
   | 'GRANT_NOT_RECORDED'
   /** The recorded grant has the wrong header, identity, receiver, t or n. */
   | 'GRANT_CONTEXT'
-  /** Fewer than t distinct fragments have valid proofs. No proxy is at fault if too few were asked. */
+  /** Fewer than t distinct fragments have valid proofs. If the receiver asked too few proxies, no proxy is at fault. */
   | 'FRAGMENTS'
   /** W_1..W_n do not lie on a polynomial of degree below t. */
   | 'COMMITMENTS'
-  /** The receiver cannot open R. */
+  /** The receiver cannot decrypt R, the grant's `receiverHeader`. */
   | 'RECEIVER_HEADER'
   /** K1, K2 and X do not belong together. */
   | 'RE_ENCRYPTION_KEY'
@@ -217,7 +217,7 @@ const faultParty = {
   HEADER: 'owner',
 } as const satisfies Record<OpenFault, 'receiver' | 'supplier' | 'proxies' | 'owner'>;
 
-/** The result of {@link open}. `faultyProxies` lists the proxies with invalid proofs by ascending index, even if opening succeeded. */
+/** The result of {@link open}. `faultyProxies` has the sorted indexes of proxies whose proofs were invalid, even if opening succeeded. */
 export type OpenVerdict =
   | { readonly opened: true; readonly key: Uint8Array; readonly faultyProxies: readonly number[] }
   | {

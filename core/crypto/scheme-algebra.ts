@@ -1,7 +1,7 @@
 /**
  * The equations of the scheme, without hashes or randomness, so test vectors can check each one.
  * Encryption is BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
- * docs/paper-scheme.md defines the symbols and explains the fixes to Feng et al. Comments write all groups multiplicatively.
+ * docs/paper-scheme.md defines the symbols and explains our fixes to the paper by Feng et al. Comments write all groups multiplicatively.
  */
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';
 import { addScalars, divideScalars, evaluatePolynomial, lagrangeCoefficient, multiplyScalars, type Scalar, toScalar } from './scalar.ts';
@@ -33,7 +33,7 @@ export interface Header {
   readonly c4: G1Element;
 }
 
-/** A proxy's part of e(C2, K2), with a proof that the proxy used the share committed to in W_i. */
+/** A proxy's part of e(C2, K2), with a proof that the proxy used the share that matches its commitment W_i. */
 export interface Fragment {
   /** The proxy's number in the grant, starting at 1. */
   readonly index: number;
@@ -67,7 +67,7 @@ export function identityPoint(engine: PairingEngine, parameters: PublicParameter
   return engine.addG1(parameters.pa, engine.multiplyG1(parameters.pb, identity));
 }
 
-/** Computes A1 = h^((c+t)/(a+b*I)), A2 = h^t. Returns null if A1 is undefined or the identity element. The caller then draws a new t. */
+/** Computes A1 = h^((c+t)/(a+b*I)), A2 = h^t. Returns null if A1 or A2 would be the identity element. The caller then draws a new t. */
 export function identityKeyOf(engine: PairingEngine, secret: MasterSecret, identity: Scalar, t: Scalar): IdentityKey | null {
   const numerator = addScalars(secret.c, t);
   const denominator = addScalars(secret.a, multiplyScalars(secret.b, identity));

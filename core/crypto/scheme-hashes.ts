@@ -28,7 +28,7 @@ export const hashTags = {
 
 /** Length of the key that a header encapsulates. */
 const keyBytes = 32;
-/** Upper limits for the parts of a posted grant. The decoders check the exact lengths. */
+/** Size limits for the parts of a grant that was posted on the chain. The decoders check the exact lengths. */
 const contextBytesMax = 2048;
 const grantBytesMax = 32 * 1024;
 

@@ -1,7 +1,8 @@
 /**
  * Publicly verifiable secret sharing of a point in G2 (docs/authorities.md). A *deal* has one encrypted share for each authority.
- * Anybody can check a deal, so recipients never need to complain. Comments write all groups multiplicatively.
- * Invariant: a sealing key is used for one change and then deleted, because the encrypted shares stay public for ever.
+ * Anybody can check a deal, so the protocol needs no round in which recipients report bad shares. Comments write all groups
+ * multiplicatively.
+ * Invariant: a sealing key is deleted after one change of the authorities, because the shares encrypted with it stay public for ever.
  */
 import { assert } from '../base/assert.ts';
 import type { Random } from '../base/ports.ts';
@@ -10,7 +11,7 @@ import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-e
 import { lagrangeCoefficient, randomScalar, type Scalar } from './scalar.ts';
 import { interpolate, type PublicParameters, sharesOf } from './scheme-algebra.ts';
 
-/** The public key of a sealing secret e: g^e and h^e. */
+/** The public key with which an authority's share is encrypted. For the secret key e, `point` is g^e and `twin` is h^e. */
 export interface SealingKey {
   readonly point: G1Element;
   readonly twin: G2Element;
@@ -26,7 +27,7 @@ export interface SealedShare {
   readonly body: G2Element;
 }
 
-/** One sealed share for each authority, in list order. */
+/** One sealed share for each authority, in the same order as the list of authorities. */
 export type Deal = readonly SealedShare[];
 
 /** The value that the contract `Authorities` stores as `shares`. */
@@ -69,7 +70,7 @@ export function sealedCommitment(engine: PairingEngine, { recipient, hint, body 
   return engine.pairingProduct([engine.g1, body], [engine.negateG1(recipient), hint]);
 }
 
-/** Returns the commitments Z_1..Z_n. Returns null unless every majority of the shares gives the secret committed to in `expected`. */
+/** Returns the commitments Z_1..Z_n. Returns null unless every majority of the shares gives the secret whose commitment is `expected`. */
 export function checkDeal(engine: PairingEngine, deal: Deal, expected: GtElement): GtElement[] | null {
   assert(deal.length > 0, 'a deal must have a recipient');
   const points = deal.map((sealed, position) => ({ index: position + 1, value: sealedCommitment(engine, sealed) }));
@@ -79,7 +80,7 @@ export function checkDeal(engine: PairingEngine, deal: Deal, expected: GtElement
   return isPolynomial ? points.map(({ value }) => value) : null;
 }
 
-/** Returns the commitments Z_1..Z_n, or null if the twins or the shares do not match the public parameters. */
+/** Returns the commitments Z_1..Z_n, or null if Ha and Hb (`twins`) or the shares do not match the public parameters. */
 export function checkPublishedShares(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -99,7 +100,10 @@ export function addDeals(engine: PairingEngine, deals: readonly Deal[]): Deal {
   });
 }
 
-/** Combines the deals of t current shares into a deal of the network's secret. `index` is the dealer's number, starting at 1. */
+/**
+ * Combines t deals into one deal of the network's secret. Each input deal splits the current share of one authority. `index` is that
+ * authority's number, starting at 1.
+ */
 export function combineDeals(engine: PairingEngine, deals: readonly { readonly index: number; readonly deal: Deal }[]): Deal {
   const indices = deals.map(({ index }) => index);
   const weighted = deals.map(({ index, deal }) => {

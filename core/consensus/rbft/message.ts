@@ -16,7 +16,7 @@ import {
 } from '../view-change.ts';
 import { type Certificate, type GroupVote, isCertificate, isGroupVote, isMemberVote, type MemberVote } from '../vote.ts';
 
-/** PBFT's PRE-PREPARE: a block with its signed proposal. Other groups accept it only with the primary group's vote. */
+/** PBFT's PRE-PREPARE: a block with its signed proposal. Outside the primary group, it is accepted only with that group's vote. */
 export interface PrePrepare {
   readonly proposal: Proposal;
   readonly block: ProposedBlock;
@@ -73,7 +73,7 @@ export type Message =
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
   /** Reports the sender's height and view, and requests any newer data. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
-  /** A recovering member asks a peer for the signatures that the member made earlier. The nonce matches replies to this request. */
+  /** A recovering member asks a peer for the signatures that the member made earlier. Replies repeat the nonce. */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
   /** The reply to `votes-wanted`. It holds the signatures that the recovering member made, and the sender's view and certificates. */
   | {

@@ -17,7 +17,7 @@ interface MisbehaviourWatchOptions {
 
 export class MisbehaviourWatch {
   readonly #options: MisbehaviourWatchOptions;
-  /** The first proposal per signer and slot, at heights that are not final. */
+  /** The first proposal per signer, height and view, at heights that are not final. */
   readonly #proposals = new Map<string, Proposal>();
   /** The kind and signer of each reported proof. */
   readonly #reported = new Set<string>();
@@ -26,7 +26,7 @@ export class MisbehaviourWatch {
     this.#options = options;
   }
 
-  /** Checks a new vote for double voting and amnesia. */
+  /** Checks a new vote for double voting, and for amnesia: a VIEW-CHANGE that omits a block for which its signer voted COMMIT. */
   onVote(vote: MemberVote, conflicting: MemberVote | undefined): void {
     if (conflicting !== undefined) this.#report({ kind: 'two-votes', first: conflicting, second: vote });
     const viewChange = vote.phase === 'commit' ? this.#options.viewChangeOf(vote.member) : undefined;

@@ -8,7 +8,7 @@ import type { PrePrepare } from './message.ts';
 
 export class PrePrepareStore {
   readonly #committee: Committee;
-  /** Each proposer's list is bounded, so a flooding proposer evicts only its own entries. */
+  /** Each proposer's list is bounded, so a proposer that sends too many PRE-PREPAREs evicts only its own entries. */
   readonly #prePrepares = new Map<MemberId, PrePrepare[]>();
 
   constructor(committee: Committee) {

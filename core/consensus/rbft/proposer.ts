@@ -1,5 +1,5 @@
 /**
- * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. It proposes the first of these that exists:
+ * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. It chooses the block in this order of preference:
  * 1. The block that the NEW-VIEW locks, or the leader's own proposal from before a restart.
  * 2. A valid block from an earlier leader.
  * 3. A newly built block.
@@ -72,14 +72,14 @@ export class Proposer {
       return;
     }
     if (this.#building !== null) return;
-    // V4: after a NEW-VIEW the primary proposes at once, even an empty block.
+    // Rule V4 in docs/consensus.md: after a NEW-VIEW, the primary proposes at once, even if the block is empty.
     const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.hasPendingWork;
     if (!this.#parts.replica.hasExecutable && !mayBeEmpty) return;
     this.#building = slot;
     this.#parts.out.apply({ kind: 'build', ...slot, parentHash: this.#parts.replica.final.blockHash, mayBeEmpty });
   }
 
-  /** Finds a valid block that an earlier leader proposed for this slot. */
+  /** Finds a valid block that an earlier leader proposed for this height and view. */
   #blockToAdopt(slot: Slot, now: number): ProposedBlock | 'wait' | null {
     const prePrepares = this.#parts.prePrepares.at(slot.height, slot.view);
     const hashes = new Set([
