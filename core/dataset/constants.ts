@@ -1,4 +1,4 @@
-/** Constants shared by all hashes into the scalar field. */
+/** Constants for the hash functions whose results are elements of BN254's scalar field. */
 
 /** The order r of BN254's scalar field: every field element is a non-negative integer below it. */
 export const FIELD_ORDER = 21888242871839275222246405745257275088548364400416034343698204186575808495617n;

@@ -46,7 +46,7 @@ export function toFixedPoint(value: Decimal, scale: number): FixedPoint | null {
   if (value.digits === 0n) return { integer: 0n, error: DECIMAL_ZERO };
   if (shift >= 0) return shift > POWER_MAX ? null : { integer: value.digits * 10n ** BigInt(shift), error: DECIMAL_ZERO };
   const magnitude = value.digits < 0n ? -value.digits : value.digits;
-  // A value below a tenth of a unit rounds to zero. Returning early avoids computing a huge power of ten.
+  // If |value| * 10^scale is below 0.1, the result is zero. Returning early avoids computing a huge power of ten.
   if (-shift > magnitude.toString().length) return { integer: 0n, error: { digits: magnitude, exponent: value.exponent } };
   const unit = 10n ** BigInt(-shift);
   const remainder = magnitude % unit;
@@ -68,7 +68,7 @@ export function decimalPlaces(value: Decimal): number {
 export function compareDecimals(left: Decimal, right: Decimal): number {
   if (left.digits === 0n || right.digits === 0n || left.digits < 0n !== right.digits < 0n)
     return Math.sign(Number(sign(left.digits) - sign(right.digits)));
-  // The signs are equal. Compare the orders of magnitude first, and align the digits only if these match.
+  // The signs are equal. Compare the orders of magnitude first, and compare the digits only if the orders are equal.
   const height = leadingPower(left) - leadingPower(right);
   if (height !== 0) return Math.sign(height) * Number(sign(left.digits));
   const shift = left.exponent - right.exponent;

@@ -30,7 +30,7 @@ export const readingAnswers = z.strictObject({
     .exactOptional(),
   sheet: text.exactOptional(),
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
-  /** The number of the table, starting at 1, if the file has several. */
+  /** Which table to read, if the file has several. The first table is 1. */
   table: z.int().min(1).exactOptional(),
   /** The line numbers of the header and of the units. 0 means that the file has no such line. */
   headerLine: z.int().min(0).exactOptional(),
@@ -63,7 +63,7 @@ export const readingAnswers = z.strictObject({
 });
 export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
 
-/** The answers that locate the table. Changing one of them may change the columns. */
+/** The answers that determine where the table is in the file and how it is split into cells. Changing one of them may change the columns. */
 export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
 
 /** Merges two sets of answers. If they conflict, the second set wins. */

@@ -21,7 +21,7 @@ const DECIMALS_LEAST = -11;
 const DECIMALS_MOST = 27;
 const NANO_DECIMALS = 9;
 const TEXTS_MAX = 1000;
-/** A column with a number this large is stored as text. */
+/** A column is stored as text if the absolute value of any of its numbers reaches this limit. */
 const NUMBER_END = powerOfTen(20);
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
@@ -173,8 +173,8 @@ function decimalOf({ seconds, nanos }: Moment): Decimal {
 }
 
 /**
- * Returns the highest number of decimals, up to `needed`, at which a column can store the whole range.
- * Returns null if there is no such number.
+ * Returns the highest number of decimals, up to `needed`, with which a column can store all values from `least` to `greatest`.
+ * Returns null if the values are too large for a number column.
  */
 function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
   for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {

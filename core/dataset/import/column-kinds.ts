@@ -12,13 +12,13 @@ import { unitInLegend, unitMeant } from './units.ts';
 const ODD_TEXTS_MAX = 3;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
 
-/** Finds words such as `MM` or `ERR` that replace some values in numeric columns. They count as missing. */
+/** Finds words such as `MM` or `ERR` that appear in place of numbers in numeric columns. These words count as missing. */
 function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
   const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
   return new Set(found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word))));
 }
 
-/** Returns the stray texts that prevent columns from being numeric. */
+/** Finds the columns that would be numeric except for a few texts, and returns those texts. */
 export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> {
   return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
 }
@@ -154,7 +154,7 @@ function explainText(name: string, { code, units, words: found }: ColumnSummary,
     decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
 }
 
-/** Copies the unit from each "Unit" column to the nearby numeric column, provided that every row has the same unit, such as `kWh`. */
+/** Copies the unit from each "Unit" column to the numeric column that it describes, if every row has the same unit, such as `kWh`. */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
   for (const { name, kind, position } of columns) {

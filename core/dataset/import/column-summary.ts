@@ -43,7 +43,7 @@ export class ColumnSummary {
   code: Word | null = null;
   /** The units that follow numbers in the cells. */
   readonly units = new Set<string>();
-  /** Whether some cell parses only with the other decimal mark. */
+  /** Whether some cell is a number only if read with the opposite decimal mark, such as a comma instead of a point. */
   hasOtherMark = false;
   #row = -1;
   readonly #mark: DecimalMark;
@@ -93,7 +93,7 @@ export class ColumnSummary {
   }
 
   /**
-   * Returns the sentinels that count as missing, and adds the other candidates to the numbers. Call this method only once.
+   * Returns the sentinels that count as missing, and adds the remaining possible sentinels to `numbers`. Call this only once.
    * @param hasNines whether any column uses a sentinel such as 999. If no column does, 99 is a normal reading.
    */
   settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
@@ -168,7 +168,7 @@ export function toNumber({ digits, exponent }: Decimal): number {
 }
 
 /**
- * Returns whether `value` is an outlier: further from the range `least` to `greatest` than that range is wide.
+ * Returns whether `value` is an outlier: its distance from the range `least` to `greatest` is more than the width of that range.
  * A negative value is also an outlier if it occurs more than once and no other value is negative.
  */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {

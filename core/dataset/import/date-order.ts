@@ -4,7 +4,7 @@ import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();
 
-/** Chooses the order that best fits all dates in the sample. If the dates are ambiguous, `otherOrder` is the alternative. */
+/** Chooses the order of day, month and year that best fits the sample. If the dates are ambiguous, `otherOrder` is the alternative. */
 export function orderOf(
   parts: TimePlan['parts'],
   cells: readonly (readonly string[])[],
@@ -35,7 +35,7 @@ export function orderOf(
   // Dates with dots, such as 01.02.2024, never start with the month.
   if (/^\D*\d+\./.test(example) && open.some(({ order }) => order === 'day-first'))
     return { order: 'day-first', otherOrder: best.order === 'year-first' ? best.order : null, example };
-  // Day-first monthly dates (01/01, 01/02, 01/03) could also be read as the first days of January.
+  // The dates 01/01, 01/02, 01/03 can mean the first day of three months, or the first three days of January.
   const monthly = open.find(({ order }) =>
     dates.every((date) => scanner.date(date, order) && scanner.clock === 0 && new Date(scanner.days * 86_400_000).getUTCDate() === 1),
   );

@@ -1,4 +1,4 @@
-/** Detects the decimal mark of a file, and the columns that use the other mark. */
+/** Detects whether a file uses a decimal point or a decimal comma, and which columns differ from the rest of the file. */
 import type { DecimalMark } from '../decimal.ts';
 import type { Layout } from './layout.ts';
 import { parseNumber } from './numbers.ts';
@@ -28,7 +28,8 @@ export function decimalMarkOf(
   if (evidence['.'] > 0) return { mark: '.', open: null };
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
-  // In a comma-separated file, the comma in a quoted `1,234` separates thousands. In other files, the column's integers decide.
+  // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
+  // In other files, choose the meaning that is closer to the integers in the same column.
   // For example, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>
@@ -46,7 +47,7 @@ export function withPoints(source: RowSource): RowSource {
   return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
 }
 
-/** Finds the columns whose numbers can be read only with the other decimal mark. */
+/** Finds the columns whose numbers need a decimal comma although `mark` is a point, or the reverse. */
 export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): ReadonlyMap<number, DecimalMark> {
   const other = mark === '.' ? ',' : '.';
   const needs = (cell: string, one: DecimalMark, not: DecimalMark) =>
@@ -59,8 +60,8 @@ export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): Rea
 }
 
 /**
- * Returns a cell from a column in which all cells look like `52.121`, or null. Such a column is ambiguous even if other columns have
- * decimal commas.
+ * Looks for a column in which all cells look like `52.121`. Returns its first cell, or null if there is no such column.
+ * The point may be a decimal mark or a thousands separator, even if other columns have decimal commas.
  */
 function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
   return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;

@@ -13,7 +13,7 @@ interface Header {
   readonly groups: Row | null;
 }
 
-/** Chooses the row with the most distinct texts as the header. Rows of units are excluded. */
+/** Chooses the header: the row with the largest number of distinct texts. Rows of units are excluded. */
 function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
   const width = classes.length;
   const time = classes.indexOf('time');
@@ -50,8 +50,8 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
     .slice(-HEADER_ROWS_MAX)
     .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
     .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
-  // A logger's settings line may match the table's width by chance. So also check the width of the rows between the candidate and the
-  // data.
+  // A line with a logger's settings may have as many cells as the table by chance, and then looks like a header.
+  // So also check that the rows between a possible header and the data have about the table's width.
   const isNear = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
     const isSetting =
@@ -111,7 +111,8 @@ export function namesOf(
       .join(' ')
       .replace(/^[#%] /, '')
       .split(/ (?![[(])/);
-  // The code below handles a header with one name too few. An empty last column needs no name, because it comes from a trailing delimiter.
+  // The code below handles a header that lacks exactly one name.
+  // An empty last column needs no name, because that column comes from a trailing delimiter.
   if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;
   const time = classes.indexOf('time');
   if (time >= 0 && timeName.test(names[time] ?? ''))

@@ -20,7 +20,7 @@ export interface NamedSource {
 interface Part extends NamedSource {
   readonly plan: Plan;
   readonly units: readonly (string | null)[];
-  /** For each column of the first file, the index of the same column in the file that this part represents. */
+  /** Maps each column index of the first file to the index of the same column in this part's file. */
   readonly places: readonly number[];
 }
 
@@ -106,7 +106,7 @@ function beginOf({ plan: { time, mark, layout } }: Part): number {
   return Math.min(...layout.sample.map((cells) => (reader.read(cells) === 'time' ? reader.seconds : Number.POSITIVE_INFINITY)));
 }
 
-/** Returns whether the file holds elapsed times since a start. */
+/** Returns whether the file holds elapsed times instead of dates. */
 function isCounted({ time }: Plan): boolean {
   return time?.parts[0]?.part === 'seconds since the start';
 }

@@ -22,7 +22,7 @@ export interface RecordPlace {
   readonly inner: readonly string[] | null;
 }
 
-/** The `split` format of pandas, with times as its index. */
+/** Matches JSON that the Python library pandas writes with `orient="split"`, if the rows are indexed by time. */
 const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
 const QUOTE = '"';
 
@@ -213,7 +213,7 @@ function indexedLists(value: Json): Lists | null {
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 
-/** Returns one row for a record, or the rows of its inner list. @throws SyntaxError */
+/** Converts a record to one row. If `inner` is set, returns the rows of the list at that path instead. @throws SyntaxError */
 export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, string>[] {
   const record = parseExactly(text);
   return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);

@@ -91,7 +91,7 @@ function regularity(all: readonly Row[]): number {
   return (regular.length / rows.length) * (0.2 + typed);
 }
 
-/** Removes the prose from a report that has more prose than data. This applies only if the report ends with rows that start with a date. */
+/** Keeps only the rows that start with a date, if the file is mostly free text and has such rows near its end. Otherwise keeps all rows. */
 function withoutProse(rows: readonly Row[]): readonly Row[] {
   const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
   return dated.length >= 3 &&
@@ -240,7 +240,7 @@ function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): rea
   return data.length > 0 ? data : rows;
 }
 
-/** Returns whether a row holds consecutive years, as a header might. */
+/** Returns whether a row holds consecutive years, such as 2021, 2022, 2023. Such a row may be a header. */
 function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   const years = cells.filter((_, column) => classes[column] === 'number').map(Number);
   return (

@@ -24,7 +24,8 @@ export async function readFiles(
 }
 
 /**
- * Reads one file. To avoid an extra pass over the file, the function first assumes a single table. It starts again if it finds more tables.
+ * Reads one file. The function first assumes that the file has a single table, which saves one pass over the file.
+ * If it finds more tables, it selects one table and reads the file again.
  */
 async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)

@@ -130,7 +130,8 @@ export async function readTable(
 }
 
 /**
- * The plan is based on a sample. Returns a corrected plan if the full file needs another date order or decimal mark, and null otherwise.
+ * Returns a corrected plan if the full file needs a different date order or decimal mark than its sample suggested.
+ * Otherwise returns null.
  */
 function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
   const isOrderRight = isOrderKnown || notes.redated === 0;
@@ -157,7 +158,7 @@ export interface Pass {
   readonly offset: number | null;
   /** Whether only some of the times have a zone. */
   readonly isPartlyZoned: boolean;
-  /** Summaries of the other date columns. Null if a column contains an invalid date. */
+  /** Summaries of the date columns other than the main time column. A summary is null if its column contains an invalid date. */
   readonly dates: ReadonlyMap<number, TimeSummary | null>;
   readonly series: ReadonlyMap<string, SeriesSummary>;
 }

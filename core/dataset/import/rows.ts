@@ -49,7 +49,7 @@ export interface Plan {
   /** An example such as `1,234` if the decimal mark is ambiguous. */
   readonly openNumber: string | null;
   readonly time: TimePlan | null;
-  /** Other columns of dates. */
+  /** The date columns other than the main time column. */
   readonly dates: readonly TimePlan[];
   readonly series: SeriesColumns | null;
   /** The time zone to use for times without a zone. Null if unknown. */
@@ -73,12 +73,12 @@ export interface RowNotes {
   misdated: number;
   /** The number of rows whose time is valid only in the other date order. */
   redated: number;
-  /** A date that confirms the chosen order, if the sample was ambiguous. */
+  /** If the sample's date order was ambiguous: the first date in the file that is valid only in the chosen order. */
   settledBy: string | null;
   firstMisdated: { readonly line: number; readonly text: string } | null;
   /** The first few lines with an invalid time. */
   misdatedLines: number[];
-  /** Records the skipped and repeated hours around summer time. */
+  /** Records the hours that clocks skip or repeat when summer time begins or ends. */
   clock: ZoneClock | null;
 }
 
@@ -143,7 +143,7 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
   };
   const release = (): void => {
     const released = held.splice(0);
-    // A repeated header may come with title and unit rows. So if there is one, skip all held rows that have no time.
+    // A repeated header may come with title and unit rows. So if a held row is a header, skip all held rows that have no time.
     const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
       if (

@@ -57,7 +57,7 @@ export function seabirdRows(lines: RowSource): RowSource {
   };
 }
 
-/** Splits a line at spaces. If that gives too few cells, splits it at fixed widths, because a long number can touch the previous one. */
+/** Splits a line at spaces. If that gives too few cells, splits at fixed widths, because a long number may have no space before it. */
 function cellsOf(text: string, width: number): readonly string[] {
   const cells = text.split(/\s+/);
   if (cells.length >= width || Math.ceil(text.length / CELL_WIDTH) !== width) return cells;
@@ -92,7 +92,7 @@ function clockOf(names: readonly string[], startText: string, interval: string):
 }
 
 /**
- * Converts a count to an ISO time, rounded to the millisecond.
+ * Converts a row's `count` (see `Clock`) to an ISO time, rounded to the millisecond.
  * An invalid count is returned unchanged, so the import later reports it as an invalid time.
  */
 function timeText({ start, step }: Clock, count: string, offset: number | null): string {

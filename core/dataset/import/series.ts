@@ -17,7 +17,7 @@ const WIDTH_MAX = 12;
 const BETWEEN_KEYS = '\x1f';
 const sensorName =
   /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
-/** Columns with these names identify a sensor only if they distinguish rows with the same time. */
+/** Columns with these names identify a sensor only if their values differ between rows that have the same time. */
 const vagueName =
   /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
 const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
@@ -71,7 +71,7 @@ export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): str
   return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
 }
 
-/** Returns a name for each sensor, taken from its first key. Further keys are appended only if they distinguish sensors. */
+/** Returns a name for each sensor, taken from its first key column. Further key columns are appended only if they distinguish sensors. */
 export function sensorNames(sensors: readonly string[]): readonly string[] {
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
   let names = keys.map(([first = '']) => first);

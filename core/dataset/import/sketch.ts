@@ -1,5 +1,6 @@
 /**
- * Collects the data for a column's sparkline. The rows are divided into at most 64 parts, and each part keeps only its minimum and maximum.
+ * Collects the data for a column's sparkline (a small chart).
+ * The rows are divided into at most 64 parts, and each part keeps only its minimum and maximum.
  */
 
 const PARTS = 64;

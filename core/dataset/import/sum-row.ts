@@ -6,7 +6,7 @@ import { TimeReader } from './time-reader.ts';
 
 /**
  * Returns a function that tests whether a row without a time holds column sums.
- * Only the sums of the sampled rows are known, so a number counts as a sum if it is at least that large.
+ * The exact sums are not known yet. So a number counts as a sum if it is at least the sum of its column's sampled values.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;

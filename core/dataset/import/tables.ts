@@ -54,7 +54,7 @@ export class TableFinder {
     const header = gap.headers.findLast(({ length }) => length >= cells.length - 1)?.join();
     const time = cells.filter((_, column) => classes[column] === 'time').join();
     // A repeated header usually continues the same table.
-    // It starts a new table if the times restart and the row has no text that could be a sensor name.
+    // It starts a new table if the next data row repeats the table's first time and has no text that could be a sensor name.
     const beginsAgain = time !== '' && time === this.#firstTime && !classes.includes('text');
     const isOther = header !== undefined && (beginsAgain || this.#headers.every((known) => known.join() !== header));
     this.#gap = null;
