@@ -63,7 +63,7 @@ export const readingAnswers = z.strictObject({
 });
 export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
 
-/** The answers that determine where the table is in the file and how it is split into cells. Changing one of them may change the columns. */
+/** The answers that say where the table is in the file and how it is split into cells. Changing one of them may change the columns. */
 export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
 
 /** Merges two sets of answers. If they conflict, the second set wins. */
