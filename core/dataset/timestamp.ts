@@ -1,4 +1,4 @@
-/** Parses ISO 8601 and Unix timestamps into whole milliseconds. Finer fractions are rounded half to even, and the error is reported. */
+/** Parses ISO 8601 and Unix timestamps. Rounds them to whole milliseconds (half to even) and reports the rounding error. */
 import { type DecimalMark, type FixedPoint, parseDecimal, toFixedPoint } from './decimal.ts';
 
 /** The format of the time column. */

@@ -18,7 +18,7 @@ import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
 /**
- * Returns the store writes for a block other than genesis. They also remove the block's transactions from the journal of pending
+ * Returns the store writes for a block other than genesis. The writes also remove the block's transactions from the journal of pending
  * transactions.
  */
 export function blockWrites(

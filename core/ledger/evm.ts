@@ -1,5 +1,6 @@
 /**
- * The ledger's port to the EVM. A block's state changes are kept in an overlay. Once they are on disk, `adopt` commits the overlay.
+ * The ledger's port to the EVM. A block's state changes are first kept in memory. After the ledger has saved the changes to disk,
+ * `adopt` makes them part of the committed state.
  * Execution must be deterministic: it depends only on the state, the block context and the transactions.
  */
 import type { Hex } from '../base/bytes.ts';

@@ -42,7 +42,7 @@ const schema = z.strictObject({
   timestamp: z.int().min(0).max(253_402_300_799),
   development: z.boolean(),
   alloc: z.record(address, z.strictObject({ balance: coins, code: code.optional() })),
-  /** The account that may change the validators, or null if they cannot be changed. */
+  /** The account that may change the validators, or null if the validator list is fixed. */
   operator: address.nullable(),
   /** The validators by group. The list is empty only in tests with a single proposer. */
   validators: z

@@ -37,9 +37,9 @@ export type TimePart =
 export interface TimePlan {
   readonly parts: readonly { readonly column: number; readonly part: TimePart }[];
   readonly order: DateOrder;
-  /** The alternative order, if the dates are ambiguous. */
+  /** Another possible order of day, month and year, if the dates are ambiguous. */
   readonly otherOrder: DateOrder | null;
-  /** A date to show in the decision or question about the order. */
+  /** A date from the file. The user sees it when the import reports the date order or asks for it. */
   readonly example: string;
   /** Minutes east of UTC, or null if the header specifies no offset. */
   readonly offset: number | null;
@@ -141,7 +141,7 @@ type Columns = readonly (readonly string[])[];
 type Parts = readonly (readonly [number, TimePart])[];
 type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 
-/** Builds the plan for the time columns that the user chose. Tries their own names first, then {@link usualNames}. */
+/** Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link usualNames}. */
 function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
   const chosen = chosenNames.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
@@ -172,8 +172,8 @@ function dated(layout: Layout, cells: Columns): PartialPlan | null {
 }
 
 /**
- * Returns whether a column holds the rows' time of day. `12.30` counts only under a name such as "Time". Sunrise times and durations
- * never count.
+ * Returns whether a column holds the rows' time of day. A value such as `12.30` is accepted only if the column has a name like "Time".
+ * Columns of sunrise times or durations are never accepted.
  */
 function isClock(cells: readonly string[], name: string): boolean {
   if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name)) return false;
@@ -211,7 +211,7 @@ function following(
   return parts.slice(0, end < 0 ? parts.length : end).map((part, step) => [first + step, part]);
 }
 
-/** Checks the column after a time for AM/PM, milliseconds or a zone. */
+/** Looks for AM/PM, milliseconds or a zone in the column that follows the last time column. */
 function additions({ names }: Layout, cells: Columns, last: number): Parts {
   const [column = [], name = ''] = [cells[last + 1], names[last + 1]];
   if (column.length < (cells[last]?.length ?? 0)) return [];
@@ -231,7 +231,7 @@ function hasClock(cells: readonly string[]): boolean {
   return cells.some((cell) => (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) && scanner.clock + scanner.nanos > 0);
 }
 
-/** Returns whether nearly all cells are dates. Plain digits count only if the column name is empty or suggests a date. */
+/** Returns whether nearly all cells are dates. A column that contains only digits must be unnamed, or named like a date. */
 function isDates(cells: readonly string[], name: string): boolean {
   if (cells.every((cell) => /^\d+$/.test(cell)) && !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa/i.test(name)) return false;
   return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));

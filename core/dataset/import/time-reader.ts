@@ -6,7 +6,7 @@ import type { TimePart, TimePlan } from './time-columns.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
 
-/** The limit for seconds since 1970, which is reached around the year 5000. Later times are invalid. */
+/** The upper limit for times, in seconds since 1970. This is roughly the year 5000. */
 const SECONDS_MAX = 1e11;
 const UPTIME_MAX = 365 * 86_400;
 /** The maximum value of each whole-number component of a time. */

@@ -19,7 +19,7 @@ export class TimeSummary {
   hoursBack = 0;
   /** The longest gap between consecutive rows, in seconds. */
   gap = 0;
-  /** Whether times never decrease, and rows without a time come last. */
+  /** True if the times never decrease and all rows without a time come last. */
   isInOrder = true;
   #hasSkipped = false;
   #rises = false;

@@ -92,7 +92,7 @@ const eastern = new Map(
   ]),
 );
 
-/** Parses one text at a time. The fields hold the result until the next call. */
+/** Parses dates and times of day. Each call stores its result in the public fields, replacing the previous result. */
 export class TimeScanner {
   /** Days since 1970. */
   days = 0;

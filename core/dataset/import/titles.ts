@@ -15,7 +15,7 @@ interface Start extends Moment {
   readonly ambiguity: Pick<TimePlan, 'order' | 'otherOrder' | 'example'> | null;
 }
 
-/** Returns the values of the lines `name: value` whose name matches. */
+/** Finds title lines of the form `name: value`. Returns the value of each line whose name matches `label`. */
 function entries({ titles }: Titled, label: RegExp): readonly string[] {
   return titles.flatMap(({ cells }) => {
     const [, name = '', value = ''] = /^[#\s_]{0,9}(\p{L}[\p{L} _/]{0,40})[:=\t]+(.*)$/u.exec(cells.join('\t')) ?? [];
@@ -39,7 +39,7 @@ export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, is
     const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
     return {
       seconds: days * 86_400 + clock,
-      // Truncate to microseconds. LabVIEW writes the start time with many more decimal places than the six that the rows' times have.
+      // Truncate to microseconds. LabVIEW writes the rows' times with six decimal places, but the start time with many more.
       nanos: Math.floor(nanos / 1000) * 1000,
       offset,
       ambiguity: isAmbiguous ? { order, otherOrder, example } : null,

@@ -142,13 +142,16 @@ export function isUnit(text: string): boolean {
 /** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
 const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1']);
 
-/** Returns the unit in a cell below or above a name, without brackets. */
+/** Reads the unit from a cell below or above a column name. Removes any brackets around the unit. */
 export function unitInCell(cell: string): string | null {
   const unit = cell.trim().replace(/^[[(](.*)[\])]$/su, '$1');
   return noUnit.has(unit.toLowerCase()) ? null : unit;
 }
 
-/** Unit suffixes, as in `power_kw`. One-letter units are in `letters`, because they count only after a matching word, as in `temp_c`. */
+/**
+ * Unit suffixes, as in `power_kw`. One-letter units have their own list, `letters`.
+ * A single letter is read as a unit only after the name of its quantity, as in `temp_c`.
+ */
 const endings = /[_ ](kwh|wh|mwh|kw|kva|hpa|kpa|mbar|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3)$/i;
 const letters: readonly (readonly [RegExp, string])[] = [
   [/temp\w*([_ ]c|\(c\))$/i, '°C'],

@@ -31,7 +31,7 @@ export class ZoneClock {
   readonly #settled: ReadonlyMap<string, RepeatedHour>;
   readonly #sensors = new Map<string, Last>();
 
-  /** @param settled the user's choices for the hours in {@link single} from an earlier pass */
+  /** @param settled the user's choice for each hour that an earlier pass over the file listed in {@link single} */
   constructor(zone: Zone, settled: ReadonlyMap<string, RepeatedHour>) {
     this.#zone = zone;
     this.#settled = settled;
@@ -79,7 +79,7 @@ export class ZoneClock {
 
 /**
  * Returns whether the time difference `step` shows that the clock was set back.
- * With hourly readings, the same time appears twice, so `step` is 0.
+ * With hourly readings, setting the clock back makes the same time appear twice, so `step` is 0.
  */
 function beginsAgain({ step: usual }: Last, step: number): boolean {
   return step <= -HALF_HOUR || (step <= 0 && Math.abs(usual) > HALF_HOUR);

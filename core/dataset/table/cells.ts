@@ -69,7 +69,7 @@ export async function timeCells(blocks: () => AsyncIterable<BigInt64Array>, rows
   return { ...collected.finish(), least: earliest };
 }
 
-/** Fills the cells and adds them up. */
+/** Collects the encoded cells of a column and sums their distances. */
 class Collector {
   readonly #cells: Uint32Array;
   #count = 0;

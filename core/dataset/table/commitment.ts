@@ -41,7 +41,7 @@ export interface ColumnCommitment {
   readonly facts: readonly bigint[];
   /** Null for a text column. */
   readonly summary: Summary | null;
-  /** The hash of the summary, or of the texts. */
+  /** The hash of the summary. For a text column, the hash of the texts. */
   readonly content: bigint;
   readonly salt: bigint;
   readonly leaf: bigint;
@@ -63,7 +63,7 @@ export interface Commitment {
 export interface CommittedFacts {
   /** 32 random bytes, known to the owner and the receivers. */
   readonly seed: Uint8Array;
-  /** SHA-256 of the original file, or null if it is not part of the dataset. */
+  /** SHA-256 of the original file, or null if the dataset does not include that file. */
   readonly original: Uint8Array | null;
   readonly datasetId: bigint;
 }
@@ -182,7 +182,7 @@ export function summaryHash({ cells, values, empty, least, spread, sum, salt }: 
   return hash.hash([TAG_SUMMARY, cells, values, empty, least, spread, sum, salt].map(toField));
 }
 
-/** Returns the number of proofs that cover a column's cells, at least one. */
+/** Returns the number of segments in a column, which is at least one. Each segment needs its own proof. */
 export function segmentCount(cells: number): number {
   return Math.max(1, Math.ceil(cells / SEGMENT_CELLS));
 }

@@ -1,6 +1,6 @@
 /**
  * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times.
- * For large tables, only a sample is compared. The sample contains the same timestamps in both tables.
+ * For large tables, only a sample is compared. A timestamp that occurs in both tables is in both samples or in neither.
  */
 import { decimalText } from './facts.ts';
 import { powerOfTen } from './integers.ts';
@@ -18,7 +18,7 @@ export interface Comparison {
   /** The row counts of the two samples, and the number of rows with matching times. */
   readonly rows: readonly [number, number];
   readonly common: number;
-  /** Pairs of columns that agree in at least half of the rows, the closest first. */
+  /** Pairs of columns that agree in at least half of the compared rows. The most similar pair comes first. */
   readonly columns: readonly CommonColumn[];
 }
 

@@ -12,7 +12,7 @@ export type Cells = BigInt64Array | readonly string[];
 
 /**
  * Returns each column's name with its unit. `includesZone` adds the zone to the time column's name.
- * Use it if the format cannot store zones.
+ * Set `includesZone` if the export format cannot store zones.
  */
 export function exportedNames(columns: readonly Column[], includesZone: boolean): readonly string[] {
   const names = new Set<string>();
@@ -47,7 +47,7 @@ export function zoneName(columns: readonly Column[]): string {
   return zoneOf(columns)?.name.replace(/^[+-]/, 'UTC$&') ?? 'UTC';
 }
 
-/** Returns the local time in a zone and its offset in minutes east of UTC. */
+/** Converts a UTC time to the zone's local time. Also returns the zone's offset in minutes east of UTC. */
 export function onClock(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
   const second = 10n ** BigInt(decimals);
   const seconds = Number(integer / second);

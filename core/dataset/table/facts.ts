@@ -29,7 +29,7 @@ const names = {
   text: { values: 0, empty: 1, emptyPerMillion: 2, different: 3, mostFrequent: 4, share: 5 },
 } as const satisfies Record<ColumnKind, Record<string, number>>;
 
-/** Facts below this index are counts, shares or text hashes. Facts from this index on are values in the column's unit. */
+/** Facts below this index are counts, proportions or text hashes. Facts from this index on are values in the column's unit. */
 export const FIRST_MEASURE = 6;
 const MILLION = 1_000_000n;
 /** Limits for the cache in {@link textNumbers}: the number of entries, and the length of a cached text. */

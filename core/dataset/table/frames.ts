@@ -1,6 +1,6 @@
 /**
  * Encodes one block of a column before compression (docs/data-and-proofs.md, "The payload"). Integers are delta-encoded and split into
- * byte planes, which compress well.
+ * byte planes, which compress well. Plane n holds byte n of every row.
  */
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
 
@@ -9,7 +9,7 @@ const LENGTH_BYTES = 4;
 const UTF8_BYTES_MAX = 3;
 const encoder = new TextEncoder();
 
-/** Below this magnitude, deltas and their codes fit exactly in a JavaScript number. */
+/** If all values are below this magnitude, their encoded deltas fit exactly in a JavaScript number. */
 const PLAIN_END = 2 ** 51;
 const HALF = 2 ** 32;
 /** The upper 32 bits of {@link EMPTY}. The lower 32 bits are 0. */

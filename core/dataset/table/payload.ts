@@ -12,7 +12,7 @@ export const PAYLOAD_VERSION = 2;
 const MAGIC = 'VOUCHSAFEPAYLOAD';
 const PREFIX_BYTES = MAGIC.length + 2 + 4;
 const MANIFEST_BYTES_MAX = 2 ** 20;
-/** The limit applies to the uncompressed size, which bounds the reader's work. */
+/** Limits the uncompressed size, so a small compressed frame cannot cause unlimited work for the reader. */
 export const TEXT_FRAME_BYTES_MAX = 2 ** 26;
 export const FRAMES_BYTES_MAX = 2 ** 33;
 

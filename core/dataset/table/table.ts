@@ -14,7 +14,7 @@ export interface Column {
   readonly title: string;
   /** A UCUM code, or any other text. Empty if the column has no unit. */
   readonly unit: string;
-  /** A number or time is stored as the integer value * 10^decimals. */
+  /** A number or time is multiplied by 10^decimals and stored as an integer. */
   readonly decimals: number;
   /** Whether the import rounded any cell to fit `decimals`. */
   readonly rounded: boolean;

@@ -27,8 +27,9 @@ const ONE: Fraction = [1n, 1n];
 const ZERO: Fraction = [0n, 1n];
 
 /**
- * The base units, in the order in which a product lists them.
- * Unlike in SI, angles, light, radiation and information have their own base units. Otherwise lumens would equal candelas, for example.
+ * The base units, in the order in which they appear in a product such as `kg.m.s-2`.
+ * This list extends SI with base units for angles, light, radiation and information.
+ * Otherwise lumens would equal candelas, for example.
  */
 const bases = ['kg', 'm', 's', 'A', 'K', 'mol', 'cd', 'lm', 'deg', 'rad', 'Bq', 'Gy', 'Sv', 'bit'];
 
