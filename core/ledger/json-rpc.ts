@@ -38,7 +38,7 @@ export interface RpcClient {
 export interface RpcGuest {
   /** Waits until the client has time left in its budget, then runs `piece`. Only the synchronous running time is charged. */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
-  /** Charges the time of asynchronous work. */
+  /** Subtracts the running time of asynchronous work from the budget. */
   spend(ms: number): void;
 }
 

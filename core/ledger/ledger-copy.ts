@@ -56,7 +56,7 @@ export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   return blocks;
 }
 
-/** Reads state entries of one kind after a key, up to the size of one reply. The list is empty at the end. */
+/** Reads state entries of one kind that follow the key `after`, up to the size of one reply. Returns an empty list if none are left. */
 export async function statePart(store: StoreView, after: Uint8Array): Promise<StateEntry[]> {
   return entriesAfter(store, stateRanges, after);
 }
@@ -96,7 +96,7 @@ export class LedgerCopy {
   #committee: Committee;
   /**
    * An upper bound for the state's size, in bytes.
-   * It is the size of the genesis state plus the most that the gas used so far could have added.
+   * It starts with the genesis state and grows with the gas that each block used, because every new byte of state costs gas.
    */
   #stateBytesMax: number;
   #accounts: GrowingTrie;
@@ -115,7 +115,7 @@ export class LedgerCopy {
     this.#accounts = this.#accountTrie();
   }
 
-  /** Starts from the blocks of the local ledger. Returns null if cancelled. */
+  /** Starts a copy, and fills it with the blocks that the local ledger already has. Returns null if cancelled. */
   static async begin(options: LedgerCopyOptions, own: StoreView, isWanted: () => boolean): Promise<LedgerCopy | null> {
     let gasUsed = 0n;
     for (let last: Uint8Array | undefined = noBytes; last !== undefined; ) {
@@ -260,7 +260,7 @@ export class LedgerCopy {
     for (let { from } = accountRange; ; ) {
       const entries = await store.scan({ from, to: accountRange.to, limit: stateEntriesMax });
       for (const [key, value] of entries) {
-        // The state root covers these bytes, so they are a valid account.
+        // The accounts match the state root, so `value` is a valid account encoding.
         const [, , storageRoot, codeHash] = RLP.decode(value) as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
         const root = store.get(storageNodeKey(key.subarray(1), noBytes));
         if (!equalBytes(root === undefined ? emptyTrieRoot : keccak256(root), storageRoot)) return false;

@@ -167,7 +167,7 @@ export class Ledger implements OrderedLedger {
       const addition = await builder.add(transaction);
       if (addition.kind !== 'executed') {
         skipped.add(sender);
-        if (addition.kind === 'repeated') continue; // the duplicate report is dropped once this block is final
+        if (addition.kind === 'repeated') continue; // this duplicate proof of misbehaviour is dropped once this block is final
         this.#waiting.drop(hash, addition.reason);
         dropped.push(hash);
         continue;
@@ -196,8 +196,8 @@ export class Ledger implements OrderedLedger {
     if (header.epoch !== this.epoch.number) return 'block belongs to another epoch';
     if (header.timestampSeconds < parent.header.timestampSeconds) return 'timestamp is before that of the parent';
     const aheadSeconds = secondsAhead(header, this.#options.clock);
-    // A block may always reuse its parent's timestamp, so the chain keeps running when clocks are set back. A leader cannot use this
-    // exception to advance the time.
+    // A block may reuse its parent's timestamp, even if that time is in the future. This keeps the chain running when clocks are set back.
+    // A leader cannot use this exception to advance the time.
     return checkClock && aheadSeconds > clockDriftSecondsMax && header.timestampSeconds > parent.header.timestampSeconds
       ? `timestamp is in the future: ${aheadSeconds} seconds ahead of this validator's clock`
       : null;

@@ -12,7 +12,7 @@ export const transactionGasMax = 16_777_216n;
 export const transactionBytesMax = 131_072;
 /** Maximum total size of a block's encoded transactions. */
 export const blockBytesMax = 4_194_304;
-/** How far a proposal's timestamp may be ahead of the local clock. The parent's timestamp is always allowed. */
+/** How far a proposal's timestamp may be ahead of the local clock. A proposal may always reuse the parent block's timestamp. */
 export const clockDriftSecondsMax = 5;
 
 /** A proposer stops adding transactions to a block after this time. */
@@ -42,7 +42,7 @@ export const unfundedTransactionGasMax = 2_000_000n;
 /** Maximum gas per block for all unfunded accounts together. Only proposers apply this limit. */
 export const unfundedBlockGasMax = unfundedTransactionGasMax;
 /**
- * Gas that one funded account may use in a block at first. It may use more after all other accounts have had a turn.
+ * One funded account's share of the gas in a block. The account may exceed its share only after all other accounts have had a turn.
  * Only proposers apply this limit.
  */
 export const accountBlockGasMax = transactionGasMax;
@@ -53,15 +53,15 @@ export const nonceGapMax = 64;
 export const requestBytesMax = 2_097_152;
 /** Maximum number of calls in one JSON-RPC batch. */
 export const batchCallsMax = 500;
-/** Maximum number of calls of a batch that run before the server yields to other clients. */
+/** The server runs at most this many calls of a batch before it yields to other clients. */
 export const batchCallsAtOnceMax = 16;
 /** Maximum total length of the results of one JSON-RPC request, in characters. */
 export const answerLengthMax = 33_554_432;
 /** Maximum gas of one eth_call from a local client. */
 export const callGasMax = blockGasMax;
 /**
- * Maximum gas of one eth_call from a remote client. It is enough for every protocol step. Such a call blocks the process for about a
- * third of a second.
+ * Maximum gas of one eth_call from a remote client. It is enough for every protocol step. A call that uses all this gas
+ * blocks the process for about a third of a second.
  */
 export const guestCallGasMax = 6_000_000n;
 /** Maximum number of calls that wait for the EVM, across all clients. */

@@ -18,7 +18,7 @@ export function matchesLog(filter: LogFilter, log: Log): boolean {
   return filter.topics.every((alternatives, position) => alternatives === null || alternatives.includes(log.topics[position] as Hex));
 }
 
-/** Returns a test for whether a block's Bloom filter may contain a match. It has no false negatives. The query is hashed only once. */
+/** Returns a function that tells from a block's Bloom filter whether the block may have a matching log. It never misses a match. */
 export function bloomMatcher(filter: LogFilter, keccak256: Keccak256): (bloom: Uint8Array) => boolean {
   // A Bloom filter hashes topics and addresses in the same way, so a topic can be passed as an address here.
   const bitsOf = (entry: Hex): number[] => {

@@ -41,7 +41,7 @@ export class Mempool {
   readonly #accountOf: (address: Hex) => AccountState;
   /** The pending transactions, in order of arrival. */
   readonly #byHash = new Map<Hex, SignedTransaction>();
-  /** The block count at which each transaction arrived. */
+  /** For each transaction, the number of final blocks that the pool had seen when the transaction arrived. */
   readonly #arrivedAt = new Map<Hex, number>();
   #blocks = 0;
   readonly #bySender = new Map<Hex, Map<number, SignedTransaction>>();
@@ -85,8 +85,8 @@ export class Mempool {
   }
 
   /**
-   * Restores a transaction that was acknowledged before a restart. Quotas do not apply, because the account may have spent its coins
-   * since.
+   * Restores a transaction that was acknowledged before a restart. Quotas do not apply here.
+   * Otherwise the transaction could be lost if its account has become unfunded in the meantime.
    */
   restore(transaction: SignedTransaction): MempoolVerdict {
     return this.#add(transaction, () => null);
@@ -146,7 +146,7 @@ export class Mempool {
 
   /**
    * Returns the executable transactions of funded accounts that a final block skipped.
-   * A transaction counts as skipped if the block includes another one that arrived at least one block later.
+   * A transaction counts as skipped if the block includes a newer transaction. Age is measured in blocks since arrival in the pool.
    * Accounts that have a transaction in the block are ignored. Call this method before removing the block's transactions.
    */
   passedOver(included: readonly SignedTransaction[]): Hex[] {
@@ -179,7 +179,7 @@ export class Mempool {
   }
 
   /**
-   * Yields executable transactions in block order, and rereads `shares` before each transaction.
+   * Yields executable transactions in the order in which a block should include them, and rereads `shares` before each transaction.
    * There are four passes, and each pass serves its accounts round-robin:
    * 1. Funded accounts, each up to its share of gas.
    * 2. Unfunded accounts, up to their common share.
@@ -248,7 +248,7 @@ export class Mempool {
   }
 
   /**
-   * Yields eviction candidates in this order. An unfunded sender may evict only the first kind.
+   * Yields eviction candidates in the order below. If the new transaction's account is unfunded, yields only the first kind.
    * 1. Unfunded transactions behind a nonce gap.
    * 2. Executable unfunded transactions, newest and highest nonce first, so no gap opens.
    * 3. Funded transactions behind a gap, oldest first.

@@ -1,6 +1,6 @@
 /**
  * A Merkle-Patricia trie that computes hashes only on `commit` (Ethereum yellow paper, appendix D).
- * Updates copy the nodes that they change, so forks can share all other nodes.
+ * Updates copy the nodes that they change, so tries made by `fork` can share all other nodes.
  * The store is keyed by path instead of by hash, so it holds only the latest trie. A node's hash is checked when the node is read.
  * No key may be a prefix of another key, because branch nodes carry no values.
  */

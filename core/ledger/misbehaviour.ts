@@ -14,7 +14,7 @@ import type { Verify } from '../consensus/signing.ts';
 
 /** The contract's address, fixed at genesis. */
 export const misbehaviourAddress: Hex = '0x0000000000000000000000000000766f75636802';
-/** The minimum gas limit of a report. It ensures that an included report cannot run out of gas. */
+/** The minimum gas limit of a transaction that records a proof. With this limit, the transaction cannot run out of gas. */
 export const recordGasMin = 500_000n;
 
 /** A proof, and the epoch of its signatures. */

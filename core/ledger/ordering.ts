@@ -1,6 +1,6 @@
 /**
- * The interface between the ledger and the consensus. The consensus picks the next block, and the ledger builds, executes and stores
- * it. Execution commits nothing, so several proposals for one height may be executed.
+ * The interface between the ledger and the consensus. The consensus picks the next block. The ledger builds, executes and stores
+ * blocks. Execution commits nothing, so several proposals for one height may be executed.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Sentence } from '../base/sentence.ts';
@@ -56,7 +56,7 @@ export interface OrderedLedger {
    * If another ledger in this process has executed the block, pass its result as `known` to skip the execution.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
-  /** Commits an executed block with its certificate. Clients see it only after it is durable. */
+  /** Commits an executed block with its certificate. Clients see the block only after it is durable. */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;
@@ -66,7 +66,7 @@ export interface OrderedLedger {
   onLeftOut(listener: () => void): void;
   /** Returns the pending transactions, in their signed encoding. */
   waitingTransactions(): Iterable<Uint8Array>;
-  /** Returns the executable transactions, in block order. */
+  /** Returns the executable transactions, in the order in which a block should include them. */
   executableTransactions(): Iterable<Uint8Array>;
   readonly chainId: number;
   account(address: Hex): AccountState;
@@ -85,7 +85,7 @@ export interface OrderedLedger {
 
 /** A running consensus for one ledger. */
 export interface Ordering {
-  /** Whether the ledger is fetching lost blocks. It must not serve clients meanwhile. */
+  /** Whether the ledger is fetching blocks that it has lost from its store. The node must not serve clients meanwhile. */
   readonly isRefilling?: boolean;
   /** Returns a JSON status for operators. */
   status(): object;

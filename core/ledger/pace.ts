@@ -99,7 +99,7 @@ export function joinedPace(paces: readonly Pace[]): Pace | null {
 interface PaceSeries {
   /** The middle of each interval, in Unix milliseconds. */
   readonly at: readonly number[];
-  /** Final transactions per second, or null outside the history. */
+  /** Final transactions per second, or null for an interval before the start of the history. */
   readonly perSecond: readonly (number | null)[];
   /** Minimum and maximum latency in milliseconds, or null without a measurement. */
   readonly leastMs: readonly (number | null)[];

@@ -27,7 +27,7 @@ export interface LedgerEpoch {
   /** The height of the last block before the epoch. */
   readonly startHeight: number;
   readonly validators: ValidatorList;
-  /** The contract that approves changes. If it is absent, the operator of the genesis document sends them. */
+  /** The contract that approves membership changes. Without it, only the operator named in the genesis document can change validators. */
   readonly authorities?: Hex;
 }
 
@@ -49,17 +49,17 @@ export const ledgerEpochFormat: Format<LedgerEpoch> = withAuthorities(
   fields<Omit<LedgerEpoch, 'authorities'>>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat }),
 );
 
-/** An instruction to change the validators. */
+/** A membership change. The code calls it an order, in the sense of a command. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
   /** The epoch that the change ends. The change is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
-  /** The contract that approves all later orders. The first order that names it is the hand-over. */
+  /** The contract that approves all later membership changes. The first change that sets this field is the hand-over. */
   readonly authorities?: Hex;
 }
 
-/** An order has version 2 if it names a contract, and version 1 otherwise. */
+/** A membership change has format version 2 if it sets `authorities`, and version 1 otherwise. */
 export const orderVersionMax = 2;
 const versionOf = ({ authorities }: MembershipOrder): number => (authorities === undefined ? 1 : orderVersionMax);
 const membershipOrderFormat = withAuthorities(
@@ -71,7 +71,7 @@ const membershipOrderFormat = withAuthorities(
   }),
 );
 
-/** The storage slot in which contracts/Authorities.sol holds the hash of the latest approved order. */
+/** The storage slot in which contracts/Authorities.sol holds the hash of the latest approved membership change. */
 const approvedOrderSlot = keccak_256(utf8('vouchsafe.validators.order'));
 
 /** Encodes a membership change as transaction data. */
@@ -121,13 +121,13 @@ export interface SystemState {
   readonly verify: Verify;
   /** Returns the validators of an epoch, or undefined if the epoch has not begun. */
   readonly committeeOf: (epoch: number) => Committee | undefined;
-  /** Whether misbehaviour is recorded in the state after the last block. */
+  /** Whether the committed state has a misbehaviour record with this id. */
   readonly isRecorded: (id: Hex) => boolean;
   /** The contracts' state after the last block. */
   readonly evm: Pick<Evm, 'code' | 'storage'>;
 }
 
-/** The reason for refusing a transaction, or the misbehaviour that it records. */
+/** The result of checking a transaction. `recordId` identifies the misbehaviour that a valid transaction records, if any. */
 export type SystemVerdict =
   | { readonly ok: true; readonly recordId: Hex | null }
   /** `membershipFault` explains a refused membership change to the operator. */
@@ -169,7 +169,7 @@ function membershipFaultOf(
   return orderFault(order, genesisHash, epoch);
 }
 
-/** Returns why an order cannot end `epoch`, or null if it can. The caller checks who approved the order. */
+/** Returns why a membership change cannot end `epoch`, or null if it can. The caller checks who approved the change. */
 export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: LedgerEpoch): Sentence | null {
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
   if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, and this is epoch ${epoch.number}`;

@@ -160,7 +160,7 @@ export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak
     if (raw.length > transactionBytesMax) return decode(raw);
     const hash = toHex(keccak256(raw));
     const known = read.get(hash);
-    // Keep the caller's array, because TransactionSpread detects a resubmission by object identity.
+    // Return the caller's `raw` instead of the cached one, because TransactionSpread detects a resubmission by object identity.
     if (known !== undefined) return { ok: true, transaction: { ...known.transaction, raw } };
     const verdict = decode(raw);
     if (!verdict.ok) return verdict;

@@ -9,11 +9,11 @@ import type { Clock } from '../base/ports.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { passingErrors } from '../sharing/service-ports.ts';
 
-/** Polling interval for the chain, with and without open entries. */
+/** Polling intervals for the chain. `open` applies while an entry is running or waiting, and `quiet` applies otherwise. */
 const POLL_MS = { open: 2000, quiet: 10_000 };
 /**
- * A waiting entry is checked at least this often. Checking after each block is not enough, because a deadline can pass on an idle
- * chain.
+ * A waiting entry is checked at least this often. Checking after each block is not enough, because a deadline can pass while the
+ * chain makes no blocks.
  */
 const LOOK_MS = 30_000;
 const RETRY_MS = { first: 2000, most: 60_000 };
@@ -171,8 +171,8 @@ export class Agenda {
   }
 
   /**
-   * Like {@link add}, but waits until the entry is done or is blocked by another party or the network. Throws the error of a failed
-   * run. If cancelled, pauses the entry and throws `signal.reason`.
+   * Like {@link add}, but returns only when the entry is done, or must wait for another party or the network.
+   * Throws the error of a failed run. If cancelled, pauses the entry and throws `signal.reason`.
    */
   async attend(
     name: EntryName,
@@ -265,7 +265,7 @@ export class Agenda {
     return item;
   }
 
-  /** Starts a run unless one is active, and returns its result. */
+  /** Starts a run unless one is already active. Returns the result of the new or active run. */
   #start(item: Item): Promise<RunEnd> {
     if (item.run !== undefined) return item.run.ended;
     const controller = new AbortController();

@@ -5,7 +5,7 @@ const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earl
 
 /**
  * Splits a requirement into the conditions that are proved and those that are checked after delivery. A part without conditions is null.
- * The split applies only if the request demands a proof of every reading.
+ * The result is valid only if the request demands a proof of every reading.
  */
 export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
   const part = (proved: boolean): Requirement | null => {

@@ -74,7 +74,7 @@ function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
 
 /**
  * Converts a bound from text to an integer.
- * Returns null if the text is invalid, or if rounding to 10^-18 SI units changes the bound too much.
+ * Returns null if the text is invalid, or if rounding to 10^-18 SI units changes the bound by more than 0.1%.
  */
 function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, text: string, most: boolean): bigint | null {
   if (name === 'mostFrequent') return textNumber(text.normalize('NFC').trim());
@@ -107,7 +107,7 @@ function slotHash({ kind, quantity, claims }: EncodedSlot, hash: FieldHash): big
   return hash.hash([BigInt(kind), quantity, codes, ...claims.map(({ bound }) => toField(bound))]);
 }
 
-/** Parses a published requirement. Returns null if it is malformed or does not match the contract's hash. */
+/** Parses a published requirement. Returns null if it is malformed or does not match the hash stored in the contract. */
 export function readPublishedRequirement(json: string, stored: bigint, hash: FieldHash): Requirement | null {
   try {
     const read = parseRequirement(JSON.parse(json));

@@ -36,7 +36,7 @@ interface Range {
   readonly most: bigint | null;
 }
 type Ranges = (factIndex: number) => Range;
-/** The facts, and the additional fields of the summary. */
+/** The values that are invented for one column. */
 type Invented = Pick<ColumnCommitment, 'facts'> & Pick<Summary, 'sum' | 'spread'>;
 interface Asked {
   readonly slot: RequirementSlot;
@@ -95,7 +95,7 @@ function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
     .filter(({ denominator }) => denominator < DENOMINATOR_END);
 }
 
-/** Converts bounds to the column's integer steps. Bounds on counts and texts are unchanged. */
+/** Converts bounds from SI units to the integers that the column stores. Bounds on counts and texts are unchanged. */
 function inSteps(ranges: Ranges, { numerator, denominator, shift }: Conversion): Ranges {
   return (factIndex) => {
     const { least, most } = ranges(factIndex);

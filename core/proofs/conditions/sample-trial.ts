@@ -23,8 +23,8 @@ export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
 }
 
 /**
- * Checks the sample, matching columns by title. The title is ignored if the requirement and the sample each have only one column of
- * that kind.
+ * Checks the sample, matching columns by title.
+ * If the requirement and the sample each have only one column of a kind (number, time or text), those two columns always match.
  */
 export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
   const named = columnsAsked(requirement, columns);

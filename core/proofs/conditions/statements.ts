@@ -87,7 +87,7 @@ export function requirementStatement(
   return { publicSignals: [1n, h, dataset.root, dataset.datasetId, binding, answer, ...summaries], inputs };
 }
 
-/** The statements that prove every reading of one column. There is one per segment, and they must be sent in order. */
+/** The statements that prove every reading of one column. Each segment has one statement. Their proofs must be sent in order. */
 export interface ReadingsProofs {
   readonly summary: bigint;
   /** The state hash before each proof, followed by the hash after the last proof. The first and last values are 0. */

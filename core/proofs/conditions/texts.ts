@@ -1,6 +1,6 @@
 /**
- * Detects texts in a column that have the same hash as the text that a buyer requested.
- * A proof cannot tell such texts apart, because it identifies a text only by a 63-bit hash (`textNumber`).
+ * Detects hash collisions between the text that a buyer requested and the other texts of a column.
+ * A proof cannot tell colliding texts apart, because it identifies a text only by a 63-bit hash (`textNumber`).
  */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';
 import type { Table } from '../../dataset/table/table.ts';

@@ -25,7 +25,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
     return z.union([z.strictObject({ fact, atLeast: bound }), z.strictObject({ fact, atMost: bound })]);
   };
   const slotOf = <Kind extends ColumnKind>(kind: Kind) => ({
-    /** The title of the column that the buyer wants. It is not part of the hash. */
+    /** The title of the column that the buyer wants. The title is not part of the hash. */
     asks: text(300),
     kind: z.literal(kind),
     claims: z.array(claimOf(kind)).max(CLAIMS_MAX),
