@@ -40,7 +40,10 @@ export async function handOver(home: string, keys: { decisionKey: Hex; treasuryK
   }
 }
 
-/** Passes the validators and the treasury to the contract. Does nothing unless `treasuryKey` deployed the contract. Safe to repeat. */
+/**
+ * Gives the contract `Authorities` control of the validators and the treasury.
+ * Does nothing unless the account of `treasuryKey` deployed that contract. Safe to repeat.
+ */
 export const passPowers = asking(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<void> => {
   const contract = network.authorities?.contract;
   assert(contract !== undefined, 'a hand-over needs authorities');
@@ -75,7 +78,10 @@ export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolea
   return nonces.some((nonce) => getCreateAddress({ from: wallet.address, nonce }).toLowerCase() === contract);
 }
 
-/** An older validator would refuse the block of the hand-over, and all later blocks. @throws AppError `VALIDATORS_OUTDATED` */
+/**
+ * Checks that all reachable validators support authorities. A validator with an older release would refuse the block that contains the
+ * hand-over, and all later blocks. @throws AppError `VALIDATORS_OUTDATED`
+ */
 export async function requireUpdatedValidators({ chain, authority }: Network): Promise<void> {
   if (chain.genesisHash === null) return;
   const asked = chain.rpcUrls.map(async (url) => {
@@ -83,7 +89,7 @@ export async function requireUpdatedValidators({ chain, authority }: Network): P
       const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, authority).status();
       return orderVersion >= orderVersionMax ? [] : [url];
     } catch (error) {
-      // The file still lists removed validators, so a silent validator must not block the hand-over.
+      // The network file still lists removed validators, so an unreachable validator must not block the hand-over.
       if (isAppError(error, 'SERVICE_UNREACHABLE')) return [];
       throw error;
     }

@@ -228,8 +228,8 @@ export class Judge {
   }
 
   /**
-   * Returns the requirement and the offered columns. Returns null if their published descriptions do not match the proof. Such a
-   * mismatch is not judged, because the buyer could see it before buying.
+   * Returns the requirement and the offered columns. Returns null if their published descriptions do not match the proof.
+   * The judge ignores such a mismatch, because the buyer could see it before buying.
    */
   async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
     const { trade } = this.#options;

@@ -1,4 +1,4 @@
-/** Proposes an operator's calls to the authorities, through the operator's own authority. */
+/** Asks the authorities to approve a contract call. The operator sends the proposal through the authority of the operator's company. */
 import { type CallEffect, isSameEffect } from '../adapters/chain/call-effects.ts';
 import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../adapters/chain/ethers-provider.ts';
@@ -11,7 +11,7 @@ import type { AuthoritiesCall } from '../sharing/authorities/calls.ts';
 import type { AuthoritiesReader } from '../sharing/authorities/reader.ts';
 import type { Network } from '../sharing/network-file.ts';
 
-/** Returns null before the hand-over, while the operator's keys act alone. @throws AppError `CHAIN_UNREACHABLE` */
+/** Returns null before the hand-over, because the operator needs no approvals until then. @throws AppError `CHAIN_UNREACHABLE` */
 export async function majorityOf(provider: ChainProvider, network: Network, own: AuthorityOperatorClient): Promise<Majority | null> {
   if (network.authorities === undefined) return null;
   const majority = new Majority(provider, network, own);
@@ -36,14 +36,14 @@ export class Majority {
    */
   async make(effect: CallEffect, support?: string, signal?: AbortSignal): Promise<void> {
     const call = await this.callFor(effect);
-    // The contract makes each call once, so a second payment of the same amount needs another deadline.
+    // The contract never executes an identical call twice. To repeat an effect, such as a payment, the call needs a different deadline.
     if (await this.reader.isMade(call)) call.until = deadlineAfter(await this.#nowSeconds());
     while (await this.reader.isMade(call)) call.until--;
     const { isMade, missing } = await this.#own.propose(call, support, signal);
     if (!isMade) throw approvalsMissing(missing);
   }
 
-  /** Returns the latest proposed call with this effect, even if it is final. Returns a new call if there is none. */
+  /** Returns the latest proposed call with this effect, even if it has been executed. If no unexpired call exists, returns a new one. */
   async callFor(effect: CallEffect): Promise<AuthoritiesCall> {
     const now = await this.#nowSeconds();
     const calls = (await this.#own.approvals()).flatMap(({ call }) => call ?? []);
@@ -56,7 +56,10 @@ export class Majority {
     return (await this.#own.propose(call, undefined, signal)).isMade;
   }
 
-  /** The last block of an idle chain can be old, and the time of a test chain can be ahead. */
+  /**
+   * Returns the later of the local time and the last block's time.
+   * The last block of an idle chain can be old, and a test chain can be ahead of the local clock.
+   */
   async #nowSeconds(): Promise<number> {
     return Math.max(systemClock.nowMs() / 1000, (await this.reader.state()).blockSeconds);
   }

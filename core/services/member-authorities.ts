@@ -37,9 +37,9 @@ interface MemberOptions {
 
 type StatusRequest = (client: PkgClient, signal: AbortSignal) => Promise<ApplicationStatus>;
 
-/** Holds the person's details, for authorities that join later. */
+/** This document stores the applicant's details, so the application can also be sent to authorities that join later. */
 const applicantDocument = 'applicant';
-/** A request that overlaps a change of the list is repeated. */
+/** A request is retried if it fails because the list of authorities is changing. */
 const RETRIES_MAX = 2;
 const RETRY_MS = 500;
 
@@ -64,7 +64,7 @@ export class MemberAuthorities implements TradePkg {
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey> {
     return this.#withCurrent((authorities) => {
       const [pkg] = authorities.panel.members;
-      // The PKG of a network without the contract may run the first release, which has no route for parts.
+      // If the network has no `Authorities` contract, its PKG may run the first release. That release has no HTTP route for key parts.
       if (authorities.panel.state === null && pkg !== undefined)
         return authorities.clientOf(pkg).identityKey(keys, identity, this.#options);
       return this.#collector.collect(authorities, { keys, identity, offerId: null });
@@ -81,7 +81,7 @@ export class MemberAuthorities implements TradePkg {
     return (await authorities.ask((client, _, signal) => client.info(signal))).values.size >= authorities.panel.threshold;
   }
 
-  /** Applies to every authority. A majority must answer. Safe to repeat. */
+  /** Sends the application to every authority. A majority must answer. Safe to repeat. */
   async apply(person: Applicant): Promise<Admission> {
     const { applicant, documents } = this.#options;
     const admission = await admissionAt(this.#listed(), (client, signal) => client.apply(applicant, person, signal));
@@ -89,7 +89,7 @@ export class MemberAuthorities implements TradePkg {
     return admission;
   }
 
-  /** Asks for the authorities' decisions, and applies to each authority that lacks the application. */
+  /** Asks for the authorities' decisions, and sends the application to each authority that does not have it yet. */
   async admission(applicationId: Hex): Promise<Admission> {
     return admissionAt(this.#listed(), this.#statusRequest(applicationId));
   }
@@ -153,7 +153,10 @@ export class MemberAuthorities implements TradePkg {
     };
   }
 
-  /** Returns the details of the application. A home of the first release lacks them, and gets them from the PKG that was split. */
+  /**
+   * Returns the applicant's details. The first release did not store them in the member's home.
+   * In that case they are fetched from the authority that was originally the network's only PKG.
+   */
   async #details(): Promise<Applicant | undefined> {
     const { applicant, documents } = this.#options;
     const stored = await documents.load(applicantDocument, applicantSchema);
@@ -165,12 +168,12 @@ export class MemberAuthorities implements TradePkg {
     return person;
   }
 
-  /** Returns the authorities of the network file. Applications use this list, so they work while the chain is offline. */
+  /** Returns the authorities that the network file lists. With this list, a person can apply even while the chain is offline. */
   #listed(): PanelClient {
     return new PanelClient(this.#network, panelOf(this.#network, null));
   }
 
-  /** Runs `work` with the authorities on the chain. */
+  /** Runs `work` with the authorities that the chain currently lists. */
   async #withCurrent<Result>(work: (authorities: PanelClient) => Promise<Result>): Promise<Result> {
     for (let retries = 0; ; retries++) {
       const contract = this.#network.authorities?.contract;

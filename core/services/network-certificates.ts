@@ -19,8 +19,8 @@ const schema = z.strictObject({
 });
 
 /**
- * Creates a certificate authority and issues each service a certificate for `host`. The authority's key is discarded, so nobody can
- * steal it. A repeated call keeps the certificates, because founders may already have approved their issuer.
+ * Creates a certificate authority (CA) and issues each service a certificate for `host`. The CA's key is discarded, so nobody can
+ * steal it. A repeated call keeps the existing certificates, because the founders may already have approved that CA.
  */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
   const stored = await Promise.all(services.map((home) => homeDocuments(home).load(certificateDocument, schema)));

@@ -74,7 +74,7 @@ export interface NetworkPlan {
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
   /** The first port of the range for the PKG, the proxies and the validators. Each validator needs two ports. Pass 0 to pick free ports. */
   readonly firstPort: number;
-  /** Set if other companies found the network too. */
+  /** Present if other companies are co-founders of the network. */
   readonly founding?: Founding;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
@@ -172,7 +172,7 @@ function enter({ onStage }: NetworkPlan, stage: CreationStage): void {
  */
 async function restoreNetworkFile({ founding }: NetworkPlan, folders: Folders): Promise<Network | null> {
   const hasCopy = (folder: string) => existsSync(join(folder, 'network.json'));
-  // In a founding, the PKG gets its copy before the proxies do.
+  // With several founders, the PKG gets its copy first. The network is then complete only if every proxy has a copy too.
   if (!hasCopy(folders.pkg) || (founding && !folders.proxies.every(hasCopy))) return null;
   const text = await textFile(join(folders.pkg, 'network.json'), say`the file of the network`);
   const { network } = readNetworkFile(text);
@@ -236,7 +236,7 @@ async function mapInOrder<Item, Result>(items: readonly Item[], map: (item: Item
   return results;
 }
 
-/** Writes the files that the PKG and the proxies need to start. The ports come from `file`, which an earlier run may have signed. */
+/** Writes the files that the PKG and the proxies need to start. Uses the ports in `file`, because an earlier run may have chosen them. */
 async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: string): Promise<void> {
   const { network } = readNetworkFile(file);
   const { proxies } = firstProxies(network);

@@ -42,14 +42,14 @@ export const finalHeight = asking(async ({ provider, network }: NetworkSite) =>
 /** Deploys a network whose only authority runs at `url`. Returns the network file. */
 export async function deployAlone(site: NetworkSite, url: string): Promise<string> {
   const documents = homeDocuments(site.pkg);
-  // The authority has the network's name, without the characters that a card forbids.
+  // The authority has the network's name, with spaces in place of characters that an `AuthorityCard` does not allow.
   const name = site.network.name.replaceAll(/[\p{C}\p{Z}]/gu, ' ');
   const card = { name, url, ...publicKeysOf(await openAuthorityKeys(documents, systemRandom)) };
   const firstBlock = await finalHeight(site);
   return deployNetwork(site, await foundAlone(deployerAt(site), documents), [card], firstBlock);
 }
 
-/** Funds the authorities and deploys the contracts that depend on the founded secret. Returns the network file. */
+/** Funds the authorities and deploys the contracts that depend on the network's new secret. Returns the network file. */
 export async function deployNetwork(
   site: NetworkSite,
   secret: FoundedSecret,

@@ -1,4 +1,4 @@
-/** Keeps the network file of a running PKG or proxy current, so that it serves a new market without a restart. */
+/** Updates the network file of a running PKG or proxy. The service can then serve a new market without a restart. */
 import type { ServiceLog } from '../adapters/http/http-service.ts';
 import type { Network } from '../sharing/network-file.ts';
 import { type HeldNetwork, networkIn, renewNetworkFile } from './network-renewal.ts';
@@ -15,7 +15,7 @@ export class FollowedNetwork {
   #looking: Promise<void> | undefined;
   #startLook: (() => void) | undefined;
 
-  /** @param rpcUrl Replaces the nodes in the network file. */
+  /** @param rpcUrl The chain node to ask instead of the nodes that the network file lists. */
   constructor(home: string, held: HeldNetwork, rpcUrl?: string) {
     this.#rpcUrl = rpcUrl;
     this.#home = home;
@@ -47,7 +47,7 @@ export class FollowedNetwork {
 
   /** Looks for a newer file now. Failures go to the log. */
   async refresh(): Promise<void> {
-    // A running lookup may have read the chain before the change.
+    // A lookup that is already running may miss the latest change on the chain. Wait for that lookup, then start a new one.
     await this.#looking;
     if (!this.#stopped.signal.aborted) this.#startLook?.();
     await this.#looking;

@@ -1,6 +1,7 @@
 /**
  * Founds a network together with other companies (docs/authorities.md). The company that runs this code is the first founder.
- * Invariant: treasury and validators pass to the founders only after the file is recorded. Until then, the list can still change.
+ * Invariant: the founders get control of the treasury and the validators only after the network file's hash is on the chain.
+ * Until then, the list of founders can still change.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -38,7 +39,7 @@ import { networkIn } from './network-renewal.ts';
 const APPROVAL_POLL_MS = 1000;
 const JOIN_POLL_MS = 200;
 const JOIN_MS = 30_000;
-/** The founders' signatures of the first file are valid for this long. */
+/** The founders' signatures of the first network file are valid for this long. */
 const SIGNATURE_SECONDS = 3600;
 
 const draftDocument = 'founding';
@@ -101,7 +102,7 @@ export async function foundTogether(site: NetworkSite, founders: AuthorityCard[]
   return text;
 }
 
-/** Reuses the proposal of an interrupted run, so the approvals stay valid. Other terms need a new contract. */
+/** Reuses the proposal of an interrupted run, so its approvals stay valid. If the settings have changed, deploys a new contract. */
 async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string): Promise<FoundingProposal> {
   const { provider, network } = site;
   const documents = homeDocuments(site.operator);
@@ -130,7 +131,7 @@ function stateOf({ provider }: NetworkSite, { contract, network }: FoundingPropo
   return createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
 }
 
-/** Returns the public parameters. */
+/** Waits for all founders to approve, and creates the network's secret with them. Returns the public parameters. */
 async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { home, signal, founding }: FoundingPlan): Promise<Hex> {
   let reported = '';
   for (;;) {
@@ -148,7 +149,7 @@ async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { 
   }
 }
 
-/** Asks every founder to check and sign the file, then records its hash on the chain. */
+/** Asks every founder to check and sign the network file, then records its hash on the chain. */
 async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: string, signal: AbortSignal | undefined): Promise<void> {
   const { provider, keys } = site;
   const { contract, next, network } = proposal;

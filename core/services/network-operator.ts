@@ -122,7 +122,7 @@ export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> 
   return made;
 }
 
-/** Connects to the company's authority, which need not have joined a network. The operator's home does not stay open. */
+/** Connects to the company's authority, even if it has not joined a network yet. Closes the operator's home before returning. */
 export async function openOwnAuthority(home: string, lock: DocumentLock): Promise<AuthorityOperatorClient> {
   const store = await HomeStore.open(join(home, 'operator'), lock);
   try {
@@ -229,7 +229,7 @@ async function changeValidators(
   powers: OperatorPowers,
   change: ValidatorChange,
 ): Promise<LedgerEpoch> {
-  // Completing an interrupted hand-over ends the epoch, so do that before reading the epoch.
+  // `powers.majority` completes an interrupted hand-over, which starts a new epoch. So call it before reading the epoch.
   await powers.inTurn(powers.majority);
   const now = await askValidators(provider, network);
   const { number: epoch, validators: present, authorities } = now;

@@ -1,4 +1,4 @@
-/** Runs one long step at a time. A step takes longer than a request may, so callers poll for its progress. */
+/** Runs one long step at a time. A step takes too long for one HTTP request, so callers poll for its progress. */
 import { say } from '../../base/sentence.ts';
 import type { CeremonyWatch, Progress } from '../../sharing/ceremony.ts';
 import { ceremonyBusy } from './errors.ts';
@@ -27,7 +27,7 @@ export class BackgroundStep {
     if (this.isRunning) throw ceremonyBusy(say`The host of the ceremony is busy with another step.`);
   }
 
-  /** Returns the progress of the step `id`, or null if the step is not running. Throws the error of a failed step once. */
+  /** Returns the progress of the step `id`, or null if it is not running. After a step fails, only the first call throws its error. */
   progressOf(id: string): Progress {
     const run = this.#run;
     if (run?.id !== id) return null;
@@ -36,7 +36,7 @@ export class BackgroundStep {
     return run.progress;
   }
 
-  /** Like {@link progressOf}, but starts a step that is not known yet. @throws AppError `CEREMONY_BUSY` while another step runs */
+  /** Like {@link progressOf}, but starts `work` if there is no step `id`. @throws AppError `CEREMONY_BUSY` while another step runs */
   poll(id: string, work: (watch: CeremonyWatch) => Promise<void>): Progress {
     if (this.has(id)) return this.progressOf(id);
     this.requireIdle();

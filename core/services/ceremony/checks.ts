@@ -1,4 +1,4 @@
-/** Checks the files of a ceremony as a whole, or only the chain of contributions in a network file. */
+/** Verifies a ceremony. A full check reads the key files. A quick check verifies only the contributions that the network file lists. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { type Contribution, checkKey, checkPowers } from '../../adapters/ceremony/ceremony.ts';
@@ -17,7 +17,7 @@ type CeremonyFiles = Omit<Hosted, 'replaces' | 'isClosed'>;
 
 const checkedSchema = z.object({ version: z.literal(1) });
 
-/** Checks every point of the latest files. Returns the contributors that the files prove. @throws AppError `CEREMONY_*` */
+/** Checks every curve point in the ceremony's latest files. Returns the verified contributors. @throws AppError `CEREMONY_*` */
 export async function checkFiles(
   space: Workspace,
   ceremony: CeremonyFiles,
@@ -37,7 +37,7 @@ export async function checkFiles(
   };
 }
 
-/** Returns the paths of the first and the latest key of each circuit. */
+/** Returns two paths for each circuit: its first key, which has no phase 2 contribution, and its latest key. */
 export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: CeremonyFiles, watch: CeremonyWatch) {
   const paths = [];
   for (const [at, key] of first.keys.entries()) {
@@ -48,7 +48,10 @@ export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: Ce
   return paths;
 }
 
-/** Lists the contributors of both phases. A code of phase 2 covers the contributions to all circuits, and their first keys. */
+/**
+ * Lists the contributors of both phases. Each contributor has a code, which is a short hash that people compare.
+ * In phase 2, the code covers the member's contribution to every circuit, and the fixed part of every circuit's first key.
+ */
 export function allContributors(first: FixedParts, keys: readonly { readonly contributions: readonly Contribution[] }[]): Contributor[] {
   const [names = [], ...others] = keys.map(({ contributions }) => contributions.map(({ name }) => name));
   if (!others.every((other) => isDeepStrictEqual(other, names))) throw ceremonyInvalid(say`the keys have different contributors`);
@@ -87,7 +90,10 @@ export async function checkContributions(space: Workspace, market: TradeMarket |
   return { kind: 'ceremony', contributors: ceremony.contributors };
 }
 
-/** Checks the whole keys of a market that is to follow `previous`. @throws AppError `CEREMONY_*` */
+/**
+ * Runs the full check on the proving keys of `market`, which is proposed as the successor of `previous`.
+ * @throws AppError `CEREMONY_*`
+ */
 export async function checkNewKeys(
   space: Workspace,
   previous: Pick<TradeMarket, 'circuits'>,

@@ -1,5 +1,5 @@
 /**
- * Determines the first keys of a ceremony, to which members contribute in phase 2.
+ * Determines a ceremony's first keys. These are the proving keys at the start of phase 2, before any member has contributed to them.
  * Invariant: the hash of a first key is pinned in this program or computed here. It never comes from another party.
  */
 import { z } from 'zod';
@@ -44,7 +44,7 @@ export async function firstKeysOf(space: Workspace, origin: Origin, watch: Cerem
   return (await knownFirstKeys(space, origin)) ?? makeFirstKeys(space, origin, watch);
 }
 
-/** Computes the first keys into the workspace, and caches their hashes. */
+/** Computes the first keys, stores them in the workspace, and caches their hashes. */
 export async function makeFirstKeys(space: Workspace, origin: Omit<Origin, 'contributors'>, watch: CeremonyWatch): Promise<FirstKeys> {
   const files = await circuitsOf(origin);
   const circuits = await Promise.all(files.map(async ({ path }, at) => ({ constraints: path, out: await space.draft(`first-${at}`) })));
@@ -56,7 +56,7 @@ export async function makeFirstKeys(space: Workspace, origin: Omit<Origin, 'cont
   return first;
 }
 
-/** Returns only the hashes of the parts that no contribution changes. These are faster to compute than whole keys. */
+/** Returns the hash of each first key's fixed part, which no contribution changes. This is faster than computing the complete keys. */
 export async function fixedPartsOf(space: Workspace, origin: Origin, watch: CeremonyWatch): Promise<FixedParts> {
   const circuits = await circuitsOf(origin);
   const name = `${cacheName(origin.powers, circuits)}-fixed`;
@@ -69,7 +69,7 @@ export async function fixedPartsOf(space: Workspace, origin: Origin, watch: Cere
   return parts;
 }
 
-/** Lists the members who contributed to a phase 1 file. The list is empty only for the public file. */
+/** Lists the members who contributed to a phase 1 file. The list is empty only for the public Powers of Tau file. */
 export function powersContributors({ isPublic, contributions }: PowersFacts): Contributor[] {
   if (isPublic) return [];
   if (contributions.length === 0) throw ceremonyInvalid(say`phase 1 has no contribution`);

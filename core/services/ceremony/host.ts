@@ -1,6 +1,6 @@
 /**
- * Hosts a ceremony at an authority: stores the files, lends the turn and checks each contribution.
- * Invariant: the stored state names only checked files that are on disk. A crash loses only the running step.
+ * Hosts a ceremony at an authority: stores the files, lets one member contribute at a time, and checks each contribution.
+ * Invariant: every file that the stored state refers to has been checked and is on disk. A crash loses only the running step.
  */
 import { existsSync } from 'node:fs';
 import { appendFile, stat, truncate } from 'node:fs/promises';
@@ -52,7 +52,7 @@ const storedSchema = z.object({ version: z.literal(1), state: stateSchema.nullab
 type State = z.infer<typeof stateSchema>;
 
 const checkedDocument = 'ceremony-proposals';
-/** The newest proposed keys that passed their check. Their files are kept, because a majority may still approve them. */
+/** The newest proposed keys that passed their check. Their files are kept, because a majority may still approve the keys. */
 const checkedSchema = z.object({ version: z.literal(1), checked: z.array(z.object({ id: z.string(), files: z.array(ceremonyFile) })) });
 const CHECKED_MAX = 3;
 
@@ -76,14 +76,14 @@ export class CeremonyHost {
 
   async load(): Promise<void> {
     const state = (await this.#context.documents.load(stateDocument, storedSchema))?.state;
-    // A restored backup has the state, but not the files.
+    // Ignore the state if any of its files is missing. This happens after a restore, because backups do not include these files.
     const sizes = await Promise.all(filesOf(state ?? null).map(({ sha256 }) => this.space.blobs.size(sha256)));
     if (state && !sizes.includes(null)) this.#stored = state;
     this.#checked = (await this.#context.documents.load(checkedDocument, checkedSchema))?.checked ?? [];
     await this.clear();
   }
 
-  /** The ceremony ends when the network has new keys. */
+  /** The stored ceremony, or null if the network's keys have changed since the ceremony began. */
   get #state(): State | null {
     return this.#stored?.replaces === keysId(this.#context.followed.network) ? this.#stored : null;
   }
@@ -127,7 +127,7 @@ export class CeremonyHost {
     return { token, ceremony: hostedSchema.parse(state) };
   }
 
-  /** Writes a chunk as the new end of an upload. Safe to repeat. */
+  /** Writes a chunk of an upload at `offset`, and discards any bytes after the chunk. Safe to repeat. */
   receive(token: string, position: number, offset: number, chunk: Uint8Array): Promise<void> {
     return this.#uploading(async () => {
       this.turn.requireToken(token);
@@ -248,7 +248,10 @@ function filesOf(state: State | null): CeremonyFile[] {
   return state === null ? [] : [state.powers, ...state.first, ...state.keys];
 }
 
-/** Compares only the sizes. A valid phase 1 file of another size would not fit the circuits. */
+/**
+ * Returns whether each file has grown, by no more than the maximum size of one contribution.
+ * This rejects a phase 1 file that is valid, but was made for circuits of a different size.
+ */
 function growByOneContribution(latest: readonly CeremonyFile[], next: readonly CeremonyFile[]): boolean {
   const added = latest.map(({ bytes }, at) => (next[at]?.bytes ?? 0) - bytes);
   return next.length === latest.length && added.every((bytes) => bytes > 0 && bytes <= CONTRIBUTION_BYTES_MAX);

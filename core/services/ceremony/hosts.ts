@@ -20,7 +20,10 @@ function hostsOf(network: Network, signer?: RequestSigner) {
   return cards.map((card) => ({ host: card.name, client: new CeremonyClient(authorityConnection(card, network), signer) }));
 }
 
-/** Asks all authorities for a ceremony, and skips those that do not answer. The first host in the network file wins. */
+/**
+ * Asks each authority whether it hosts a ceremony, and skips authorities that do not answer.
+ * If there are several hosts, uses the host that the network file lists first.
+ */
 export async function findCeremony(
   network: Network,
   signer?: RequestSigner,

@@ -1,6 +1,7 @@
 /**
- * A member's part in a ceremony: contribute, check, and notice a dropped contribution.
- * Invariant: a contribution's code is stored before the upload. A repeated command then recognises an accepted contribution.
+ * Lets a member contribute to a ceremony, check its files, and detect that the member's contribution was left out.
+ * Invariant: a contribution's code is stored before the upload. If the member repeats an interrupted command, the stored code
+ * shows whether the host has already accepted the contribution.
  */
 
 import { join } from 'node:path';
@@ -119,7 +120,7 @@ export async function contribute(
   let own = await confirmListed(participant, open);
   if (own === undefined) {
     if (open.isClosed) throw ceremonyNotOpen();
-    // The first keys can take minutes to compute, and other members need not wait for that.
+    // Compute the first keys before taking the turn. The computation can take minutes, and the turn blocks other members.
     if (open.phase === 2) await firstKeysOf(space, open, watch);
     const { token, ceremony } = await client.post('turn', turnSchema);
     try {
@@ -130,7 +131,7 @@ export async function contribute(
       await client.upload(token, files, watch);
       await client.complete('contribute', { files: files.map(({ sha256, bytes }) => ({ sha256, bytes })) }, watch);
     } catch (error) {
-      // The turn expires by itself if the host is unreachable.
+      // Give up the turn. A failure to do so is ignored, because the turn also expires by itself.
       await client.complete('release').catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
       await space.clear();
       throw error;
@@ -141,7 +142,7 @@ export async function contribute(
   return { ...own, isRehearsal };
 }
 
-/** Downloads the latest files of an open ceremony and checks them as a whole. @throws AppError `CEREMONY_*` */
+/** Downloads the latest files of an open ceremony and runs the full check on them. @throws AppError `CEREMONY_*` */
 export async function checkOpenCeremony(participant: Participant, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
   if (open.phase === 1 && open.contributors.length === 0) return;
   const space = workspaceOf(participant);

@@ -50,7 +50,7 @@ export class CeremonyOperator {
     this.#host = new CeremonyClient(connection, signer);
   }
 
-  /** Returns the network's open ceremony, which another company may host. */
+  /** Returns the network's open ceremony, even if another company hosts it. */
   async state(): Promise<OpenCeremony | null> {
     return (await findCeremony((await renewedNetwork(this.#home)).network))?.open ?? null;
   }
@@ -89,7 +89,7 @@ export class CeremonyOperator {
     return this.#host.complete('cancel');
   }
 
-  /** Returns the ceremony of the own authority. @throws AppError `CEREMONY_EXISTS` if only another company hosts a ceremony */
+  /** Returns the ceremony that this company hosts, or null. @throws AppError `CEREMONY_EXISTS` if another company hosts one instead */
   async #hosted(network: Network): Promise<Hosted | null> {
     const { ceremony } = await this.#host.info();
     if (ceremony?.replaces === keysId(network)) return ceremony;

@@ -1,4 +1,4 @@
-/** Checks the whole proving keys of a proposed network file, before this authority's operator sees the proposal. */
+/** Runs the full check on the proving keys of a proposed network file, before this authority's operator sees the proposal. */
 import { isAppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type Ceremony, digestOf, usesPublicFile } from '../../sharing/ceremony.ts';
@@ -10,7 +10,10 @@ import { servedFiles } from './key-copies.ts';
 
 const invalidCodes = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
 
-/** Returns a check that answers `wait` while it runs in the background. After a failed download, the next call starts again. */
+/**
+ * Returns a function that checks the keys in the background, and answers `wait` until the check ends.
+ * If a download fails, a later call restarts the check.
+ */
 export function proposedKeysCheck(host: CeremonyHost): (known: Network, next: Network) => Promise<Ruling> {
   let refused: string | undefined;
   return async (known, next) => {

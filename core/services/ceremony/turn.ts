@@ -1,4 +1,4 @@
-/** Lends the right to upload to one party at a time. A restart of the service ends the turn. */
+/** A turn is the temporary right to upload ceremony files. Only one party has it at a time. A restart of the service ends the turn. */
 import { timingSafeEqual } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';

@@ -64,7 +64,7 @@ export class Workspace {
   }
 }
 
-/** Announces a step, and returns the options for the call that performs the step. */
+/** Reports that a step has begun. Returns the abort signal and the progress callback for that step. */
 export function during({ signal, onProgress }: CeremonyWatch, step: Sentence) {
   onProgress?.(step, 0);
   return { ...(signal && { signal }), onProgress: (fraction: number) => onProgress?.(step, fraction) };
