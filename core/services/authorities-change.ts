@@ -1,4 +1,4 @@
-/** Adds, removes and replaces authorities for an operator (docs/authorities.md, "Changing the list"). */
+/** Lets an operator add, remove and replace authorities (docs/authorities.md, "Changing the list"). */
 
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -32,11 +32,11 @@ import { JUDGE_WEI } from './network-deployment.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { renewedNetwork } from './network-renewal.ts';
 
-/** The time that joining authorities get to start serving. */
+/** How long to wait until the joining authorities answer requests. */
 const JOIN_MS = 30_000;
 const POLL_MS = 500;
 
-/** The operator's last proposal. With it, a repeated command recognises a removal or a renewal that is already final. */
+/** Stores the operator's last proposal. A repeated command uses it to see that its `remove` or `renew` has already taken effect. */
 const lastDocument = 'authorities-change';
 const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
 
@@ -47,7 +47,7 @@ export interface AuthoritiesChange {
   readonly remove?: readonly string[] | undefined;
   /** A new name for the operator's own authority. */
   readonly name?: string | undefined;
-  /** Deals new shares even if the list stays the same. */
+  /** Gives all authorities new shares, even if the list of authorities stays the same. */
   readonly renew?: boolean | undefined;
 }
 
@@ -55,7 +55,7 @@ export interface ChangedAuthorities {
   readonly network: Network;
   /** False if the change was final before this call. */
   readonly isNew: boolean;
-  /** The companies that sent an invalid piece. */
+  /** The companies that sent an invalid answer in a round of the change. */
   readonly faulty: readonly string[];
   /** The authorities that have no coins for fees. */
   readonly unfunded: readonly AuthorityCard[];
@@ -107,7 +107,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   const { home, operator, provider, signal } = operating;
   const { contract } = authoritiesOf(operating.network);
   const state = await createAuthoritiesReader(provider, contract, operating.network.chain.confirmations).state();
-  // The own authority may complete the change at any moment, so the file must be at least as new as the state.
+  // The operator's authority may complete the change at any moment.
+  // So fetch the network file again, to get a file that is at least as new as `state`.
   const known = await renewedNetwork(home);
   const { members } = authoritiesOf(known.network);
   const [keys, documents, removed] = [await openOperatorKeys(operator), homeDocuments(operator), [...(change.remove ?? [])]];
@@ -138,7 +139,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   return { network, isNew, faulty, unfunded };
 }
 
-/** Returns the list after the change. Fetches the cards of the joining authorities. */
+/** Returns the list of authorities as it will be after the change. Fetches each joining authority's card (name, URL and keys). */
 export async function wantedList(
   { home, signal }: Pick<Operating, 'home' | 'signal'>,
   members: readonly AuthorityCard[],
@@ -159,7 +160,10 @@ export async function wantedList(
   return renamed;
 }
 
-/** Pays each authority without coins, as long as the operator holds the treasury. Returns the authorities that still have no coins. */
+/**
+ * Sends coins to each authority that has none, if the operator still controls the treasury.
+ * Returns the authorities that still have no coins.
+ */
 const fundAuthorities = asking(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<AuthorityCard[]> => {
   const { contract, members } = authoritiesOf(network);
   const wallet = new Wallet(treasuryKey, provider);

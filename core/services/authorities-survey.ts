@@ -15,7 +15,7 @@ const ANSWER_MS = 4000;
 type Listed = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
 
 export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
-  /** False also if the authority cannot read the chain. */
+  /** Whether the authority answered. An authority that cannot read the chain counts as not answering. */
   readonly answers: boolean;
   readonly hasShare: boolean;
   readonly isOwn: boolean;
@@ -23,14 +23,14 @@ export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
 
 export interface AuthoritiesSurvey {
   readonly threshold: number;
-  /** The number of working authorities beyond the majority. It is negative while no majority works. */
+  /** How many more authorities can fail while a majority still works. Negative if no majority works now. */
   readonly mayFail: number;
   /** Whether the first operator has yet to pass the treasury or the validators to the majority. Null if the chain does not answer. */
   readonly handOverPending: boolean | null;
   readonly members: readonly SurveyedAuthority[];
 }
 
-/** Renews the network file in `home` and asks each authority. A PKG that is not split counts as one authority. */
+/** Updates the network file in `home` and asks each authority for its status. A PKG of version 1 counts as one authority. */
 export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey> {
   const { network } = await renewedNetwork(home);
   const { name, pkg, authorities } = network;

@@ -100,7 +100,7 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
   }
 }
 
-/** Each home gets its own folder. The network's files, the proving keys and the ledger are saved only once. */
+/** Each home gets its own folder in the backup. The network's files, the proving keys and the ledger are saved only once. */
 async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: string): Promise<Content> {
   const keys: Record<string, Hex> = {};
   const documents: BackupInput[] = [];
@@ -207,7 +207,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
  * folder `staging`.
  */
 async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', staging: string): Promise<Source[]> {
-  // The operator's home has only documents. The network's files are in its parent folder.
+  // The operator's home has only documents. The network's files are in the folder that contains the home.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
       const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));

@@ -167,7 +167,7 @@ export async function readBackupManifest(file: string, passphrase: string): Prom
   return manifest as BackupManifest;
 }
 
-/** Refuses to replace anything but an earlier backup of the same home. */
+/** Throws if a file exists at `path`, unless that file is an earlier backup of the same home. */
 async function requireReplaceable(path: string, passphrase: string, homeKey: Hex): Promise<void> {
   if (!existsSync(path)) return;
   const known = await readBackupManifest(path, passphrase).catch((error: unknown) => {
@@ -199,7 +199,7 @@ export async function rehearseBackup(file: string, passphrase: string, options: 
 }
 
 /**
- * Restores a backup into `targetHome` and protects it with `lock`. The folder must be empty or absent.
+ * Restores a backup into the folder `targetHome`, which must be empty or absent. `lock` protects the restored home.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and the errors of {@link readBackup}
  */
 export async function restoreBackup(

@@ -130,7 +130,7 @@ export async function offersFor(participant: Participant, requestId: Hex): Promi
   );
 }
 
-/** Starts the purchase of an offer for one of the home's requests, or returns the existing purchase. */
+/** Starts the purchase of an offer, or returns the existing purchase. The offer must answer one of this home's requests. */
 async function beginBuying(participant: Participant, offerId: bigint): Promise<BoughtWork> {
   const { documents, trade, pseudonyms } = participant;
   const known = await documents.load(boughtDocument(offerId.toString()), boughtWorkSchema);
@@ -204,7 +204,7 @@ export async function advanceBuying(
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const folder = tables.receivedFolder(id);
-      // If the folder exists, the data was already unpacked and checked, because the folder gets this name only afterwards.
+      // The folder gets this name only after the data is unpacked and checked. So if the folder exists, nothing is left to do.
       if (existsSync(folder)) return null;
       const stated = statedIn((await participant.trade.offerWords(offerId)).words);
       await keepOrigin(participant, id, { owner, requestId, datasetId, stated });

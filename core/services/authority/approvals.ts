@@ -1,6 +1,6 @@
 /**
- * Stores the proposals that need the decision of this authority's operator. It works without a network.
- * Invariant: a proposal's words never change, and an approval is on disk before the authority acts on it.
+ * Stores the proposals that this authority's operator must decide. This also works before the authority has joined a network.
+ * Invariant: a proposal's description (`words`) never changes. An approval is on disk before the authority acts on it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance } from 'fastify';
@@ -19,7 +19,7 @@ import {
 } from '../../sharing/authorities/approvals.ts';
 import type { AuthorityBase } from './context.ts';
 
-/** Limits for the proposals of one company. They keep one company from crowding out the others. */
+/** Limits for the proposals of one company. They ensure that there is room for the other companies' proposals. */
 const PROPOSER_OPEN_MAX = 64;
 const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;

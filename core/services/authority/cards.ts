@@ -1,4 +1,4 @@
-/** Finds authorities: another company's by its address, and the operator's own by its folder. */
+/** Finds another company's authority by its address, and the operator's own authority by the company's folder. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { addressFor } from '../../adapters/http/http-service.ts';
@@ -14,8 +14,9 @@ import { networkIn } from '../network-renewal.ts';
 import { readServiceDescription } from '../service-home.ts';
 
 /**
- * Fetches the card of the authority at `address`. The fingerprint in the address authenticates the card.
- * An address without a fingerprint needs a certificate that this machine trusts.
+ * Fetches the card (name, URL and public keys) of the authority at `address`.
+ * The address may end in a fingerprint, which is a hash that authenticates the card.
+ * If the address has no fingerprint, the authority needs a certificate that this machine trusts.
  * @throws AppError `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*`
  */
 export async function cardAt(address: string, signal?: AbortSignal): Promise<AuthorityCard> {

@@ -1,6 +1,6 @@
 /**
- * Answers a proposer's documents, and asks the operator for approval.
- * Invariant: an authority consents, deals and signs only after its operator has approved the list.
+ * Answers the requests of an authority that proposes a change of the authorities, and asks this authority's operator for approval.
+ * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list of authorities.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { APPROVAL_SECONDS } from '../../sharing/authorities/approvals.ts';
@@ -44,19 +44,22 @@ export class ChangeAnswers {
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
     const decision = await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed);
-    // A member receives its new share without approval. The document proves that a majority has consented.
+    // A current authority needs no approval from its operator to receive its new share. The request proves that a majority has consented.
     const onlyReceives = checked?.round === 'sealing-key' || checked?.round === 'part';
     if (decision !== 'approved' && !onlyReceives) return decision === 'waiting' ? 'waiting' : 'refused';
     const change = checked ?? new ChangeRounds(engine, await this.#seat.state(proposal), request);
     if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
       await storeNetworkFile(home, proposal.file);
     const piece = await this.#pieces.make(change, state === null);
-    // A waiting proposer asks for consent every few seconds, which would flood the log.
+    // Consent is not logged, because a waiting proposer asks for it every few seconds.
     if (change.round !== 'consent') log({ event: 'change-piece-made', data: { number: terms.number, round: change.round } });
     return piece;
   }
 
-  /** Deletes the secrets and closes the approvals that the chain has settled. Returns whether a change is still open. */
+  /**
+   * Cleans up after changes that are final or can never become final. Deletes their unused secrets and closes their approvals.
+   * Returns whether a change is still open.
+   */
   async settle(): Promise<boolean> {
     this.#pieces.forget();
     const state = await this.#seat.follow();

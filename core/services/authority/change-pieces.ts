@@ -1,6 +1,7 @@
 /**
- * Makes one authority's pieces of a change.
- * Invariants: a sealing secret stays in memory and opens one share. A share is on the disk before its key part is sent.
+ * Makes one authority's pieces: its answers in the rounds of a change (docs/authorities.md, "Changing the list").
+ * Invariants: the secret of a sealing key is never written to disk, and decrypts only one share.
+ * A new share is on disk before the authority sends a key part made from that share.
  */
 import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -16,7 +17,7 @@ import type { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import type { AuthorityBase } from './context.ts';
 
-/** The lifetime of an attempt. Authorities accept up to twice as much, because their clocks differ. */
+/** The lifetime of an attempt (one pass through all rounds). Authorities accept up to twice this time, because their clocks differ. */
 export const ATTEMPT_SECONDS = 15 * 60;
 
 type Tools = Pick<AuthorityBase, 'engine' | 'keys' | 'shares' | 'clock' | 'random'>;
@@ -31,7 +32,7 @@ export class ChangePieces {
   }
 
   /**
-   * Returns this authority's piece of the open round. The caller must check the operator's approval first.
+   * Returns this authority's piece for the current round. The caller must check the operator's approval first.
    * @param isInvited Set if this authority has no network yet.
    * @throws AppError `CHANGE_INVALID`
    */
@@ -44,7 +45,7 @@ export class ChangePieces {
     return signPiece(keys.account, documentId(change.document), toHex(await this.#content(change, isInvited)));
   }
 
-  /** Deletes the sealing secrets of attempts that have expired or that a final change has overtaken. */
+  /** Deletes an attempt's sealing secret if the attempt has expired, or if a change with the attempt's number is already final. */
   forget(state?: AuthoritiesState): void {
     for (const [proposer, { number, until }] of this.#sealing)
       if (until * 1000 < this.#tools.clock.nowMs() || number <= (state?.changes ?? 0)) this.#sealing.delete(proposer);
@@ -75,7 +76,8 @@ export class ChangePieces {
       const { contribution, deal } = contribute(engine, change.sealingKeys, change.contextOf(keys.account.address), random);
       return concatBytes(encodeDeal(engine, deal), encodeContribution(engine, contribution));
     }
-    // An invitation names its own chain, which must not select a share from another invitation.
+    // An invited authority must not use a stored share here.
+    // The inviter chooses the chain, and could forge a state that selects the share from a different invitation.
     const held = isInvited ? null : await shares.current(change.state);
     if (held === null) throw changeInvalid(say`This authority has no current share.`);
     return concatBytes(encodeDeal(engine, makeDeal(engine, held.share, change.sealingKeys, random)), encodeTwins(engine, held.twins));

@@ -1,5 +1,6 @@
 /**
- * Carries out the change that this authority's operator proposed. The proposal is stored and retried until it is settled or expires.
+ * Carries out the change of the authorities that this authority's operator proposed.
+ * The proposal is stored and retried until it takes effect, becomes impossible or expires.
  * The last approval therefore completes a change, even after a crash or while the proposing operator is away.
  */
 import { z } from 'zod';
@@ -31,7 +32,10 @@ import { ATTEMPT_SECONDS } from './change-pieces.ts';
 import { notProposer, type Seat } from './change-seats.ts';
 import type { AuthorityBase } from './context.ts';
 
-/** The pause after an attempt that got past the consents. It keeps the unfinished shares below their limit. */
+/**
+ * The pause after an attempt that completed the consent round. Each such attempt can leave a pending share at every authority.
+ * The pause keeps the number of these shares below `PENDING_SHARES_MAX`.
+ */
 const RETRY_MS = 90_000;
 
 const proposalDocument = 'authority-change';
@@ -47,7 +51,7 @@ export class ChangeProposer {
   readonly #parts: AuthorityBase & ProposerParts;
   readonly #inTurn = takeTurns();
   #pausedUntilMs = 0;
-  /** The companies that sent an invalid piece in the last signed attempt. */
+  /** The companies that sent an invalid answer in the last attempt that completed all rounds. */
   #faulty: string[] = [];
 
   constructor(base: AuthorityBase, parts: ProposerParts) {
@@ -129,7 +133,8 @@ export class ChangeProposer {
     const waiting = obstacles.filter(({ reason }) => reason === 'waiting').map(({ account }) => account);
     if (change.round === 'consent') {
       const informed = [...waiting, ...change.pieces.map(({ author }) => author)];
-      // This request only shows the operators who has approved. The next attempt reports an authority that fails here.
+      // This request only passes on the consents, so each operator can see which companies have approved.
+      // Failures are ignored here, because the next attempt reports them.
       await Promise.allSettled(
         informed.map((account) => this.#ask(cardOf(account), terms, { ...change.document, consents: [...change.pieces], needed })),
       );

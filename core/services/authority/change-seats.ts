@@ -1,4 +1,8 @@
-/** The two roles in a change: a member checks proposals against its network, and a newcomer has only its operator's approval. */
+/**
+ * A seat is an authority's role in a change of the authorities.
+ * A member already belongs to a network, and checks proposals against that network.
+ * A newcomer has no network yet, and relies on its operator's approval.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
@@ -28,12 +32,15 @@ import type { Signatures } from './signatures.ts';
 export interface Seat {
   /** Returns the present authorities, or null for a newcomer. */
   present(): readonly AuthorityCard[] | null;
-  /** Checks an attempt before the operator sees it. A newcomer returns null, because it reads only approved chains. */
+  /**
+   * Checks an attempt before the operator sees it, and returns the state of the contract `Authorities`.
+   * A newcomer returns null, because it contacts a chain only after its operator has approved.
+   */
   check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
   state(proposal: Proposal): Promise<AuthoritiesState>;
   /** Returns the public parameters after a final change. */
   parameters(terms: ChangeTerms): Promise<Hex | undefined>;
-  /** Applies the final changes. A member returns the state that it read. */
+  /** Applies the changes that have become final on the chain. A member also returns the state of the contract `Authorities`. */
   follow(): Promise<AuthoritiesState | undefined>;
   /** Sends a signed call and waits until it is final. */
   make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
@@ -95,7 +102,7 @@ export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined:
   };
 }
 
-/** Returns the invitations whose share is current on their chain. Deletes the shares that can never become current. */
+/** Returns the invitations whose change has become final on the inviter's chain. Deletes the shares that can never be used. */
 export async function finalInvitations(base: AuthorityBase): Promise<Invitation[]> {
   const { shares } = base;
   const checks = (await shares.pending()).map(async ({ published, invitation }) => {
@@ -106,7 +113,7 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
   });
   const results = await Promise.allSettled(checks);
   const final = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-  // The chain of an abandoned founding may be gone. Its error must not hide another invitation.
+  // The chain of an abandoned founding may be unreachable. Ignore such an error if a different invitation has become final.
   for (const result of results) if (result.status === 'rejected' && (final.length === 0 || !isAppError(result.reason))) throw result.reason;
   return final;
 }
@@ -117,7 +124,10 @@ function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityB
   return reader.state().finally(() => provider.destroy());
 }
 
-/** Checks every contract of an invitation. With a forged registry, the inviting company could request the keys of any owner. */
+/**
+ * Checks that every contract in an invitation has known code.
+ * With a forged `EntityRegistry`, the inviting company could request the keys of any owner.
+ */
 async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {
   if (proposal.kind === 'change') {
     const { network } = readNetworkFile(proposal.file);

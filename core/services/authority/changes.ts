@@ -1,4 +1,4 @@
-/** Serves the routes that found a network and change its authorities, and watches the chain for final changes (docs/authorities.md). */
+/** Serves the routes for founding a network and changing its authorities. Watches the chain for final changes (docs/authorities.md). */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
@@ -18,13 +18,19 @@ import { CALL_BODY_BYTES_MAX, type Signatures } from './signatures.ts';
 
 /** The polling interval while a change is open. */
 const POLL_MS = 2000;
-/** The polling interval right after a share has arrived. The next list may have no majority until its newcomers have joined. */
+/**
+ * The polling interval right after a new share has arrived.
+ * It is short, because the changed network may have no working majority until the new authorities have seen the change and joined.
+ */
 const EAGER_POLL_MS = 250;
-/** The operator gets an answer after this time at the latest, and then asks again. */
+/** The longest time that the operator's request waits for a result. If there is no result yet, the operator's program asks again. */
 const ANSWER_MS = 3000;
 
 export interface NewcomerChanges extends Required<BackgroundTask> {
-  /** Returns the final foundings in which this authority holds a share, with the parameters that it computed. */
+  /**
+   * Returns the foundings that are final on the chain and gave this authority a share.
+   * Each entry includes the public parameters that this authority computed.
+   */
   founded(): Promise<{ proposal: Extract<Proposal, { kind: 'founding' }>; parameters: Hex }[]>;
 }
 
@@ -64,7 +70,8 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
 
   const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
-    // A newcomer knows no keys, so its operator must confirm the proposer by the code.
+    // A newcomer knows no other authority's key, so it accepts any signer.
+    // Its operator confirms the proposer by comparing the proposal's code, for example by phone.
     if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
     return keyId;
   };

@@ -1,6 +1,8 @@
 /**
- * A founder's last step: it checks the first network file, signs the file's hash, and waits until the chain has recorded it.
- * Invariant: a founder signs only if the file has the approved terms, the founded parameters and contracts with known code.
+ * The last step of founding a network.
+ * Each founder checks the first network file, signs the file's hash, and waits until the chain has recorded that hash.
+ * Invariant: a founder signs only if the file matches the approved proposal and the public parameters that the founders generated.
+ * All contracts in the file must also have known code.
  */
 
 import type { FastifyInstance } from 'fastify';
@@ -24,7 +26,7 @@ import { storedNetworkFile, storeNetworkFile } from './network-files.ts';
 const signedDocument = 'authority-first-file';
 const signedSchema = z.strictObject({ version: z.literal(1), file: z.string() });
 
-/** Returns the call that records the first file of a network. */
+/** Returns the contract call that records the hash of the first network file. */
 export function firstFileCall(contract: Hex, file: string, until: number): AuthoritiesCall {
   return { ...nameEffect(contract, null, networkFileHash(file)), until };
 }
@@ -47,7 +49,7 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
   });
 }
 
-/** Returns the first file once the founding is complete. */
+/** Returns the first network file, or undefined until the founding is complete. */
 export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBase): Promise<string | undefined> {
   const signed = await documents.load(signedDocument, signedSchema);
   if (signed === undefined) return undefined;
@@ -56,7 +58,7 @@ export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBa
   const reader = createAuthoritiesReader(provider, network.pkg.enrolmentAddress, network.chain.confirmations);
   const { networkFile } = await reader.state().finally(() => provider.destroy());
   if (networkFile === null) return undefined;
-  // An unknown hash belongs to a later file. The authority fetches that file after it has joined.
+  // If no stored file has the recorded hash, the network already has a newer file. The authority fetches that file after it has joined.
   return (await storedNetworkFile(home, networkFile)) ?? signed.file;
 }
 

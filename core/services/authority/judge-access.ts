@@ -1,4 +1,7 @@
-/** Gives an authority's judge access to sold data: its turns, the datasets' keys, and a signer that proxies accept. */
+/**
+ * Gives an authority's judge access to sold data.
+ * It finds the sales that the judge may check now, fetches their datasets' keys, and provides a signer that proxies accept.
+ */
 import { Wallet } from 'ethers';
 import { KeyCollector } from '../../adapters/http/key-collector.ts';
 import { PanelClient } from '../../adapters/http/panel-client.ts';
@@ -17,7 +20,7 @@ import type { AuthorityContext } from './context.ts';
 import type { KeyIssuer } from './key-issuer.ts';
 import { publicKeysOf } from './keys.ts';
 
-/** A split copies enrolments unchanged only if they last less than two years. */
+/** This must stay below two years. Splitting a PKG into several authorities shortens any longer enrolment. */
 const ENROLMENT_SECONDS = 365 * 24 * 3600;
 
 export class JudgeAccess {
@@ -40,7 +43,10 @@ export class JudgeAccess {
     return (await trade.soldOffers()).filter((offer) => isInTurn(this.#turn(offer, state), offer, now));
   }
 
-  /** Returns the key of an offer's dataset. A single authority needs no turn. @throws AppError `JUDGE_NOT_IN_TURN` */
+  /**
+   * Returns the key of an offer's dataset. If the network has several authorities, it must be this judge's turn.
+   * @throws AppError `JUDGE_NOT_IN_TURN`
+   */
   async saleKey(identity: string, offer: TradeOffer): Promise<IdentityKey> {
     const state = await this.#issuer.state();
     const turn = this.#turn(offer, state);
@@ -53,7 +59,10 @@ export class JudgeAccess {
     return this.#key(identity, { offerId: null, comparison }, await this.#issuer.state());
   }
 
-  /** Returns the signer of requests to proxies. They know the authorities from the network file; an unlisted PKG enrols itself. */
+  /**
+   * Returns the signer of requests to proxies. Proxies accept the authorities that the network file lists.
+   * If the network has no such list, the PKG first enrols its account as a pseudonym.
+   */
   async signer(): Promise<RequestSigner> {
     if (this.#context.authorities === null) await this.#enrol();
     return pseudonymSigner(this.#context.keys);

@@ -60,7 +60,7 @@ export class KeyIssuer {
     return (await this.#context.authorities?.state()) ?? null;
   }
 
-  /** Makes and logs a part. The caller has checked the requester's right to it. */
+  /** Makes a key part and logs its issuance. The caller must have checked that the requester may have the key. */
   async part(identity: string, state: AuthoritiesState | null): Promise<IdentityKey> {
     const { engine, random, database, clock, log } = this.#context;
     const share = await this.#share(state);
@@ -116,7 +116,7 @@ export class KeyIssuer {
     const share = await shares.current(state);
     if (this.#isConfirmed) return share;
     const [onChain, own] = [await chain.parametersHash(), followed.network.pkg.parametersHash];
-    // An authority without a share still runs, because the next change of the list can give it one.
+    // An authority without a share still runs, because the next change of the authorities can give it a share.
     const fits = share === null ? state !== null : checkTwins(engine, this.parameters, share.twins);
     if (onChain !== own || !fits)
       throw new AppError(

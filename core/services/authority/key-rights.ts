@@ -1,6 +1,7 @@
 /**
- * Decides who may have the key of an identity (paper section 6.2; docs/authorities.md). Every rule reads the final chain.
- * A receiving identity belongs to the buyer. A dataset's identity belongs to the owner, to buyers, and to judges in their turn.
+ * Decides who may have the key of an identity (paper section 6.2; docs/authorities.md). Every rule reads only final blocks.
+ * Only an offer's buyer gets the key of the offer's receiving identity.
+ * A dataset's key goes to its owner, to its buyers, and to a judge during that judge's turn.
  */
 import { id } from 'ethers/hash';
 import { AppError } from '../../base/app-error.ts';
@@ -110,7 +111,7 @@ export class KeyRights {
     });
   }
 
-  /** Returns whether `text` is the identity of this recorded dataset, including its owner and contract. */
+  /** Returns whether the dataset is recorded and `text` is its identity. The owner and the contract in `text` must match too. */
   async #isRecorded(datasetId: Hex, text: string): Promise<boolean> {
     const { chain, contracts } = this.#context.followed.network;
     const record = await this.#context.chain.dataRecord(datasetId);

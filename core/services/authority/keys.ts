@@ -10,7 +10,7 @@ import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 import type { AuthorityCard } from '../../sharing/network-file.ts';
 
 export const accountDocument = 'pkg-authority';
-/** Only a PKG of version 1 has `masterSecret`, until it is split. */
+/** Only a PKG of version 1 has `masterSecret`. The secret is deleted when that PKG is split into several authorities. */
 export const accountSchema = z.strictObject({
   version: z.literal(1),
   masterSecret: hexUpTo(256).optional(),

@@ -1,4 +1,7 @@
-/** Stores network files by hash. An authority stores a file before it signs the hash, so it can serve the file once the call is final. */
+/**
+ * Stores network files by hash. An authority stores a file before it signs the file's hash.
+ * It can therefore serve the file as soon as the chain has recorded that hash.
+ */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

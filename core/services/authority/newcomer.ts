@@ -11,13 +11,13 @@ import { addChanges, repeat } from './changes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';
 import { type ServerConfig, startAuthorityServer } from './server.ts';
 
-/** Starts the service. After `onJoined`, the caller must replace it with the service of an authority in a network. */
+/** Starts the service. After `onJoined`, the caller must stop this service and start the regular authority service. */
 export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoined: () => void): Promise<RunningService> {
   return startAuthorityServer(config, async (app, base) => {
     const joinNetwork = async (file: string): Promise<void> => {
       const { name, serial, pkg } = readNetworkFile(file).network;
       const company = join(base.home, '..');
-      // `createNetwork` writes the first founder's copy, because that copy marks the founding as complete.
+      // In the first founder's company folder, `network.json` marks the founding as complete. So only `createNetwork` writes it there.
       const isFirstFounder = serial === 1 && pkg.url === card.url;
       if (!isFirstFounder && existsSync(join(company, 'operator'))) await writeFileAtomically(join(company, 'network.json'), utf8(file));
       await writeFileAtomically(join(base.home, 'network.json'), utf8(file));

@@ -32,7 +32,10 @@ export function paymentPolicy({ followed, provider, applications }: AuthorityCon
   };
 }
 
-/** One approval revokes a member with all its pseudonyms. The authority then signs the other revocations by itself. */
+/**
+ * The operator approves the revocation of one pseudonym.
+ * The authority then signs the revocations of the member's other pseudonyms without asking again.
+ */
 export function revocationPolicy({ followed, provider, applications }: AuthorityContext, signatures: Signatures): CallPolicy {
   const pseudonymIn = (call: AuthoritiesCall) =>
     argumentsOf(call, 'entityRegistry', followed.network.contracts.entityRegistry, 'revoke(address)')?.[0];
@@ -89,7 +92,8 @@ export function validatorPolicy({ followed, provider, random }: AuthorityContext
       if (order === null) return;
       const isPending = async () => (await askValidators(provider, followed.network)).number === order.epoch;
       try {
-        // Any account may send an approved order, without fees. A fresh account cannot collide with the outbox's nonces.
+        // Any account may send an approved order (the new list of validators), without fees.
+        // Use a fresh account, because the authority's own account could reuse a nonce of its outbox.
         if (await isPending()) await sendOrder(provider, toHex(random.bytes(32)), encodeMembershipOrder(order));
       } catch (error) {
         // Another authority may have sent the order first.

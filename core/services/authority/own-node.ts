@@ -1,4 +1,7 @@
-/** Sets the chain node that a company's authority reads. A lying node could obtain key parts by inventing a sale. */
+/**
+ * Sets the chain node that a company's authority reads.
+ * The node must be trustworthy, because it could obtain key parts by reporting a sale that never happened.
+ */
 import { join } from 'node:path';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';

@@ -1,6 +1,6 @@
 /**
- * Carries out the calls that this authority's operator proposed or approved. It retries each call until the call is final or expires.
- * The last approval therefore makes the call, even after a crash or while the proposing operator is away.
+ * Carries out the contract calls that this authority's operator proposed or approved. Each call is retried until it is final or expires.
+ * A call is therefore executed after its last approval, even after a crash or while the proposing operator is away.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -18,7 +18,7 @@ import type { AuthorityContext } from './context.ts';
 import { CALL_BODY_BYTES_MAX, callRefused, type Signatures } from './signatures.ts';
 
 const RETRY_MS = 15_000;
-/** The operator gets an answer after this time at the latest, and then asks again. */
+/** The longest time that the operator's request waits for a result. If there is no result yet, the operator's program asks again. */
 const ANSWER_MS = 3000;
 
 type ProposalsContext = Pick<AuthorityContext, 'keys' | 'requireOperator' | 'log' | 'stopped'> & {

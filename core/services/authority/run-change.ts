@@ -1,4 +1,7 @@
-/** Proposes a founding or a change to the operator's own authority, which then asks the other authorities. */
+/**
+ * Sends a proposal to the operator's own authority, which then asks the other authorities.
+ * The proposal either founds a network or changes its authorities.
+ */
 import { Wallet } from 'ethers';
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
@@ -21,7 +24,7 @@ interface ChangeOrder {
 }
 
 /**
- * Approves a proposal and returns once the change is final. Safe to repeat. `faulty` names the companies that sent an invalid piece.
+ * Approves a proposal and returns once the change is final. Safe to repeat. `faulty` names the companies that sent an invalid answer.
  * @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*`
  */
 export async function runChange({ home, keys, proposal, signal }: ChangeOrder): Promise<{ parameters: Hex; faulty: string[] }> {

@@ -1,4 +1,4 @@
-/** Runs an authority's HTTP server, with or without a network. The caller adds the routes. */
+/** Runs an authority's HTTP server, both before and after the authority joins a network. The caller adds the routes. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { openServiceDatabase } from '../../adapters/home/service-database.ts';

@@ -20,7 +20,7 @@ import { accountDocument, accountSchema } from './keys.ts';
 export const PENDING_SHARES_MAX = 16;
 
 const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
-/** Tells an authority without a network which chain decides about a share. */
+/** Stored with an invited authority's share. It names the chain on which to check whether the share's change has become final. */
 export type Invitation = z.infer<typeof invitationSchema>;
 
 const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: invitationSchema.optional() });
@@ -45,7 +45,11 @@ export class Shares {
     this.#engine = engine;
   }
 
-  /** Stores the share of change `number`. The share becomes current once the contract holds `published`. @throws AppError `CHANGE_INVALID` */
+  /**
+   * Stores the share of change `number`.
+   * The share becomes current once the contract `Authorities` holds `published`, the public data of the new shares.
+   * @throws AppError `CHANGE_INVALID`
+   */
   add(number: number, published: Hex, share: G2Element, pending?: Held['pending']): Promise<void> {
     return this.#inTurn(async () => {
       const others = (await this.#load()).filter((held) => held.published !== published);
@@ -74,12 +78,15 @@ export class Shares {
     });
   }
 
-  /** Lists the shares that wait for their change, without the secrets. */
+  /** Lists the shares whose change is not final yet. The result contains no secrets. */
   async pending(): Promise<{ published: Hex; invitation: Invitation | undefined }[]> {
     return (await this.#load()).flatMap(({ published, pending }) => (pending ? { published, invitation: pending.invitation } : []));
   }
 
-  /** Deletes one share if `state` rules it out. Keeps all others, because invitations can come from different networks. */
+  /**
+   * Deletes the share identified by `published` if `state` shows that it can never be used.
+   * Keeps all other shares, because they may belong to invitations from other networks.
+   */
   discardIfUnusable(published: Hex, state: AuthoritiesState): Promise<void> {
     return this.#inTurn(async () => {
       const all = await this.#load();
@@ -108,7 +115,10 @@ export class Shares {
   }
 }
 
-/** Uses the block's time. By the local clock, a share could expire although a block with its change is about to become final. */
+/**
+ * Returns whether a share is current or may still become current. Expiry is measured by block time.
+ * With the local clock, a share could be deleted just before its change becomes final.
+ */
 function isUsable({ number, published, pending }: Held, state: AuthoritiesState): boolean {
   return published === state.shares || (number > state.changes && state.blockSeconds <= (pending?.until ?? Number.POSITIVE_INFINITY));
 }

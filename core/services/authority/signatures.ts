@@ -26,7 +26,7 @@ import { requireSignedBody } from '../request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 
-/** The size limit of a body with a call and its support. */
+/** The size limit of a request body that holds a call and its evidence (`support`), such as a network file. */
 export const CALL_BODY_BYTES_MAX = 2 * NETWORK_FILE_BYTES_MAX;
 
 const CONFIRMATION_POLL_MS = 1000;
@@ -104,7 +104,7 @@ export class Signatures {
   }
 
   /**
-   * Signs a call without asking the policies, and asks the other authorities to sign. With a majority, it makes the call.
+   * Signs a call without asking the policies, and asks the other authorities to sign. If a majority signs, sends the call to the chain.
    * Safe to repeat. @throws AppError `CHAIN_*`
    */
   async collect(call: AuthoritiesCall, support?: string): Promise<CallProgress> {
@@ -136,7 +136,11 @@ export class Signatures {
     return { isMade: true, missing: [] };
   }
 
-  /** Sends a call with ordered signatures and waits until it is final. Another authority may send it first. @throws AppError `CHAIN_*` */
+  /**
+   * Sends a call to the chain and waits until it is final. Also succeeds if another authority sends the call first.
+   * `signatures` must be sorted by `orderedSignatures`.
+   * @throws AppError `CHAIN_*`
+   */
   async make(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void> {
     const { outbox, keys, stopped } = this.#context;
     const made = { contract: 'authorities' as const, address: this.#domain.contract, method: 'make', arguments: [call, signatures] };
@@ -157,7 +161,7 @@ export class Signatures {
     return this.#reader.isMade(call);
   }
 
-  /** Runs the policies' steps that follow a final call. */
+  /** Runs each policy's `afterMade` step. The call must be final. */
   async complete(call: AuthoritiesCall): Promise<void> {
     for (const policy of this.#policies) await policy.afterMade?.(call);
   }

@@ -1,4 +1,4 @@
-/** Founds the secret of a network that has one authority. Only the authority's share is stored. */
+/** Generates the secret of a new network that has one authority. Only the authority's share is stored. */
 import { Wallet, ZeroHash } from 'ethers';
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { deployAuthorities } from '../../adapters/chain/contract-deployment.ts';
@@ -25,7 +25,10 @@ export interface FoundedSecret {
   readonly parametersHash: Hex;
 }
 
-/** Deploys `Authorities` and publishes the first share. After an interruption, a second call uses a new contract and a new secret. */
+/**
+ * Deploys `Authorities`, stores the authority's share, and records the share's public data on the chain.
+ * If this function runs again after an interruption, it uses a new contract and a new secret.
+ */
 export async function foundAlone(deployer: Parameters<typeof deployAuthorities>[0], documents: Documents): Promise<FoundedSecret> {
   const { provider, deployerKey } = deployer;
   const engine = await createMclEngine();

@@ -29,7 +29,7 @@ const DISSENT_MS = 3000;
 
 const documentOf = (offerId: bigint) => `verdict-${offerId.toString(16)}`;
 
-/** Returns the call of a verdict. All judges build the same call, so their signatures can be combined. */
+/** Returns the contract call that records a verdict. All judges build the same call, so their signatures can be combined. */
 export function verdictCall({ market, offerId, dueAt }: TradeOffer, atFault: boolean): AuthoritiesCall {
   const data = loadContractArtifact('tradeMarket').abi.encodeFunctionData('decide', [offerId, atFault]) as Hex;
   return { target: market, value: '0', data, until: Number(dueAt) };
@@ -49,7 +49,7 @@ export class Verdicts implements CallPolicy {
     return this.#context.documents.load(documentOf(offerId), judgementSchema);
   }
 
-  /** Accepts only the call of this judge's own verdict. */
+  /** Agrees to sign a verdict only if this judge has reached the same verdict. */
   async rule(call: AuthoritiesCall): Promise<Ruling | null> {
     const [, selector, id] = /^(0x.{8})(.{64}).{64}$/.exec(call.data) ?? [];
     if (selector !== loadContractArtifact('tradeMarket').abi.getFunction('decide')?.selector) return null;
@@ -60,7 +60,10 @@ export class Verdicts implements CallPolicy {
     return isOwn ? { kind: 'sign' } : { kind: 'refuse', reason: say`its judge reached another verdict` };
   }
 
-  /** Stores `found` as the verdict unless there is one, and sends the verdict. Safe to repeat. @throws AppError `AUTHORITIES_WAITING` */
+  /**
+   * Stores `found` as the verdict, unless a verdict is already stored. Then sends the stored verdict. Safe to repeat.
+   * @throws AppError `AUTHORITIES_WAITING`
+   */
   async send(offerId: bigint, found: Judgement): Promise<Judgement> {
     const { trade, provider, followed, keys, outbox, stopped, log } = this.#context;
     const offer = await trade.offer(offerId);
@@ -84,7 +87,7 @@ export class Verdicts implements CallPolicy {
     return this.#inTurn(async () => {
       const stored = await this.stored(offerId);
       if (stored !== undefined) return stored;
-      // A reason can quote the owner's data. A long quote must not prevent the verdict.
+      // A reason can quote the owner's data. Shorten the reason, because a verdict with too long a reason could not be saved.
       const verdict = found.ok ? found : { ...found, reason: found.reason.slice(0, REASON_LENGTH_MAX) };
       await this.#context.documents.save(documentOf(offerId), judgementSchema, verdict);
       return verdict;
