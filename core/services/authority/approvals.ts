@@ -69,7 +69,7 @@ export class Approvals {
     return state;
   }
 
-  /** Stores the operator's decision. A refusal can be reversed, an approval cannot. @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL` */
+  /** Stores the operator's decision. Only a refusal can be reversed. @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL` */
   async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<StoredApproval> {
     let isChanged = false;
     const decided = await this.#update(id, (known) => {
