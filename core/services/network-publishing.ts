@@ -1,5 +1,6 @@
 /**
- * Publishes the next network file. Before the hand-over the operator's signature is enough. Afterwards a majority must name the file.
+ * Publishes the next network file. Before the hand-over the operator's signature is enough.
+ * Afterwards a majority of the authorities must approve the file by recording its hash on the chain.
  * Invariant: the operator stores a draft before any service sees it. A retry therefore publishes the same file and deploys nothing.
  */
 import { existsSync } from 'node:fs';
@@ -49,7 +50,10 @@ interface Publication {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Puts the next file into force and returns its network. Safe to repeat. @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*` */
+/**
+ * Publishes the next network file and returns the network that it describes. Safe to repeat.
+ * @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`
+ */
 export async function publishNetworkFile(publication: Publication): Promise<Network> {
   const { home, operator, known, intent, signal } = publication;
   const keys = await openOperatorKeys(operator);
@@ -72,7 +76,7 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   }
 }
 
-/** Writes a file that is in force to `home`, and to the homes of the services inside that folder. */
+/** Writes the current network file to `home`, and to the homes of the services inside that folder. */
 export async function distributeNetworkFile(home: string, text: string): Promise<Network> {
   const { network } = readNetworkFile(text);
   const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });

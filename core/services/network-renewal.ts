@@ -1,6 +1,7 @@
 /**
  * Fetches a newer network file from the network's services.
- * Invariant: once the contract `Authorities` names a file, no other file is accepted. Until then the pinned signer must sign the file.
+ * Invariant: once the contract `Authorities` holds the hash of an approved file, no other file is accepted.
+ * Until then, a new file must have the same signer as the known file.
  * New contracts must have bytecode that this program knows.
  */
 
@@ -42,9 +43,9 @@ export async function networkIn(home: string): Promise<HeldNetwork> {
 
 interface Asking {
   readonly rpcUrl?: string | undefined;
-  /** Set if the caller is an authority. It must not rely on the answer of a sole PKG, which may be the caller itself. */
+  /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
-  /** Asks the chain even if the known file has one authority, whose copy can be some seconds behind. */
+  /** Asks the chain even if the known file lists only one authority. That authority may serve an outdated file for some seconds. */
   readonly asksChain?: boolean;
   /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
@@ -92,7 +93,7 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
   if (named === undefined || named === networkFileHash(known.text)) return undefined;
-  // The own authority has stored the file if it signed the hash.
+  // If our own authority signed the approval, it has a copy of the file in its home.
   const pkgHome = asking.isPkg ? home : join(home, 'pkg');
   const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? (await storedNetworkFile(pkgHome, named));
   const services = [...(network.authorities?.members ?? []), ...network.proxies];
@@ -105,7 +106,10 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   });
 }
 
-/** Asks the PKG, because a new market is unusable until the PKG knows it. Asks the proxies only if the PKG supplies no file. */
+/**
+ * Fetches the PKG's network file, or the proxies' files if the PKG supplies none.
+ * The PKG comes first, because a new market is unusable until the PKG knows that market.
+ */
 async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise<HeldNetwork[]> {
   const ofPkg = isPkg ? null : await networkAt(network.authorities?.members[0] ?? network.pkg, network, signal);
   const files = ofPkg === null ? await Promise.all(network.proxies.map((proxy) => networkAt(proxy, network, signal))) : [ofPkg];

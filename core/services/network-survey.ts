@@ -17,7 +17,7 @@ export const lagMax = 5;
 /** After this timeout a validator counts as unreachable. */
 export const answerMs = 5_000;
 
-/** A queried validator, with its key from the genesis document if it is listed there. */
+/** A queried validator. `key` comes from the genesis document, and is null if it is unknown. */
 export interface AskedValidator {
   readonly key: Hex | null;
   readonly url: string;
@@ -66,7 +66,7 @@ interface MemberStanding {
   readonly strangersRefused: number;
   /**
    * The reason why the validator does not answer, or an error on one of its connections. If several connections have errors, a
-   * connection to a running peer is reported first.
+   * connection to a reachable peer is preferred.
    */
   readonly fault: ToldFault | null;
 }

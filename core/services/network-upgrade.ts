@@ -120,8 +120,8 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
 }
 
 /**
- * Returns the proxies with their chain accounts. If all proxies are in this folder, creates enough new ones that offers still work
- * while one proxy is offline.
+ * Returns the proxies with their chain accounts. If all proxies have their homes in `home`, also creates more proxies as needed.
+ * The goal is twice the threshold, because offers then still work while one proxy is offline.
  */
 async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);
@@ -133,7 +133,7 @@ async function proxiesOf(home: string, lock: DocumentLock, network: Network): Pr
   return proxies;
 }
 
-/** Reads the account from the proxy's home. A running or remote proxy is asked instead. */
+/** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks it over HTTP instead. */
 async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
   const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(inUse) : undefined;
   if (store !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Sends an operator's payments, revocations and validator orders. Before the hand-over the operator's account sends them.
- * Afterwards they are proposals to the authorities, and throw `AUTHORITIES_WAITING` while approvals are missing.
+ * Sends an operator's payments, revocations and validator changes. Before the hand-over the operator's account sends them.
+ * Afterwards they are proposals to the authorities, and the methods throw `AUTHORITIES_WAITING` while approvals are missing.
  */
 import { type TransactionRequest, Wallet } from 'ethers';
 import { orderEffect, paymentEffect, revocationEffect } from '../adapters/chain/call-effects.ts';
@@ -28,7 +28,7 @@ interface PowersParts {
 
 export class OperatorPowers {
   readonly wallet: Wallet;
-  /** Orders the transactions of the operator's account, because concurrent transactions would get the same nonce. */
+  /** Runs the transactions of the operator's account one at a time, because concurrent transactions would get the same nonce. */
   readonly inTurn = takeTurns();
   readonly #parts: PowersParts;
 
@@ -37,7 +37,7 @@ export class OperatorPowers {
     this.wallet = new Wallet(parts.treasuryKey, parts.provider);
   }
 
-  /** Returns null before the hand-over. Completes an interrupted hand-over, so call it inside {@link inTurn}. */
+  /** Returns null before the hand-over. Call it inside {@link inTurn}, because it may send transactions to finish a hand-over. */
   readonly majority = async (): Promise<Majority | null> => {
     const { provider, network, treasuryKey, authority } = this.#parts;
     const majority = await majorityOf(provider, network, authority);
@@ -61,7 +61,7 @@ export class OperatorPowers {
     });
   }
 
-  /** Revokes on the chain the pseudonyms of a member that the operator has revoked at its authority. */
+  /** Revokes a member's pseudonyms on the chain. The operator must first revoke the member at the operator's own authority. */
   async revoke(applicationId: Hex): Promise<void> {
     const { provider, network, authority, pkg } = this.#parts;
     const registry = network.contracts.entityRegistry;

@@ -1,4 +1,4 @@
-/** Connects an operator to its company's authority, to decide proposals and to propose calls. */
+/** Connects an operator to its company's authority, to decide on proposals and to propose contract calls. */
 
 import { AuthorityOperatorClient } from '../adapters/http/authority-client.ts';
 import { keySigner } from '../adapters/http/request-signature.ts';
@@ -6,7 +6,7 @@ import { fromHex, type Hex } from '../base/bytes.ts';
 import { requestKeyFrom } from '../crypto/request-key.ts';
 import { ownDestination } from './authority/cards.ts';
 
-/** Returns the client of the authority that belongs to the folder of a network or company. */
+/** Returns a client for the operator's own authority. `home` is the folder of the network or company. */
 export async function ownAuthority(home: string, decisionKey: Hex): Promise<AuthorityOperatorClient> {
   return new AuthorityOperatorClient(await ownDestination(home), keySigner(requestKeyFrom(fromHex(decisionKey))));
 }

@@ -1,6 +1,6 @@
 /**
- * Creates and opens a person's home. Before anything is encrypted or paid, it checks the signer of the network file and the hash of the
- * public parameters.
+ * Creates and opens a person's home. Opening checks the signer of the network file and the hash of the public parameters,
+ * before anything is encrypted or paid.
  */
 import { join } from 'node:path';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -24,8 +24,8 @@ interface JoiningConfig extends ParticipantConfig {
 }
 
 /**
- * Opens the home left by an interrupted attempt to join. Returns undefined if there is no such home, or if it has already applied to
- * the PKG.
+ * Opens the home left by an interrupted attempt to join. Returns undefined if there is no such home, or if its user has already applied
+ * to the PKG.
  */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;

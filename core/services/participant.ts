@@ -76,7 +76,7 @@ export interface ParticipantConfig {
   readonly transfer?: TransferOptions;
   /** Called for each unreadable record in the home. The other records are still used. */
   readonly onUnreadable?: (error: AppError) => void;
-  /** Called when an authority's part of a key is false or missing. */
+  /** Called when an authority's part of a key is invalid or missing. */
   readonly onFaultyAuthority?: OnFaultyAuthority;
   /** If absent, files are processed in this process and proofs are made by the default prover. */
   readonly workplace?: Workplace;
@@ -276,7 +276,7 @@ export class Participant {
     });
   }
 
-  /** Checks whether a majority of the authorities and each proxy are reachable. */
+  /** Reports which services are reachable. `pkg` is true if a majority of the authorities answer. */
   async servicesThatAnswer(): Promise<{ readonly pkg: boolean; readonly proxies: readonly boolean[] }> {
     const answers = (service: { info(): Promise<unknown> }) =>
       service.info().then(
@@ -340,7 +340,10 @@ export class Participant {
     return status;
   }
 
-  /** Asks the authorities for the status of the application. An enrolled member stays approved while new authorities decide. */
+  /**
+   * Asks the authorities for the status of the application.
+   * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
+   */
   async application(): Promise<Admission> {
     const admission = await this.pkg.admission(this.#applicationId());
     const isMember = this.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');

@@ -19,7 +19,7 @@ export const identityDocument = 'identity';
 export const identitySchema = z.strictObject({
   version: z.literal(1),
   phrase: z.string(),
-  /** The Ed25519 key that had signed the network file when the user joined. A file with another signer must be pinned by its hash. */
+  /** The Ed25519 key that had signed the network file when the user joined. Files of other signers need {@link pinNetworkFiles}. */
   networkSigner: hexOfLength(32),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
@@ -31,7 +31,10 @@ export type Identity = z.infer<typeof identitySchema>;
 const pinsDocument = 'network-pins';
 const pinsSchema = z.strictObject({ version: z.literal(1), hashes: z.array(hexOfLength(32)) });
 
-/** Pins network files by hash. Pin the present file together with the next one, because a crash may leave either file in the home. */
+/**
+ * Stores the hashes of the network files that the home accepts regardless of their signer.
+ * Pass both the current file and the next one, because a crash may leave either file in the home.
+ */
 export function pinNetworkFiles(documents: Documents, texts: readonly string[]): Promise<void> {
   return documents.save(pinsDocument, pinsSchema, { version: 1, hashes: texts.map(networkFileHash) });
 }

@@ -1,4 +1,7 @@
-/** Records where backups of a PKG were saved. After a split the operator must destroy them, because they hold the whole secret. */
+/**
+ * Records where backups of a PKG were saved. Each backup holds the whole master secret.
+ * The operator must therefore destroy the backups once the secret is split among several authorities.
+ */
 
 import { existsSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
@@ -20,7 +23,7 @@ const listIn = (pkgHome: string): string => join(pkgHome, 'backups.txt');
 export async function noteBackup(pkgHome: string, { path, savedAtMs }: KnownBackup): Promise<void> {
   if (!existsSync(join(pkgHome, networkFileName))) return;
   if (((await networkIn(pkgHome)).network.authorities?.members.length ?? 1) > 1) return;
-  // The backup of a full or read-only home must still succeed.
+  // The backup must succeed even if the home's disk is full or read-only.
   await ifWritable(() => appendFile(listIn(pkgHome), `${savedAtMs} ${resolve(path)}\n`, { mode: 0o600 }));
 }
 

@@ -239,7 +239,7 @@ export class PkgEnrolments {
         const [nowMs, seconds] = [clock.nowMs(), limits.enrolmentSeconds];
         const own = reusable(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ?? nextExpiry(earlier, nowMs, seconds);
         const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
-        // Always sign again, because a stored signature may be for the registry that the network had before a split.
+        // Always sign again. A stored signature may be for an old registry, because splitting the PKG (pkg-split.ts) deploys a new one.
         const entry = await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
         kept.set(pseudonym.pseudonym, entry);
         answer.push(entry);
@@ -363,7 +363,10 @@ function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolme
   return nextQuarterMs / 1000 - 1 + enrolmentSeconds;
 }
 
-/** Returns whether `expiry` belongs to this quarter or an earlier one, and leaves at least half of an enrolment's lifetime. */
+/**
+ * Returns whether `expiry` is the standard expiry of enrolments made in this calendar quarter or an earlier one.
+ * More than half of the enrolment's lifetime must also be left.
+ */
 function isRecentExpiry(expiry: number, nowMs: number, enrolmentSeconds: number): boolean {
   const expiryAt = (atMs: number) => nextExpiry(undefined, atMs, enrolmentSeconds);
   return (

@@ -1,6 +1,6 @@
 /**
  * Splits the master secret of a version 1 PKG among several authorities (docs/authorities.md, "Splitting a PKG").
- * First the network moves to new contracts, with the PKG as its only authority. An ordinary change then adds the other companies.
+ * First the network moves to new contracts, with the PKG as its only authority. `changeAuthorities` then adds the other companies.
  */
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -32,7 +32,7 @@ const POLL_MS = 500;
 export type PkgSplit = Pick<AuthoritiesChange, 'add' | 'name'>;
 type Content = Extract<NetworkContent, { version: 2 }>;
 
-/** Whether the PKG of version 1 is still the network's only authority. This includes a split that is not final yet. */
+/** Whether the PKG of version 1 is still the network's only authority. Also true while a split has begun but is not final. */
 export function needsSplit({ authorities, earlier }: Network): boolean {
   return authorities === undefined || authorities.members.every(({ account }) => account === earlier?.enrolmentAddress);
 }
@@ -79,7 +79,7 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
       await distributeNetworkFile(home, known.text);
     }
     await servicesBehind(network);
-    // The PKG kept enrolling in the old registry until it loaded the new file.
+    // The PKG enrols members in the old registry until it loads the new file. Wait for that, then copy the remaining members.
     await untilPkgServes(network, signal);
     await adoptMembers(deployer, network.contracts.entityRegistry);
   } finally {
@@ -87,7 +87,10 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
   }
 });
 
-/** Returns the PKG's card. Checks the whole plan first, so that a mistyped address does not close the market. */
+/**
+ * Checks the whole plan of the split, and returns the PKG's entry (card) for the list of authorities.
+ * A mistyped address must be found now, because the next step replaces the current market.
+ */
 async function checkedPkgCard(home: string, network: Network, split: PkgSplit, signal: AbortSignal | undefined): Promise<AuthorityCard> {
   if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
   await requireUpdatedValidators(network);

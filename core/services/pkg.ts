@@ -1,5 +1,5 @@
 /**
- * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md). With one authority it is the PKG.
+ * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md). A network's only authority is its PKG.
  * This file builds the context and connects the modules.
  */
 

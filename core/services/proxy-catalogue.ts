@@ -84,8 +84,8 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptio
 }
 
 /**
- * Parses and authorizes the entry in a request. Only the owner can list a dataset, but any member may forward the owner's signed
- * withdrawal.
+ * Parses and authorizes the entry in a request. Only the owner can add a dataset to the catalogue.
+ * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
  */
 async function entryIn(
   { chain, network, authenticateOwner, authenticateParty }: CatalogueOptions,

@@ -26,7 +26,7 @@ import { requireUpgraded } from './trade-tools.ts';
 export const proxyFileSchema = z.object({
   version: z.literal(1),
   networkSigner: hexOfLength(32),
-  /** Identifies the network. The signer cannot, because any operator may sign a file that the authorities approve. */
+  /** Identifies the network. `networkSigner` is not enough for that, because any operator may sign an approved network file. */
   parametersHash: hexOfLength(32),
   proxy: marketProxy.omit({ index: true }),
 });

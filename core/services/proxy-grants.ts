@@ -1,6 +1,6 @@
 /**
  * Grants and fragments of version 1 at a proxy (paper, section 6.8).
- * Invariants: a share is stored only if it matches the grant on the final chain. A fragment is made only for the offer's buyer, from
+ * Invariants: a share is stored only if it matches the grant in a final block. A fragment is made only for the offer's buyer, from
  * the recorded header, while the grant is live. After the grant ends, the proxy deletes the share and signs a receipt.
  */
 
@@ -66,7 +66,7 @@ interface KeptGrant {
   readonly liveUntil: number;
 }
 
-/** The number of headers at a proxy, and its grants. */
+/** A proxy's grants, and the number of headers that it stores. */
 export interface GrantStorage {
   readonly headers: number;
   /** The newest grants, up to {@link listedGrantsMax}. */
@@ -132,7 +132,7 @@ export class ProxyGrants {
     }
   }
 
-  /** Deletes expired shares by the local clock alone, so they do not pile up in a long-running proxy. */
+  /** Deletes expired shares, so they do not pile up in a long-running proxy. Uses the local clock and does not ask the chain. */
   #deleteExpired(): void {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000);
     const rows = this.#options.database

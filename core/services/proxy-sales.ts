@@ -1,6 +1,6 @@
 /**
  * Handles version 2 offers at a proxy (docs/trade.md). Before offering, the owner sends header, file and key share, and gets a receipt.
- * Invariants: the proxy signs the receipt only when all three are stored and match the final chain. It keeps all three until the
+ * Invariants: the proxy signs the receipt only when all three are stored and match the chain's final state. It keeps all three until the
  * receipt expires by the chain's clock. It makes fragments only for the buyer, and only after the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
@@ -134,8 +134,8 @@ export class ProxySales {
   }
 
   /**
-   * Returns the chain time until which the proxy must keep an offer's data. A later sale can extend it. Returns null if the obligation
-   * has ended.
+   * Returns the chain time until which the proxy must keep an offer's data. A sale can move this time further ahead.
+   * Returns null if the obligation has ended.
    */
   async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
     const { trade } = this.#options;
@@ -146,8 +146,8 @@ export class ProxySales {
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
     if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;
     if (offer?.state === 'at-fault' || offer?.state === 'no-verdict') return null;
-    // The request was final when the proxy signed. If it is unknown now, our network file or chain node is out of date, so keep the
-    // data.
+    // The request was final when the proxy signed the receipt.
+    // If the request is unknown now, our network file or chain node is out of date, so keep the data.
     const deadline = (await trade.request(request_id))?.deadline ?? now;
     return now <= deadline ? deadline : null;
   }

@@ -82,7 +82,7 @@ const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-me
 /** The response headers of tus that are passed to the client. */
 const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
 
-// Stop FileStore from creating the upload folder, which the proxy does itself. FileStore does not await the result, so a failure would
+// Stop FileStore from creating the upload folder, which the proxy does itself. FileStore does not await the creation, so a failure would
 // crash the process.
 Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
 
