@@ -1,6 +1,6 @@
 /**
- * Authenticates a request: checks the signature, consumes the nonce and applies the signer's rate limit. Keys are read from the final
- * chain for every request, so a revocation takes effect at once.
+ * Authenticates a request: checks the signature, consumes the nonce and applies the signer's rate limit. The signer's key is read from
+ * the chain's final blocks for every request, so a revocation takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import { bodyBytes, takeFromRate } from '../adapters/http/http-service.ts';

@@ -1,4 +1,4 @@
-/** Restores version 2 requests, offers and purchases from the chain. It never publishes, buys or pays, and it keeps existing documents. */
+/** Restores version 2 requests, offers and purchases from the chain. Never publishes, buys or pays. Keeps existing documents. */
 
 import type { ChainHistory, PublishedRequest } from '../adapters/chain/chain-history.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

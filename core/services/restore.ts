@@ -109,7 +109,7 @@ export async function restoreHome(
 /** The part of the identity document that `findPseudonyms` updates. */
 const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
 
-/** Finds the phrase's pseudonyms on the chain and saves them, without the PKG. Returns whether any were new. */
+/** Finds the recovery phrase's pseudonyms on the chain and saves them. Does not need the PKG. Returns whether any were new. */
 async function findPseudonyms({ chain, documents, keysOf }: Participant, report: RestoreReport, options: RestoreOptions): Promise<boolean> {
   const identity = await documents.load('identity', identityShape);
   const known = new Map(identity?.pseudonyms.map(({ index, address }) => [index, address]));
@@ -315,7 +315,7 @@ class Restoration {
     });
   }
 
-  /** Downloads, unpacks and checks a dataset like received data, then moves it to the owner's datasets. */
+  /** Downloads, unpacks and checks the user's own dataset in the same way as a purchase. Then moves it to the user's datasets. */
   async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;

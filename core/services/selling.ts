@@ -52,7 +52,7 @@ export interface TableChoice extends ImportChoices {
   readonly pseudonymIndex: number;
 }
 
-/** The maximum number of readings proofs per transaction. Each proof costs about 250,000 gas. */
+/** The maximum number of proofs of the `readings` circuit per transaction. Each proof costs about 250,000 gas. */
 const PROOFS_PER_TRANSACTION = 16;
 
 /** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
@@ -138,7 +138,7 @@ export async function readyTable(participant: Participant, datasetId: Hex): Prom
 
 /**
  * Proves the remaining readings of the columns at `positions` (default: all), and submits the proofs to the market. If the chain is
- * offline, it still makes and stores all proofs before it throws. The next call submits them. @throws AppError `CHAIN_UNREACHABLE`
+ * offline, this function stores all proofs and then throws. The next call submits the stored proofs. @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function proveReadings(
   participant: Participant,
@@ -224,7 +224,7 @@ const seenSchema = z.strictObject({
 });
 
 /**
- * Reads a request from the chain. If the chain is offline, it returns the home's cached copy, so the owner can still check and prove.
+ * Reads a request from the chain. If the chain is offline, returns the home's cached copy, so the owner can still check and prove.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`
  */
 export async function requestNamed(participant: Participant, requestId: Hex): Promise<KnownRequest> {
@@ -294,8 +294,8 @@ export interface Trial {
 }
 
 /**
- * Checks the owner's data against a request, locally. `chosen` holds a column position for each slot of the requirement. By default,
- * columns are matched by title.
+ * Checks the owner's data against a request, locally. For each column that the request asks for, `chosen` holds a position in the dataset.
+ * By default, columns are matched by title.
  */
 export async function tryRequest(
   participant: Participant,
@@ -345,7 +345,7 @@ export async function draftSale(
     });
   if (!breaksExclusive) await unlessOffline(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);
-  // Proofs compare texts by their numeric codes, and two texts can share a code. If the data has such a colliding text, the proof would
+  // Proofs compare texts by short hashes, and two texts can have the same hash. If the data has such a colliding text, the proof would
   // be valid, but the judge would find the owner at fault.
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {

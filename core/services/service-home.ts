@@ -261,7 +261,10 @@ async function startWithoutNetwork(
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 
-/** Calls `restart` when a split gives the network a new registry, because the chain readers are bound to one registry. */
+/**
+ * Starts a PKG or proxy that belongs to a network. Splitting the PKG into several authorities gives the network a new `EntityRegistry`.
+ * The service then calls `restart`, because its chain readers cannot switch to another registry.
+ */
 async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: ServiceLog, restart: () => void): Promise<Running> {
   const home = store.folder;
   const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;

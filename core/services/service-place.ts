@@ -10,7 +10,7 @@ export interface PlacePlan {
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
 }
 
-/** @throws AppError with `code` for an invalid port or host, `SERVICE_CERTIFICATE_UNUSABLE` */
+/** `code` is the error code to throw for an invalid port or host. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export function placeOf({ port, reach }: PlacePlan, code: string): ServicePlace {
   const invalid = (what: Sentence) => new AppError(code, { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
   if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);

@@ -20,7 +20,7 @@ const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
   transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0) }).nullable(),
-  /** Replaces `transfer` after the hand-over. */
+  /** The payment as a call that the authorities approve. After the hand-over, this field is used instead of `transfer`. */
   call: callSchema.optional(),
   isSent: z.boolean(),
 });
@@ -31,7 +31,7 @@ interface StartingCoinsPorts {
   readonly inTurn: InTurn;
   readonly deliver: TransactionSender['deliver'];
   sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
-  /** Returns null while the operator's account is the treasury. */
+  /** Returns null before the hand-over, when the operator's own account still holds the treasury's coins. */
   majority(): Promise<Pick<Majority, 'callFor' | 'approve'> | null>;
   members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
 }

@@ -9,7 +9,10 @@ import type { TradeTools } from '../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
-/** The calls that begin a trade or lock money. Calls that return money work even if the keys fail their check. */
+/**
+ * These calls begin a trade or lock money, so the market's proving keys must pass their check first.
+ * Calls that pay money back work even if that check fails.
+ */
 const needCheckedKeys = ['publish', 'offer', 'buy'];
 
 /** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */

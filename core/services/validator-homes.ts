@@ -52,7 +52,7 @@ export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<Gene
         listenForPeers: { host: rpc.host, port: peers },
       });
       const listed = { ...names, host, port: peers };
-      // The operator needs this file to add a replaced validator again.
+      // If this validator is ever replaced, the operator needs this file to add it back.
       await writeFileAtomically(join(home.folder, 'validator.json'), utf8(`${JSON.stringify(listed, null, 2)}\n`));
       members.push(listed);
     }

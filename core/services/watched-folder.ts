@@ -1,5 +1,5 @@
 /**
- * Imports new files from a folder automatically, each with the preset for its columns.
+ * Imports new files from a folder automatically, using the import preset that matches each file's columns.
  * Invariant: a file is imported only once. Its name is saved before the next import starts. After an interruption, the watcher retries
  * an import only if it produced no dataset.
  */

@@ -7,7 +7,7 @@ import type { Sentence } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import { hexOfLength, hexUpTo } from './enrolment.ts';
 
-/** The limit for each phase. The network file holds every contribution. */
+/** The maximum number of contributions per phase. A limit is needed because the network file lists every contribution. */
 export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
 /** With more digits, a name could show the code of a contribution that the host has dropped. */
@@ -28,7 +28,7 @@ export const contributorSchema = z.object({
   phase,
   /** The contributor chose this name. Nobody verifies it. */
   name: contributorName,
-  /** 128 bits of the contribution's hash. People compare the code to confirm a name. */
+  /** 128 bits of the contribution's hash. To confirm who contributed, ask the named person for their code and compare it. */
   code: z.string().regex(/^[0-9A-F]{4}(?:-[0-9A-F]{4}){7}$/),
 });
 export type Contributor = z.infer<typeof contributorSchema>;
@@ -38,11 +38,11 @@ export const ceremonyFile = z.object({ sha256: hexOfLength(32), bytes: z.int().p
 export type CeremonyFile = z.infer<typeof ceremonyFile>;
 const transcript = hexUpTo(1024 * CONTRIBUTIONS_MAX);
 
-/** A finished ceremony, as a market's entry in the network file holds it. */
+/** A finished ceremony, as stored in a market's entry in the network file. */
 export const ceremonySchema = z.object({
   /** The file of phase 1. */
   powers: ceremonyFile,
-  /** Has no entries of phase 1 if `powers` is the public file. */
+  /** The contributors of both phases. None are listed for phase 1 if `powers` is the public Powers of Tau file. */
   contributors: contributorsSchema,
   /** The contributions of phase 2, by circuit. */
   transcripts: z.record(z.string().max(80), transcript),

@@ -1,4 +1,7 @@
-/** Formats the address that one company gives to another: an authority's URL, with a fingerprint of its card as the fragment. */
+/**
+ * Formats an authority's address, which one company gives to another. The format is `URL#fingerprint`.
+ * The fingerprint is a hash of the authority's card, which holds its name, URL and public keys.
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
 import { z } from 'zod';

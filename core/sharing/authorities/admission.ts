@@ -12,7 +12,10 @@ export interface Admission extends ApplicationStatus {
   readonly companies: readonly { readonly name: string; readonly state: ApplicationState | null }[];
 }
 
-/** An application is approved for the roles that one majority grants. It is refused or revoked once no majority can approve it. */
+/**
+ * An application is approved for a set of roles if a majority of the authorities each grant that whole set.
+ * It counts as refused or revoked once too few authorities remain to form an approving majority.
+ */
 export function jointStatus(
   { size, threshold }: Pick<Panel, 'size' | 'threshold'>,
   statuses: readonly ApplicationStatus[],

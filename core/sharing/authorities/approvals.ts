@@ -12,7 +12,10 @@ const DAY_SECONDS = 24 * 3600;
 /** A proposal waits for approvals for at most this long. */
 export const APPROVAL_SECONDS = 7 * DAY_SECONDS;
 
-/** Returns the deadline for a new call. It is a midnight in UTC, so equal proposals of one day are the same call. */
+/**
+ * Returns the deadline for a new call, rounded down to midnight UTC.
+ * Operators who propose the same action on the same day therefore sign an identical call.
+ */
 export function deadlineAfter(nowSeconds: number): number {
   return Math.floor(nowSeconds / DAY_SECONDS) * DAY_SECONDS + APPROVAL_SECONDS;
 }

@@ -1,4 +1,4 @@
-/** Describes proposed changes to an operator. Each description comes from comparing the present state with the proposed state. */
+/** Writes the text that an operator reads about a proposed change. Compares the present state with the proposed state. */
 import canonicalize from 'canonicalize';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
@@ -17,7 +17,7 @@ export function validatorChangeWords(present: ValidatorList, next: ValidatorList
   return listed([...removed, ...added], ' ');
 }
 
-/** A storage node with any changed field counts as removed and added. */
+/** If any field of a storage node changes, the description says that the old node is removed and a new node is added. */
 export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
   const nodes = ({ proxies }: TradeMarket) => proxies.map(({ index: _, ...proxy }) => proxy);
   const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${shownUrl(url)}.`);

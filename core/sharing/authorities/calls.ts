@@ -1,4 +1,4 @@
-/** Signs the calls that the contract `Authorities` makes for a majority, and checks those signatures. */
+/** Signs calls and checks their signatures. The contract `Authorities` executes a call once a majority has signed it. */
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { recoverAddress } from 'ethers/transaction';
@@ -44,7 +44,7 @@ export function signCall(account: ChainAccount, domain: CallDomain, call: Author
   return new SigningKey(toHex(account.privateKey)).sign(callDigest(domain, call)).serialized as Hex;
 }
 
-/** Returns the signing account, or null if the contracts would refuse the signature. They accept fewer encodings than ethers does. */
+/** Returns the signer, or null if the contracts would refuse the signature. The contracts accept fewer encodings than ethers does. */
 export function signerOf(digest: Hex, signature: Hex): Hex | null {
   if (!/^0x[0-9a-f]{128}1[bc]$/.test(signature) || BigInt(`0x${signature.slice(66, 130)}`) > S_MAX) return null;
   try {

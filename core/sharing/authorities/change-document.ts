@@ -1,6 +1,7 @@
 /**
- * The document that authorities complete to found a network or to change their list (docs/formats.md, "Version 3").
- * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds. So the sender cannot exchange any of them.
+ * The document that authorities use for founding a network or changing the list of authorities (docs/formats.md, "Version 3").
+ * In each round, authorities add signed messages, called pieces. One run through all rounds is an attempt.
+ * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds. So the proposer cannot replace them later.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -30,7 +31,7 @@ export const proposalSchema = z.discriminatedUnion('kind', [
     contract: hexOfLength(20),
     next: z.array(authorityCard).min(1).max(authoritiesMax),
   }),
-  // `file` is the network file that takes effect with the change. It holds the next list.
+  // `file` is the network file that takes effect with the change. It holds the new list of authorities.
   z.strictObject({ kind: z.literal('change'), number: z.int().positive(), file: z.string().max(NETWORK_FILE_BYTES_MAX) }),
 ]);
 export type Proposal = z.infer<typeof proposalSchema>;
@@ -55,7 +56,7 @@ const roundSchema = z.array(pieceSchema).max(2 * authoritiesMax);
 const changeDocumentSchema = z.strictObject({
   version: z.literal(3),
   attempt: attemptSchema,
-  /** The pieces of each completed round. The document asks for a piece of the next round. */
+  /** The pieces of each completed round. An authority that receives the document answers with its piece for the next round. */
   pieces: z.array(roundSchema).max(rounds.length - 1),
 });
 export type ChangeDocument = z.infer<typeof changeDocumentSchema>;
@@ -80,7 +81,7 @@ export interface ChangeTerms {
   readonly contract: Hex;
   readonly number: number;
   readonly next: readonly AuthorityCard[];
-  /** The encoded public parameters. Null in a founding, which generates them. */
+  /** The encoded public parameters. Null when a network is being founded, because they do not exist yet. */
   readonly parameters: Hex | null;
 }
 

@@ -33,7 +33,7 @@ export function requireDistinct(cards: Cards): void {
   }
 }
 
-/** Returns the content that follows the network file `text` when the list changes. */
+/** Returns the content of the next network file. It is based on the file `text`, but lists `next` as the authorities. */
 export function contentWithList(text: string, next: Cards): NetworkContent {
   const content = contentOf(text);
   const [first] = next;
@@ -59,7 +59,7 @@ export function wrongCard(name: string): Error {
   return changeInvalid(say`The proposed list has wrong details for ${name}.`);
 }
 
-/** Describes a proposal to an operator. `present` is null for an authority without a network. */
+/** Returns the text that an operator reads about a proposal. `present` is null if the operator's authority has no network yet. */
 export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
   const { next, network } = termsOf(proposal);
   // The proposer could list its own keys under another company's name. Only that company can confirm its card.

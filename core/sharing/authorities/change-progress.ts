@@ -1,4 +1,4 @@
-/** The HTTP bodies through which an operator proposes a change to its own authority and reads the result. */
+/** HTTP bodies for changing the list of authorities. An operator sends a proposal to the company's authority and polls for the result. */
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { saidShape } from '../../base/said-shape.ts';
@@ -14,7 +14,7 @@ const progressSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('running') }),
   z.object({ kind: z.literal('waiting'), missing: names }),
   z.object({ kind: z.literal('failed'), code: z.string(), what: said, consequence: said, remedy: said }),
-  // A founder's authority has no coins yet, so its operator sends the call.
+  // A founder's authority has no coins yet, so its operator sends the signed call to the chain.
   z.object({ kind: z.literal('signed'), call: callSchema, signatures: z.array(hexOfLength(65)) }),
   z.object({ kind: z.literal('final'), parameters: hexUpTo(1024), faulty: names }),
 ]);

@@ -52,7 +52,7 @@ import type { AuthoritiesState } from './reader.ts';
 const changeInterface = new Interface(['function change(uint64 number, address[] next, bytes shares, bytes32 previousFile, bytes32 file)']);
 const noFile = toHex(new Uint8Array(32));
 
-/** The checked sum of the deals. */
+/** The checked result of combining all deals. A deal is one authority's set of encrypted shares for the new list of authorities. */
 interface Sum extends PublishedShares {
   readonly parameters: PublicParameters;
   readonly commitments: readonly GtElement[];
@@ -64,10 +64,10 @@ export class ChangeRounds {
   readonly attempt: Attempt;
   readonly terms: ChangeTerms;
   readonly state: AuthoritiesState;
-  /** The accounts of the next list. */
+  /** The accounts of the authorities after the change. */
   readonly next: readonly Hex[];
   readonly domain: CallDomain;
-  /** The identity whose key parts prove that the shares arrived. No data is encrypted for this identity. */
+  /** A test identity that encrypts no data. Each authority proves that it has its new share by issuing a key part for this identity. */
   readonly identity: string;
   readonly sealingKeys: SealingKey[] = [];
   readonly #engine: PairingEngine;
@@ -116,7 +116,7 @@ export class ChangeRounds {
     return rounds[this.#completed.length] as Round;
   }
 
-  /** The document that asks for the pieces of the open round. */
+  /** The document to send to the authorities. They answer with their pieces for the open round. */
   get document(): ChangeDocument {
     return { version: 3, attempt: this.attempt, pieces: [...this.#completed] };
   }
@@ -136,7 +136,7 @@ export class ChangeRounds {
     return this.isFounding ? this.next.length : threshold + this.next.filter((account) => !accounts.includes(account)).length;
   }
 
-  /** Returns the accounts that would be missing if `expected` sent their pieces. */
+  /** Returns the accounts that would still be missing after the accounts in `expected` have sent their pieces. */
   missingAfter(expected: readonly Hex[]): Hex[] {
     const { accounts, threshold } = this.state;
     const lacks = (account: Hex) => !expected.includes(account) && !this.#open.some(({ author }) => author === account);
@@ -223,7 +223,7 @@ export class ChangeRounds {
 
   #presentCommitment(position: number, parameters: PublicParameters): GtElement {
     const { changes, shares, accounts } = this.state;
-    // Before its split, a PKG holds the whole secret.
+    // Before the first change, no shares exist, and the single PKG holds the whole secret.
     if (changes === 0) return parameters.zc;
     const { deal } = decodePublishedShares(this.#engine, fromHex(shares), accounts.length);
     return sealedCommitment(this.#engine, deal[position] as SealedShare);

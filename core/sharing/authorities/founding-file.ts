@@ -1,4 +1,4 @@
-/** Defines `POST /v3/founding`, and the rules for the first network file of several founders (docs/authorities.md). */
+/** Defines `POST /v3/founding`, and the rules for the first file of a network with several founders (docs/authorities.md). */
 
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -12,7 +12,7 @@ import { type Proposal, termsId, termsOf } from './change-document.ts';
 
 export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;
 
-/** A first file has one market, so it is much smaller than the largest network file. */
+/** A network's first file lists only one market, so this limit is much lower than the general limit for network files. */
 export const FOUNDING_BODY_BYTES_MAX = 256 * 1024;
 export const foundingRequestSchema = z.strictObject({ version: z.literal(3), file: z.string(), until: z.int().positive() });
 export const foundingAnswerSchema = z.object({ version: z.literal(3), signature: hexOfLength(65) });

@@ -14,10 +14,13 @@ import { isEarlierMarket } from './split.ts';
 const DAY_SECONDS = 24 * 3600;
 /** A sale times out this long after the purchase. */
 const WINDOW_SECONDS = 7 * DAY_SECONDS;
-/** While there is no verdict, one more judge is added at this interval. */
+/** While there is no verdict, one more judge gets access to the data after each such interval. */
 const TURN_SECONDS = 6 * 3600;
 
-/** Several judges wait longer, so that a buyer's weekend does not show the data to other companies. */
+/**
+ * A buyer has more time to confirm if the network has several judges.
+ * Otherwise the judges' companies would see the data just because the buyer was away for a weekend.
+ */
 const daysToConfirm = (judges: number) => (judges === 1 ? 1 : 3);
 
 /** Describes the judges of new sales: after `days` without a confirmation, `needed` of these companies check the data. */
@@ -33,7 +36,10 @@ export function soleJudgeOf(network: Network, market: Hex): Hex | null {
   return earlier !== undefined && isEarlierMarket(network, market) ? earlier.enrolmentAddress : null;
 }
 
-/** Returns the Unix time after which `judge` may read the data. Returns null if the offer is not sold, or has other judges. */
+/**
+ * Returns the start of the judge's turn: the Unix time after which `judge` may read the data.
+ * Returns null if the offer is not sold, or if `judge` is not one of its judges.
+ */
 export function turnOf(network: Network, authorities: readonly Hex[], offer: TradeOffer, judge: Hex): bigint | null {
   const sole = soleJudgeOf(network, offer.market);
   const judges = sole === null ? authorities : [sole];
@@ -61,7 +67,7 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
   });
 }
 
-/** Returns a reader that treats the authorities in the network file as enrolled arbiters. Their judges can then sign requests. */
+/** Returns a reader that treats the authorities in the network file as enrolled arbiters. Services then accept their requests. */
 export function withJudges(chain: ChainReader, held: { readonly network: Network }): ChainReader {
   return {
     ...chain,

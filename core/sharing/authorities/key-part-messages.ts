@@ -24,7 +24,7 @@ export type KeyPurpose = Pick<KeyPartRequest, 'offerId' | 'comparison'>;
 
 export const keyPartAnswerSchema = z.object({
   version: z.literal(3),
-  /** The number of the change that dealt the authority's share. */
+  /** Each change of the authorities creates new shares. This number identifies the change that created the share used here. */
   changes: z.int().min(0),
   box: hexUpTo(512),
 });

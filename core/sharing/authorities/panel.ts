@@ -1,4 +1,4 @@
-/** The panel is the list of authorities that a client asks. This file builds the list and explains a missing majority. */
+/** The panel is the list of authorities that a client asks. This file builds the list, and the error if no majority answers. */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
@@ -32,7 +32,7 @@ export function panelOf({ authorities, name, pkg, authority }: Network, state: A
   return { members, size: accounts.length, threshold: majorityOf(accounts.length), state };
 }
 
-/** The outcome of asking every member. A member that was too slow is in neither map. */
+/** The outcome of asking every authority. An authority that was too slow is in neither map. */
 export interface PanelAnswers<Value> {
   readonly values: ReadonlyMap<PanelMember, Value>;
   readonly failures: ReadonlyMap<PanelMember, AppError>;
@@ -43,7 +43,7 @@ export function largestGroup<Item>(items: Iterable<Item>, keyOf: (item: Item) =>
   return [...Map.groupBy(items, keyOf).values()].sort((left, right) => right.length - left.length)[0] ?? [];
 }
 
-/** Explains why too few members succeeded. The error is permanent only if the refusals alone prevent a majority. */
+/** Returns the error for too few usable answers. The error is permanent only if so many authorities refused that no majority is left. */
 export function noMajority({ members, size, threshold }: Panel, { values, failures }: PanelAnswers<unknown>): AppError {
   assert(values.size < threshold, 'a majority must be missing');
   const waiting = members.filter((member) => failures.get(member)?.code === 'AUTHORITIES_WAITING');

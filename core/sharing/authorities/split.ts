@@ -1,4 +1,4 @@
-/** The rules for markets from before a split (docs/authorities.md, "Splitting a PKG"). */
+/** The rules for markets that were deployed before the PKG was split into several authorities (docs/authorities.md, "Splitting a PKG"). */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -6,13 +6,14 @@ import type { ChainReader } from '../chain-reader.ts';
 import type { AuthorityCard, Network } from '../network-file.ts';
 import type { TradeReader } from '../trade/market.ts';
 
-/** Whether the market was deployed before the split. The old PKG judges its sales alone. */
+/** Whether the market was deployed before the split. The old PKG is the only judge of such a market. */
 export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boolean {
   return markets.slice(0, earlier?.markets ?? 0).some(({ address }) => address === market);
 }
 
 /**
- * Refuses a new offer on an earlier market. The old PKG could buy the offer, read the data, and refund itself.
+ * Refuses a new offer on a market from before the split.
+ * As the only judge, the old PKG could buy the offer, read the data, and refund itself.
  * @throws AppError `OFFER_MARKET_CLOSED`
  */
 export function requireCurrentJudges(network: Network, market: Hex): void {
