@@ -22,7 +22,10 @@ export interface ChainEntity {
 
 /** A dataset in `DataRecords`. */
 export interface ChainDataRecord {
-  /** The `DataRecords` that stores the record. It is set only after a split, when the network has two such contracts. */
+  /**
+   * The address of the `DataRecords` contract that stores the record. Set only if the network has two such contracts.
+   * The second contract is deployed when the PKG is split into several authorities.
+   */
   readonly holder?: Hex;
   readonly datasetId: Hex;
   readonly owner: Hex;
@@ -48,11 +51,11 @@ export const offerStates = [
 ] as const;
 export type OfferState = (typeof offerStates)[number];
 
-/** The final states of an offer. In these states the contract holds no money for the offer. */
+/** The states in which an offer has ended. In these states the contract holds no money for the offer. */
 export const offerOutcomes = ['paid', 'refunded', 'expired', 'revoked'] as const satisfies readonly OfferState[];
 export type OfferOutcome = (typeof offerOutcomes)[number];
 
-/** Returns the state as an outcome if it is final, and undefined otherwise. */
+/** Returns the state as an outcome if the offer has ended, and undefined otherwise. */
 export function outcomeOf(state: OfferState): OfferOutcome | undefined {
   return offerOutcomes.find((outcome) => outcome === state);
 }
@@ -84,7 +87,7 @@ export interface ChainGrant {
 }
 
 /**
- * Reads the final state of the chain. A method returns null if the item does not exist.
+ * Reads the chain's state at the newest final block. A method returns null if the item does not exist.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 export interface ChainReader {

@@ -10,9 +10,9 @@ export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'g
 export interface ContractAddresses extends Readonly<Record<Exclude<ContractName, 'tradeMarket' | 'authorities'>, Hex>> {
   /** Absent in a network of version 1. */
   readonly tradeMarket?: Hex;
-  /** Absent in a network that began with version 1, until its PKG is split. */
+  /** Absent in a network that began with version 1, until its PKG is split into several authorities. */
   readonly authorities?: Hex;
-  /** The `DataRecords` that the network used before its PKG was split. */
+  /** The `DataRecords` contract that the network used before its PKG was split. */
   readonly earlierRecords?: Hex;
 }
 
@@ -22,7 +22,7 @@ export const noContract: Hex = `0x${'00'.repeat(20)}`;
 export type Registers = Pick<ContractAddresses, 'entityRegistry' | 'dataRecords'>;
 export type RecordAddresses = Pick<ContractAddresses, 'dataRecords' | 'earlierRecords'>;
 
-/** Returns the `DataRecords` with which the network began. The market of version 1 and the catalogue keep using it after a split. */
+/** Returns the network's original `DataRecords` contract. The version 1 market and the catalogue use it even after the PKG is split. */
 export function firstRecords({ dataRecords, earlierRecords }: RecordAddresses): Hex {
   return earlierRecords ?? dataRecords;
 }
@@ -73,7 +73,7 @@ export interface TransactionSender {
   /** Returns the account's next nonce, counting pending transactions. */
   nextNonce(account: Hex): Promise<number>;
   /**
-   * Simulates the call on the latest state and signs it. Sends nothing.
+   * Simulates the call on the latest state, then signs a transaction for the call. Sends nothing.
    * @throws AppError `CHAIN_TRANSACTION_REJECTED` with the contract's reason, if the call would revert
    */
   prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;

@@ -66,7 +66,10 @@ export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 
   return identityOfDataset({ chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords }, record);
 }
 
-/** Decodes the context of an encrypted dataset. If the dataset was encrypted before a split, the context names the earlier records. */
+/**
+ * Decodes the context of an encrypted dataset.
+ * If the dataset was encrypted before the PKG was split into several authorities, the context names the old `DataRecords` contract.
+ */
 export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {
   return decodeSourceContext(fromHex(context));
 }

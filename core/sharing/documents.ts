@@ -7,7 +7,7 @@ export interface Documents {
   load<Value>(name: string, schema: z.ZodType<Value>): Promise<Value | undefined>;
   /**
    * Validates the value against the schema and stores it.
-   * @throws AppError `DOCUMENT_NOT_SAVED` if the value is invalid, so that `load` would later refuse it
+   * @throws AppError `DOCUMENT_NOT_SAVED` if the value does not match the schema
    */
   save<Stored>(name: string, schema: z.ZodType<unknown, Stored>, value: Stored): Promise<void>;
   /** Returns the sorted names of the documents that begin with `prefix`. */

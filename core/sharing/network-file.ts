@@ -141,14 +141,14 @@ export type AuthorityCard = z.infer<typeof authorityCard>;
 
 const authorities = z.object({ contract: hexOf(20), members: z.array(authorityCard).min(1).max(authoritiesMax) });
 
-/** The contracts that a network used before its PKG was split. */
+/** The contracts that a network used before its PKG was split into several authorities. */
 const earlier = z.object({
   entityRegistry: hexOf(20),
   dataRecords: hexOf(20),
   enrolmentAddress: hexOf(20),
   /** The number of markets that use these contracts, counted from the oldest market. */
   markets: z.int().min(0).max(MARKETS_MAX),
-  /** The old operator's signature over the old and the new contracts. */
+  /** The signature of the PKG's operator over the addresses of the old and the new contracts. */
   signature: hexOf(64).optional(),
 });
 
@@ -199,7 +199,7 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly serial: number;
   readonly firstBlock: number;
   readonly authority?: NetworkAuthority | undefined;
-  /** Absent in a network that began with version 1, until its PKG is split. */
+  /** Absent in a network that began with version 1, until its PKG is split into several authorities. */
   readonly authorities?: z.infer<typeof authorities> | undefined;
   readonly earlier?: z.infer<typeof earlier> | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
@@ -267,7 +267,7 @@ export function isPadded(text: string): boolean {
   return text !== fileText(JSON.parse(text));
 }
 
-/** Returns the SHA-256 by which the contract `Authorities` names a file. */
+/** Returns the SHA-256 of a network file. The contract `Authorities` stores this hash for the approved file. */
 export function networkFileHash(text: string): Hex {
   return toHex(sha256(utf8(text)));
 }

@@ -1,12 +1,13 @@
 /**
- * Decides which network file may follow another, judging by the two files alone.
- * Invariant: chain, public parameters and existing markets never change. Registry and records change only once, when the PKG is split.
+ * Decides whether one network file may replace another. Compares only the two files and does not read the chain.
+ * Invariant: chain, public parameters and existing markets never change.
+ * The contracts `EntityRegistry` and `DataRecords` are replaced only once, when the PKG is split into several authorities.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
 import type { Network, SignedNetwork } from './network-file.ts';
 
-/** Whether `next` may replace `known` while the operator's signature decides. */
+/** Whether `next` may replace `known`. Applies only before the hand-over, when the operator's signature is enough. */
 export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
   return next.signer === known.signer && next.network.serial > known.network.serial && keepsContracts(known, next.network);
 }
@@ -33,7 +34,10 @@ type Registers = Pick<Network, 'chain' | 'pkg' | 'authorities' | 'earlier'> & {
   readonly contracts: Pick<Network['contracts'], 'entityRegistry' | 'dataRecords'>;
 };
 
-/** Signs the contracts of a split with the operator's key. All later files carry this signature, so members can skip the split's file. */
+/**
+ * Signs the old and the new contract addresses with the operator's key, when the PKG is split.
+ * All later network files carry this signature, so a member with an old file can update directly to any of them.
+ */
 export function signSplit(network: Registers, networkKey: Uint8Array): Hex {
   return toHex(ed25519.sign(splitStatement(network), networkKey));
 }

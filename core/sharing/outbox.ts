@@ -2,7 +2,7 @@
  * The outbox stores each signed transaction before sending it, under the name of the workflow step that made it.
  * After a crash, the step resends the same bytes instead of signing again.
  * Invariant: a step has at most one pending transaction.
- * It signs a new one only if the previous one reverted or lost its nonce, or if the caller repeats the step on purpose.
+ * It signs again only if its transaction reverted, another transaction used the nonce, or the caller repeats the step on purpose.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';

@@ -95,7 +95,7 @@ export const enrolmentsRequestSchema = z.strictObject({
     .array(pseudonymSchema.extend({ possession: hexOfLength(65) }))
     .min(1)
     .max(enrolmentBatchMax),
-  /** Proposes a common expiry, after the authorities have signed different ones. */
+  /** The expiry that all authorities should sign. The client sets it if their earlier answers had different expiries. */
   expiry: z.int().positive().optional(),
 });
 

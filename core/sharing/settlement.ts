@@ -1,5 +1,5 @@
 /**
- * Monthly statements for a network with its own chain: each member's purchases, sales and net amount.
+ * Monthly account statements for a network that runs its own chain. They list each member's purchases, sales and net amount.
  * Invariant: the net amounts of one month add up to zero. Coins from the treasury are not counted.
  */
 import type { Hex } from '../base/bytes.ts';

@@ -17,7 +17,7 @@ export interface Stage<Work> {
   readonly step?: (work: Work) => Promise<Outcome<Work>>;
 }
 
-/** The record's `state` field selects the stage. */
+/** A state machine. The `state` field of the workflow's record selects the current entry of `stages`. */
 export interface Machine<State extends string, Work extends { readonly state: State }> {
   readonly stages: Readonly<Record<State, Stage<Work>>>;
   /** Makes the record durable. */

@@ -1,6 +1,6 @@
 /**
  * Imports a CSV file into a dataset folder by the rules of version 1.
- * The file is copied, hashed and parsed in a single pass, so the three results agree even if the file changes during the import.
+ * The file is copied, hashed and parsed in a single pass, so copy, hash and rows agree even if the file changes during the import.
  */
 
 import { createReadStream } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * A sparse index of row offsets, for random access to a CSV file.
- * A line break ends a row if an even number of quotes precede it.
+ * A line break ends a row if the number of quotes before the line break is even.
  * This rule needs balanced quotes, so use only files that were imported successfully.
  */
 import { createReadStream } from 'node:fs';
@@ -41,7 +41,7 @@ export class CsvRowIndex {
       for (let index = isMarked ? BYTE_ORDER_MARK.length : 0; index < chunk.length; index++) {
         const byte = chunk[index];
         if (!inQuotes && (byte === NEWLINE || byte === CARRIAGE_RETURN)) {
-          if (begin >= 0) row++; // skip empty lines
+          if (begin >= 0) row++; // an empty line does not count as a row
           begin = -1;
           continue;
         }

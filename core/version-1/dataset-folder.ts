@@ -43,7 +43,7 @@ const documentShape = z.strictObject({
 export interface DatasetDocument extends DatasetDescription {
   /** SHA-256 of each committed column's canonical integers. */
   readonly columnHashes: readonly Hex[];
-  /** One entry per committed column. Minimum and maximum are stored values, written as decimal strings. */
+  /** One entry per committed column. Minimum and maximum are encoded as in cell.ts, and written as decimal strings. */
   readonly statistics: readonly { readonly missing: number; readonly minimum: string | null; readonly maximum: string | null }[];
   /** One entry per committed column. Null for a received dataset. */
   readonly rounding: readonly { readonly rounded: number; readonly largestError: string }[] | null;
@@ -155,7 +155,7 @@ async function append(target: HashedFile, bytes: Uint8Array): Promise<void> {
   target.size += bytes.length;
 }
 
-/** Reads `length` bytes at `offset`, or fewer at the end of the file. */
+/** Reads `length` bytes at `offset`, or fewer if the file ends first. */
 async function readExactly(file: FileHandle, offset: number, length: number): Promise<Uint8Array> {
   const bytes = new Uint8Array(length);
   let filled = 0;

@@ -15,7 +15,7 @@ import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
-/** The maximum number of entries, including removals, that a proxy stores. A reader accepts no more than this from one proxy. */
+/** The maximum number of entries that a proxy stores, including empty ones. A client accepts no more than this from one proxy. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 

@@ -10,7 +10,7 @@ import type { TimelineEntry } from '../timeline.ts';
 export const saleStates = ['none', 'open', 'sold', 'paid', 'at-fault', 'no-verdict', 'unsold'] as const;
 export type SaleState = (typeof saleStates)[number];
 
-/** The final states of an offer. */
+/** The states in which an offer has ended. */
 export const marketOutcomes = ['paid', 'at-fault', 'no-verdict', 'unsold'] as const satisfies readonly SaleState[];
 export type MarketOutcome = (typeof marketOutcomes)[number];
 
@@ -50,7 +50,7 @@ export interface OfferWords {
   readonly grantHash: Hex;
   /** The hash of the offered columns' positions and descriptions. The offer's proof covers this hash. */
   readonly answer: bigint;
-  /** The columns, terms of use and extent as JSON. The reader must check the columns against `answer`. */
+  /** The columns, terms of use and extent (row count and period) as JSON. The caller must check the columns against `answer`. */
   readonly words: string;
 }
 
@@ -61,7 +61,7 @@ export interface DatasetUse {
   readonly exclusiveUntil: bigint;
 }
 
-/** Reads the final state of a market. A method returns null if the item does not exist. @throws AppError `CHAIN_UNREACHABLE` */
+/** Reads a market at the newest final block. A method returns null if the item does not exist. @throws AppError `CHAIN_UNREACHABLE` */
 export interface TradeReader {
   request(requestId: Hex): Promise<TradeRequest | null>;
   /** Returns the requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
@@ -84,7 +84,7 @@ export interface TradeReader {
    */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
   balanceOf(account: Hex): Promise<bigint>;
-  /** Returns the time of the newest final block. It does not advance while the chain is idle. */
+  /** Returns the time of the newest final block. This time does not advance while the chain is idle. */
   blockSeconds(): Promise<bigint>;
   /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
   timeSeconds(): Promise<bigint>;

@@ -54,7 +54,7 @@ export const saleFragmentSchema = z.strictObject({ version, offerId });
 export const judgementRequestSchema = z.strictObject({
   version,
   offerId,
-  /** Whether to send the verdict to the market now. Otherwise the judge waits for its turn. */
+  /** Whether to send the verdict to the market now. If false, the request only checks the sale. */
   decide: z.boolean(),
 });
 export const REASON_LENGTH_MAX = 1000;

@@ -90,7 +90,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
   }
 
   /**
-   * Returns the final record if the offer ended unpaid.
+   * Returns the purchase in state `ended` if the offer has ended without a payment to the owner.
    * Steps call this before their own work, so a step that keeps failing cannot block a refund.
    */
   async function refunded(work: BoughtWork): Promise<BoughtWork | undefined> {
@@ -167,7 +167,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
 }
 
 /**
- * Downloads the ciphertext from the first proxy that has it, and returns its header.
+ * Downloads the ciphertext from the first proxy that has it, and returns the dataset's header.
  * @throws AppError `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
  */
 async function fetchFile(
@@ -240,7 +240,10 @@ export function offerChanged(cause?: unknown): AppError {
   );
 }
 
-/** Recovers the data-encryption key from the fragments of t proxies. Falls back to the authorities. Returns null for a bad header. */
+/**
+ * Recovers the data-encryption key from the fragments of t proxies. If that fails, asks the authorities for the dataset's identity key.
+ * Returns null if that key does not decrypt the header either.
+ */
 async function openHeader(
   tools: TradeTools,
   { onFaultyProxy }: BoughtPorts,

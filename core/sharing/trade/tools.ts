@@ -44,7 +44,7 @@ export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId:
 }
 
 /**
- * Returns an offer's outcome, or undefined while it is running. Settles an expired offer first.
+ * Returns an offer's outcome, or undefined if the offer has not ended. Settles an expired offer first.
  * @param account pays for the transaction
  */
 export async function endOf(
