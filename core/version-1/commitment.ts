@@ -37,7 +37,7 @@ export interface ColumnCommitment {
   readonly levels: readonly (readonly bigint[])[];
 }
 
-/** A dataset's root and its intermediate hashes. Proving that a segment belongs to the root also needs the segment's values and the seed. */
+/** A dataset's root and its intermediate hashes. A proof about one segment also needs the segment's values and the seed. */
 export interface Commitment {
   readonly datasetRoot: bigint;
   readonly columnsRoot: bigint;
