@@ -1,6 +1,6 @@
 /**
  * The port for heavy file work and for parsing untrusted datasets of version 1. dataset-files.ts implements it.
- * The command line does this work in its own process. The app uses a separate process that does not hold the user's private keys.
+ * The command line does this work in its main process. The app uses a separate process that does not hold the user's private keys.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { FileLabel } from '../crypto/file-stream.ts';

@@ -48,7 +48,7 @@ export interface MarketRequirement {
 /** An offer with its deadline and amounts. */
 export interface MarketOffer extends ChainOffer {
   readonly deadline: bigint;
-  /** The last second for the next party to act. */
+  /** The deadline for the next step of the trade, in Unix seconds. */
   readonly dueAt: bigint;
   readonly provedRows: bigint;
   readonly datasetRoot: bigint;

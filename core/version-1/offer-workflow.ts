@@ -1,8 +1,8 @@
 /**
  * The owner's side of a trade of version 1: grant re-encryption once the buyer has accepted. An unproved offer is revoked, which
  * returns its deposit.
- * Invariants: the grant is stored before its hash is sent, so a retry uses the same grant. Proxies get their shares only after the
- * grant is final.
+ * Invariants: the grant is stored before its hash is sent to the chain, so a retry uses the same grant.
+ * Proxies get their shares only after that transaction is final.
  */
 
 import { z } from 'zod';
@@ -35,7 +35,7 @@ import type { MarketOffer, MarketReader, MarketTerms, PostedDelivery } from './m
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-// This schema is not strict, because offers that version 1 stored may have extra fields for their proofs.
+// This schema is not strict, because the first release stored extra fields for an offer's proofs.
 const facts = z.object({
   version: z.literal(1),
   offerId: decimal,
@@ -123,7 +123,7 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
     return { version, offerId, requestId, datasetId, pseudonymIndex, bond, state: 'ended', outcome };
   }
 
-  /** Returns the final record if the offer has ended on the chain, regardless of the local state. */
+  /** Returns `work` in the state `ended` if the offer has ended on the chain, regardless of the local state. */
   async function endOf(work: OfferWork): Promise<OfferWork | undefined> {
     const outcome = outcomeOf((await offerOnChain(work)).state);
     return outcome && ended(work, outcome);

@@ -27,7 +27,7 @@ const FILE_CHUNK_BYTES = 256 * 1024;
 
 /** The metadata needed to read the payload and recompute the root. */
 export interface PayloadManifest extends DatasetDescription {
-  /** 32 bytes, from which the salts of the leaves derive. */
+  /** The 32-byte seed that generates the salts for the leaves of the commitment tree. */
   readonly seed: Hex;
   /** The normalized keywords, sorted by their hashes. */
   readonly keywords: readonly string[];

@@ -1,7 +1,7 @@
 /**
  * The buyer's side of a trade of version 1 (paper sections 6.8 and 6.9): fetch, accept, collect fragments, decrypt, check, confirm.
- * Invariants: the buyer has the recorded ciphertext, the header and a checked key before the price is locked. It confirms only
- * decrypted data that matches the chain.
+ * Invariants: the buyer has the recorded ciphertext, the header and a checked key before the price is locked. The buyer confirms
+ * only if the decrypted data matches its record on the chain.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../base/app-error.ts';
@@ -87,7 +87,7 @@ export interface PurchasePorts {
   readonly proxies: Proxies;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly transfer: TransferOptions;
-  /** Whether the user has chosen to lock the price, and to release it once the data is checked. */
+  /** The user's decisions. `accept` allows locking the price. `confirm` allows paying the owner once the data is checked. */
   readonly decided: { readonly accept: boolean; readonly confirm: boolean };
 }
 
@@ -109,8 +109,8 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
   }
 
   /**
-   * Returns the final record if the offer ended unpaid. A paid purchase continues, because the owner may claim the price before the
-   * buyer collects the data.
+   * Returns `work` in the state `closed` if the offer ended unpaid.
+   * A paid purchase stays open, because the owner may claim the price before the buyer collects the data.
    */
   function closed(work: PurchaseWork, offer: MarketOffer): PurchaseWork | undefined {
     const { version, offerId, requestId, datasetId, pseudonymIndex } = work;

@@ -116,7 +116,7 @@ function storedBound(text: string, scale: number, width: RequirementDocument['wi
   const difference = compareDecimals({ digits: fixed.integer, exponent: -scale }, value);
   const inwards = side === 'low' ? (difference < 0 ? 1n : 0n) : difference > 0 ? -1n : 0n;
   const stored = fixed.integer + inwards + storedOffset(width);
-  // If no value of this width can meet the bound, return one step outside the range. The caller then sees lo > hi.
+  // If no value of this width can meet the bound, return a value just outside the range. The caller then sees lo > hi.
   if (side === 'low') return stored < least ? least : stored > most ? most + 1n : stored;
   return stored > most ? most : stored < least ? least - 1n : stored;
 }

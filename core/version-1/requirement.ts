@@ -1,5 +1,5 @@
 /**
- * A requirement as the contract stores it: column hashes, and bounds as stored values (docs/version-1.md, "Requirements").
+ * A requirement as the contract stores it: columns are hashed, and bounds are encoded like cells (docs/version-1.md, "Requirements").
  * Invariant: fields that pass {@link parseRequirementFields} obey every rule that the buyer's proof checks (pi' in the paper).
  */
 

@@ -1,5 +1,5 @@
 /**
- * The steps outside a trade's normal flow, which ensure that no offer can get stuck (docs/version-1.md, "The market").
+ * The steps outside a trade's normal flow. These steps ensure that no offer can get stuck (docs/version-1.md, "The market").
  * Examples are revoking an offer, collecting money after a timeout, reporting a missing delivery, and posting a delivery on the chain.
  */
 
@@ -15,7 +15,7 @@ import { type MarketOffer, type PostedDelivery, sideOfStep, type TradeStep } fro
 import { deliveryToPost } from './offer-workflow.ts';
 import { offeredDataset, offerNamed } from './offers.ts';
 
-/** Performs the step and returns its final transaction. The contract refuses a step in the wrong state or from the wrong side. */
+/** Performs the step and waits until it is final. The contract refuses a step in the wrong state or from the wrong party. */
 export async function trade(home: FirstHome, step: TradeStep, offerId: string): Promise<FinalTransaction> {
   const { market, outbox } = home;
   const offer = await market.marketOffer(BigInt(offerId));
