@@ -1,7 +1,7 @@
 /**
  * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (docs/building.md). A build
- * does not break a running app: it replaces a folder only when the new version is complete. Old chunks are kept for a day, because that
- * app may still load them. `--package` removes them at once.
+ * does not break a running app: it replaces a folder only when the new version is complete. Old chunks are kept for a day, because a
+ * running app may still load them. `--package` removes them at once.
  */
 import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -51,7 +51,7 @@ export async function buildMain({ debugging = false } = {}): Promise<string[]> {
   return modulesOf(output);
 }
 
-/** Builds the Linux window icon and the tray icon. Electron finds the tray icon's two densities by their file names. */
+/** Builds the Linux window icon and the tray icon. Electron finds the tray icon's two resolutions by their file names. */
 function buildIcons(): void {
   const dir = begin(folders.icons);
   for (const [size, name] of Object.entries({ 24: 'tray', 48: 'tray@2x', 256: 'window' }))
@@ -61,7 +61,7 @@ function buildIcons(): void {
 
 export async function buildPreloadScripts(): Promise<void> {
   const dir = begin(folders.preload);
-  /** Replaces ipc-contract.ts with its channel names in the preload scripts. Building its schemas would delay the page's first frame. */
+  /** Gives the preload scripts only the channel names of ipc-contract.ts. Creating the schemas would delay the page's first frame. */
   const namesOfContract = {
     name: 'names-of-contract',
     load: (id: string) =>

@@ -43,7 +43,7 @@ export function runHeadless(argv: readonly string[]): void {
     });
 }
 
-/** Resolves to the command's exit status. Never resolves in a prover or ceremony process, because the parent ends those. */
+/** Resolves to the command's exit status. Never resolves in a prover or ceremony process, which runs until its parent stops it. */
 async function run(args: readonly string[]): Promise<number> {
   if (args[0] === programWords.ceremony) {
     await import('../core/adapters/ceremony/ceremony-process.ts');

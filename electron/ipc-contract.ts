@@ -133,7 +133,7 @@ const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('replace'), key: id32, by: listedValidatorView }),
 ]);
 const authorityAddresses = z.array(line(400)).max(authoritiesMax);
-/** `name` renames this company's authority, and `renew` deals new shares to an unchanged list. */
+/** `name` renames this company's authority, and `renew` gives all authorities new shares even if the list does not change. */
 const authoritiesChange = z.strictObject({
   add: authorityAddresses,
   remove: z.array(line(80)).max(authoritiesMax),
@@ -464,7 +464,7 @@ export const contract = {
   'ownNetwork.authorities': call('operator', networkRef, authoritiesView),
   /** Returns the names of the companies at these addresses. */
   'ownNetwork.companies': call('operator', networkRef.extend({ addresses: authorityAddresses }), z.array(line(80))),
-  /** Splits the master secret first if the network has one. */
+  /** Changes the list of authorities. If a version 1 PKG still holds the whole master secret, this also splits that secret. */
   'ownNetwork.changeAuthorities': task(
     'operator',
     networkRef.extend({ change: authoritiesChange }),
@@ -476,7 +476,7 @@ export const contract = {
   'ownNetwork.proposals': call('operator', networkRef, z.array(proposalView)),
   'ownNetwork.decideProposal': task('operator', networkRef.extend({ id: id32, outcome: z.enum(['approved', 'refused']) }), done, false),
   'ownNetwork.ceremony': call('operator', networkRef, ceremonyView.nullable()),
-  /** `file` is the result of phase 1. Without it the members contribute to both phases. */
+  /** `file` holds the result of an earlier phase 1 (powers of tau). Without it, the members contribute to both phases of the ceremony. */
   'ownNetwork.beginCeremony': task('operator', networkRef.extend({ file: token.exactOptional() }), done),
   'ownNetwork.finishCeremony': task('operator', networkRef, done),
   'ownNetwork.cancelCeremony': call('operator', networkRef, done),
@@ -496,7 +496,7 @@ export const contract = {
     }),
     z.strictObject({ validatorId: localId, listed: listedValidatorView }),
   ),
-  /** Waits until the validator has reached `height`. Returns the URL at which it answers this computer. */
+  /** Waits until the validator has reached `height`. Returns the URL at which programs on this computer can reach the validator. */
   'validator.follow': task('main', z.strictObject({ validatorId: localId, height: z.int().min(0) }), z.strictObject({ url: line(300) })),
   'validator.start': task('main', validatorRef, done, false),
   'validator.stop': task('main', validatorRef, done, false),
@@ -544,7 +544,7 @@ export const events = {
   'app.show': z.strictObject({ about: aboutView, profile: localId.nullable() }),
   /** The user has opened an invitation link. The window asks before following it. */
   'app.invited': invitationView,
-  /** A menu command for the window to run. The commands from `home` onwards open a screen. */
+  /** A menu command for the window to run. `home` and the commands listed after it each open a screen. */
   'app.command': z.strictObject({
     command: z.enum([
       'palette',

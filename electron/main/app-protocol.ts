@@ -14,7 +14,7 @@ export function pageUrl(page: 'index' | 'secret'): string {
   return `${SCHEME}://${HOST}/${page}.html`;
 }
 
-/** Whether `address` is the given page of the app. Every IPC sender and every navigation is checked with it. */
+/** Whether `address` is the given page of the app. Every IPC sender and every navigation is checked with this function. */
 export function isOwnPage(address: string, page: 'index' | 'secret'): boolean {
   if (!URL.canParse(address)) return false;
   const { protocol: scheme, host, pathname } = new URL(address);

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 
 export interface AutoLockPorts {
   idleSeconds(): number;
-  /** Polled, because Linux has no event for it. */
+  /** Polled, because Linux sends no event when the screen locks. */
   isScreenLocked(): Promise<boolean>;
   /** The idle time before locking. 0 means never. */
   minutes(): number;

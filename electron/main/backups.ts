@@ -62,7 +62,7 @@ export class Backups {
     return { saved: true, bytes };
   }
 
-  /** Restores the backup as a new profile or a local network, depending on its content. */
+  /** Restores a backup file. The file's content decides whether the result is a new profile or a local network. */
   async restore(file: string, context: CallContext): Promise<ResponseOf<'backup.restore'>> {
     const { networks, places, log } = this.#ports;
     this.#ports.key();

@@ -1,5 +1,5 @@
 /**
- * Routes a window's call to main or a service, and validates request and answer against the contract. It replaces file tokens with
+ * Routes a window's call to main or a service, and validates request and answer against ipc-contract.ts. It replaces file tokens with
  * paths, adds the profile's folder to the request, and runs slow calls as tasks.
  */
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
@@ -66,7 +66,7 @@ const savedAs: Partial<Record<ChannelName, string>> = {
   'activity.export': 'activity.csv',
 };
 
-/** Maps a channel prefix and a request field to the subject of a task. */
+/** Identifies the item that a task works on. Each row has: channel prefix, request field with the id, kind of item, user's role. */
 const subjects = [
   ['offer.', 'offerId', 'offer', 'owner'],
   ['offer.', 'requestId', 'requirement', 'owner'],
@@ -202,8 +202,8 @@ function answeredWhileLocked(name: ChannelName): boolean {
 }
 
 /**
- * Suggests a safe name for a received file. The owner controls its name and content, so the name must have a data extension and no
- * leading dot.
+ * Suggests a safe name for a received file. The owner chose its name and content, so the file could be a program.
+ * The suggested name therefore has the extension of a data file, and no leading dot.
  */
 function savedName(name: string): string {
   const shown = name.replace(/^\.+/, '');

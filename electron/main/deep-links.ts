@@ -5,7 +5,7 @@ import { type AboutView, type InvitationView, id32, line, offerIdText, type Role
 import { linkLengthMax, linkScheme } from './link-scheme.ts';
 
 const network = z.strictObject({
-  /** The expected signer of the network file, which the user gets separately. */
+  /** The expected signer of the network file. The link does not contain the file itself. */
   signer: id32,
   name: line(80).trim().min(1).optional(),
 });

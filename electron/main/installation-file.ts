@@ -4,7 +4,10 @@ import Store from 'electron-store';
 import { writingTo } from './disk.ts';
 import { type InstallationState, type InstallationStore, setAside, setAsideIfUnreadable } from './installation.ts';
 
-/** Opens the installation file. If it cannot be read, renames it and returns the new name in `unreadable`. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/**
+ * Opens the installation file. An unreadable file is renamed, and its new name is returned in `unreadable`.
+ * @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`
+ */
 export function openInstallationFile(userData: string): { readonly store: InstallationStore; readonly unreadable: string | null } {
   const path = join(userData, 'installation.json');
   const unreadable = writingTo(userData, () => setAsideIfUnreadable(path, Date.now()));

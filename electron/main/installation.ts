@@ -28,7 +28,7 @@ export type ProfileRecord = z.infer<typeof profileRecord>;
 const networkRecord = ownNetworkView.omit({ state: true }).extend({
   /** Older files lack this field. */
   stage: ownNetworkView.shape.stage.default('ready'),
-  /** The plan of an unfinished founding. `tls` holds paths. */
+  /** The request that creates the network, kept until the creation is complete. `tls` holds file paths instead of tokens. */
   plan: contract['ownNetwork.create'].request
     .extend({ tls: z.strictObject({ certificate: z.string(), privateKey: z.string() }).exactOptional() })
     .optional(),
@@ -52,7 +52,7 @@ const installationSchema = z.strictObject({
   networks: z.array(networkRecord).max(100),
   /** Validators that joined existing networks. Older files lack this field. */
   validators: z.array(validatorRecord).max(100).default([]),
-  /** The network of a sample that is being set up. */
+  /** The id of the network that "Try with sample data" is still setting up. */
   unfinishedSample: localId.nullable().default(null),
   /** Older files lack `proveWhileLocked`. */
   settings: settingsView.extend({ proveWhileLocked: z.boolean().default(true) }),
