@@ -22,7 +22,7 @@ const followMs = 500;
 
 export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 'changed' | 'log'> {
   readonly networks: Networks;
-  /** Reads the network file that a token refers to. */
+  /** Reads a network file that the user chose. The page refers to a chosen file by a token instead of its path. */
   networkText(token: string): Promise<string>;
 }
 

@@ -17,7 +17,7 @@ export function systemKeychain(): SystemKeychain {
   };
 }
 
-/** Runs Argon2id outside main, where it would block the event loop. */
+/** Runs Argon2id in a separate process, because it would block main's event loop. */
 export const passphraseSealing: PassphraseSealing = {
   seal: (passphrase, key) => askOnce('unseal', 'seal', { passphrase, key }),
   open: (passphrase, sealed) => askOnce('unseal', 'open', { passphrase, sealed: new Uint8Array(sealed) }),

@@ -9,8 +9,8 @@ export function linkAmong(argv: readonly string[]): string | undefined {
 }
 
 /**
- * Replaces overlong links in `argv`, or returns null if there are none. A second instance forwards its arguments to the first. If they
- * are too long to be accepted, Chromium kills the first instance.
+ * Returns `argv` with overlong links replaced, or null if it has no such link. A second instance of the app forwards its arguments to the
+ * first. If the arguments are too long, the first instance does not accept them, and Chromium kills that instance.
  */
 export function wordsWithoutLongLink(argv: readonly string[]): string[] | null {
   const isLong = (word: string) => word.length > linkLengthMax && word.toLowerCase().startsWith(`${linkScheme}:`);

@@ -28,7 +28,7 @@ export interface LockPorts {
   dismiss(): void;
   /** Stops all processes that hold the user's keys. The sealing key is already erased, so none can restart. */
   locking(): Promise<void>;
-  /** Stops the services that run while locked. Called before the installation starts over. */
+  /** Stops the services that keep running while the app is locked. Called before the installation starts over. */
   leaving(): Promise<void>;
   changed(): void;
   wait(ms: number): Promise<void>;
@@ -130,7 +130,7 @@ export class Lock {
     });
   }
 
-  /** Afterwards only the system's keychain protects the key. @throws AppError `KEYCHAIN_UNAVAILABLE` */
+  /** Removes the passphrase, so only the system's keychain protects the key. @throws AppError `KEYCHAIN_UNAVAILABLE` */
   removePassphrase(): Promise<boolean> {
     return this.#inTurn(async () => {
       const system = this.#ports.system();
@@ -147,7 +147,7 @@ export class Lock {
     });
   }
 
-  /** Opens the stored key, which proves that the user knows the passphrase. */
+  /** Decrypts the stored key. If a passphrase is set, the user must enter it. */
   async #openWithPassphrase(): Promise<{ readonly key: Uint8Array }> {
     const record = this.#installation.state.keychain;
     if (record.mode === 'none') throw new TypeError('there is no key yet');
@@ -176,7 +176,7 @@ export class Lock {
     return { key };
   }
 
-  /** Whether the keychain can still decrypt its layer of the sealed key. */
+  /** Whether the system's keychain can still decrypt what it encrypted. The passphrase is not checked. */
   async #systemOpens(): Promise<boolean> {
     const record = this.#installation.state.keychain;
     const system = this.#ports.system();

@@ -19,7 +19,7 @@ export class LockedProofs {
     this.#log = log;
   }
 
-  /** Asks every running vault to hand over its pending proofs. Returns whether there are any. */
+  /** Asks every running vault to hand over its pending proofs. Returns true if at least one vault handed over a proof. */
   async leave(): Promise<boolean> {
     const vaults = this.#services.views().filter(({ kind, state }) => kind === 'vault' && state === 'running');
     const signal = AbortSignal.timeout(ASK_MS);

@@ -42,10 +42,10 @@ interface AnsweringParts {
   readonly profiles: Profiles;
   readonly backups: Backups;
   readonly dialogs: Dialogs;
-  /** Reads the network file that a token refers to. */
+  /** Reads a network file or validator file that the user chose. The page refers to a chosen file by a token instead of its path. */
   readonly networkText: (token: string) => Promise<string>;
   readonly languageChanged: () => void;
-  /** The new name of the installation file, if it was unreadable at startup. */
+  /** An installation file that is unreadable at startup is renamed. This is its new name, or null if the file was not renamed. */
   readonly setAside: string | null;
 }
 

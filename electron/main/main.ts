@@ -34,8 +34,8 @@ function startAgain([, ...words]: readonly string[]): void {
 }
 
 /**
- * Exits after failing to get the single-instance lock. Usually another instance holds the lock and has received our arguments. The lock
- * also fails if the data folder is not writable, which is reported as an error.
+ * Exits after failing to get the single-instance lock. Usually another instance holds the lock and has received our arguments. Taking the
+ * lock also fails if the data folder is not writable. In that case the user sees an error.
  */
 function leave(): void {
   app
@@ -61,9 +61,9 @@ async function failToStart(error: unknown): Promise<void> {
 
 function openWindows(): void {
   keepMemoryOutOfCoreFiles();
-  // Root on Linux needs --no-sandbox. With that switch, Chromium refuses to start sandboxed children.
+  // The root user on Linux needs --no-sandbox. With that switch, Chromium refuses to start sandboxed child processes.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
-  // Must match appId in electron-builder.yml. Windows uses it to group the window with its shortcut.
+  // Must match appId in electron-builder.yml. The Windows taskbar uses this id to group the app's window with its shortcut.
   if (process.platform === 'win32') app.setAppUserModelId('org.vouchsafe.app');
   declareAppScheme();
   applyContentRules();

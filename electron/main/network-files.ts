@@ -25,8 +25,8 @@ export async function networkIdentity(text: string): Promise<string> {
 }
 
 /**
- * Reads a network file. Reading stops just past the size limit, so the parser refuses an oversized file. @throws AppError
- * `FILE_UNREADABLE`
+ * Reads a network file, but at most one byte more than the size limit. That extra byte tells the parser that the file is too large.
+ * @throws AppError `FILE_UNREADABLE`
  */
 export async function readNetworkText(path: string): Promise<string> {
   const { NETWORK_FILE_BYTES_MAX } = await reader();
@@ -60,7 +60,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
   };
 }
 
-/** Returns the address at which other computers reach the services, or null if they listen on loopback only. */
+/** Returns the address at which other computers reach the services, or null if the services listen on loopback only. */
 function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
   const { protocol, hostname } = new URL(pkg.url);
   if (protocol !== 'https:') return null;

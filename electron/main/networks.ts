@@ -40,7 +40,7 @@ const created = ownNetworkView.pick({ name: true, development: true, groups: tru
 
 export class Networks {
   readonly #ports: NetworkPorts;
-  /** The running creations, by network id. */
+  /** One promise for each network that is being created, by network id. */
   readonly #builds = new Map<string, Promise<void>>();
 
   constructor(ports: NetworkPorts) {
@@ -61,8 +61,8 @@ export class Networks {
   }
 
   /**
-   * Creates and starts a network. `plan.tls` holds paths, not tokens. A failed creation leaves no files, unless other founders are
-   * already invited. In that case {@link start} continues the founding.
+   * Creates and starts a network. `plan.tls` holds file paths, not the file tokens that the window sent. A failed creation leaves no files,
+   * unless other founders are already invited. In that case the files stay, and {@link start} resumes the creation.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, places } = this.#ports;
@@ -95,7 +95,7 @@ export class Networks {
         await services.start(this.#operator(id, proxies));
         network = await services.call(operatorId(id), 'create', plan, { ...context, onProgress });
       } finally {
-        // Creating the network left the keys of all services in the process's memory. After a restart it loads only its own keys.
+        // The operator process now has the keys of all services in memory, so it is stopped. At its next start it loads only its own keys.
         await services.stop(operatorId(id));
         this.#builds.delete(id);
         this.#ports.changed();
@@ -120,7 +120,7 @@ export class Networks {
     const make = async () => {
       await services.start(this.#operator(id, 0));
       await services.call(operatorId(id), 'createAuthority', plan);
-      // The process still has the authority's keys in its memory.
+      // Stop the operator process, because it still has the authority's keys in memory.
       await services.stop(operatorId(id));
       await services.start(this.#authority(id));
       this.#register({ id, name: plan.name, stage: 'unjoined', development: false, groups: [], proxies: 0, threshold: 0 });
@@ -129,7 +129,7 @@ export class Networks {
     return id;
   }
 
-  /** Sets the chain node that the authority reads, and restarts the authority. */
+  /** Sets the node from which the authority reads the chain, and restarts the authority. */
   async setNode(id: string, url: string | null): Promise<void> {
     const { services } = this.#ports;
     await services.call(await this.operatorOf(id), 'setNode', { url });
@@ -183,7 +183,10 @@ export class Networks {
     if (failures.length > 0) throw failures[0];
   }
 
-  /** Registers a network that the authority has joined. Then lets the operator follow the network file and send starting coins. */
+  /**
+   * If the authority has just joined a network, marks that network as ready. Then asks the operator process to apply changes of the network
+   * file and to send new members their starting coins.
+   */
   #catchUp(id: string): void {
     const { services, installation, places, log } = this.#ports;
     if (services.stateOf(`pkg-${id}`) === 'stopped' || !existsSync(networkFileIn(places.network(id)))) return;
@@ -207,7 +210,7 @@ export class Networks {
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
     const { proxies } = upgraded.parse(await services.call(operator, 'upgrade', {}));
-    // The operator must restart to see the new file and the new number of proxies.
+    // The operator process must restart to see the new file and the new number of proxies.
     await services.stop(operator);
     installation.updateNetwork(id, { proxies });
     return true;
@@ -272,7 +275,7 @@ export class Networks {
     return operatorId(id);
   }
 
-  /** Copies the ledger of the running group with the most blocks to a new folder. Returns false if no group runs. */
+  /** Finds the running group with the most blocks, and copies its ledger to `folder`. Returns false if no group runs. */
   async copyLedger(id: string, folder: string): Promise<boolean> {
     const { services } = this.#ports;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
@@ -307,7 +310,7 @@ export class Networks {
       stage: 'ready',
       ...{ wanted: true, lastBackupAtMs: Date.now() },
     };
-    // Link the profiles that were restored before their network.
+    // Some profiles of this network may have been restored earlier. They now get the network's id.
     const identity = await networkIdentity(text);
     const onIt = new Set<string>();
     for (const profile of installation.state.profiles) {

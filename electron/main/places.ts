@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export const rendererFolder = join(root, 'build', 'app', 'renderer');
 export const sampleFile = join(root, 'resources', 'sample', 'machine-temperature.csv');
 
-/** Electron finds the high-density variant beside this file. */
+/** Returns the path of an icon. Electron itself finds the icon's high-resolution version in the same folder. */
 export function iconFile(name: 'tray' | 'window'): string {
   return join(root, 'build', 'app', 'icons', `${name}.png`);
 }

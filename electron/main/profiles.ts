@@ -43,7 +43,7 @@ export interface ProfilePorts {
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   onEvent(service: string, event: string, value: unknown): void;
-  /** Returns the network file for a token, exactly as the user saw it. */
+  /** Returns the text of the network file that the user chose, exactly as the user saw it. `token` identifies that file. */
   networkText(token: string): Promise<string>;
   log(line: string): void;
   /** Shows the error in a message box. */
@@ -51,8 +51,8 @@ export interface ProfilePorts {
 }
 
 /**
- * The source of a new profile's recovery phrase. With `entered`, the user types it. Otherwise it is generated, and only `shown`
- * displays it.
+ * The source of a new profile's recovery phrase. `entered`: the user types it. `shown`: the app generates and displays it. `unseen`: the
+ * app generates it without displaying it.
  */
 type PhraseWay = 'shown' | 'entered' | 'unseen';
 
@@ -63,7 +63,7 @@ export interface NewProfile {
   readonly roles: readonly RoleName[];
   /** Text of the network's file. */
   readonly networkFile: string;
-  /** Set if the profile joins a local network, which approves it at once. */
+  /** The network's id if this installation runs that network, or null. If set, the app approves the profile at once. */
   readonly ownNetwork: string | null;
   readonly phrase: PhraseWay;
 }
@@ -162,7 +162,7 @@ export class Profiles {
     return this.whileClosed(id, async () => undefined);
   }
 
-  /** Restarts the vaults on a local network, so they use its new network file. */
+  /** Restarts the vaults of a local network's profiles, so they use the new network file. */
   async reopenThoseOn(network: string): Promise<void> {
     const { installation, services } = this.#ports;
     for (const { id, networkId } of installation.state.profiles)
@@ -266,7 +266,7 @@ export class Profiles {
     const { installation } = this.#ports;
     installation.profile(profileId);
     installation.update({ activeProfile: profileId });
-    // Refresh, because an idle vault rarely polls the chain and may have missed the previous profile's last steps.
+    // An idle vault rarely polls the chain, so it may not know what the user just did in the previous profile.
     await this.#ports.services.call(await this.startVault(profileId), 'refresh', {});
   }
 
@@ -307,7 +307,7 @@ export class Profiles {
     try {
       tell('apply', 0.45);
       await services.call(vault, 'identity.apply', { realName, contact, roles });
-      // On another network the operator must approve first. A restored profile finds its pseudonyms on the chain.
+      // On a network that runs elsewhere, its operator must approve first. A restored profile finds its pseudonyms on the chain.
       if (ownNetwork === null || profile.phrase === 'entered') return;
       tell('approve', 0.6);
       const operator = await networks.operatorOf(ownNetwork);

@@ -1,6 +1,6 @@
 /**
- * Receives IPC calls from windows. It accepts a call only from the main frame of the channel's window, and only while that frame shows
- * the expected page.
+ * Receives IPC calls from windows. Each IPC channel belongs to one window. A call is accepted only from that window's top-level frame, and
+ * only while the frame shows the expected page.
  */
 import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
 import type { Answer } from '../ipc-contract.ts';

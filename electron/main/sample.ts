@@ -43,7 +43,7 @@ export async function trySample(ports: SamplePorts, context: CallContext): Promi
   }
 }
 
-/** Called at startup. Unregisters an interrupted sample and marks its folders for removal. */
+/** If the sample's set-up was interrupted, unregisters its network and profiles and marks their folders for removal. Runs at startup. */
 export function forgetUnfinishedSample({ installation, places }: Pick<SamplePorts, 'installation' | 'places'>): void {
   const { unfinishedSample, networks, profiles, activeProfile } = installation.state;
   if (unfinishedSample === null) return;

@@ -11,7 +11,7 @@ import type { KeychainRecord } from './installation.ts';
 
 /** The operating system's keychain, through Electron's safeStorage. */
 export interface SystemKeychain {
-  /** Whether a secure keychain exists. `basic_text` does not count, because its password is public. */
+  /** Whether a secure keychain exists. The Linux fallback `basic_text` does not count, because its password is public. */
   readonly available: boolean;
   readonly backend: string;
   seal(text: string): Uint8Array;

@@ -27,11 +27,11 @@ export function eventsOfServices({ installation, services, tasks, window, words,
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   const tellOperator = (pkg: string): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
-    // Do not notify the user of an application from a profile that they are setting up here.
+    // While the user is setting up a profile, the membership application is probably their own, so no notification is shown.
     const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
     if (network === undefined || isOwn) return;
-    // The notification omits the applicant's name, because it can appear on a locked screen. It is shown even if the window has the
-    // focus, because only the operator's screens list applications.
+    // A notification can appear on a locked screen, so this one omits the applicant's name. It is shown even if the window has the focus,
+    // because only the operator's screens list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
       title: say`Somebody wants to join`,

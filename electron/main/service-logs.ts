@@ -7,7 +7,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** The limit for all services together. */
+/** The maximum number of lines, for all services together. */
 const linesMax = 2000;
 const lineLengthMax = 2000;
 

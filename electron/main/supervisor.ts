@@ -35,7 +35,7 @@ export interface ServicePlan {
   readonly belongsTo: string | null;
   /**
    * Returns the service's configuration. It may hold a key, so the supervisor asks for it at each start instead of storing it.
-   * @throws AppError if the service may not start now, such as while locked
+   * @throws AppError if the service may not start now, for example while the app is locked
    */
   readonly configuration: () => unknown;
   /** The services that this service calls directly. It refers to each peer by `name`. */
@@ -169,7 +169,7 @@ export class Services {
     // A restart by the user resets the crash count.
     service.deathsAtMs = [];
     if (service.state !== 'failing') {
-      // The normal exit handler starts it again.
+      // `#ended` starts the service again when the process exits.
       service.process?.kill();
       return;
     }

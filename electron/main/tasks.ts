@@ -123,15 +123,15 @@ export class Tasks {
   }
 
   /**
-   * Cancels main's own tasks when the app locks, because a task such as a backup runs a process that holds a key. A vault's tasks stop
-   * and resume with the vault.
+   * Cancels main's own tasks when the app locks. Some of them, such as a backup, use a process that holds a key. A vault's tasks stop and
+   * resume with the vault.
    */
   cancelOfMain(): void {
     const ofMain = (kind: string) => Object.hasOwn(contract, kind) && contract[kind as ChannelName].answeredBy === 'main';
     for (const [id, { view, vault }] of this.#tasks) if (vault === null && ofMain(view.kind)) this.cancel(id);
   }
 
-  /** Drops a vault's tasks after its process exits. The next process reports them again. */
+  /** Drops a vault's unfinished tasks after its process exits. The restarted vault reports them again. */
   forgetWork(vault: string): void {
     for (const [id, task] of this.#tasks) if (task.vault === vault && task.view.endedAtMs === null) this.#tasks.delete(id);
     this.#listener.changed();

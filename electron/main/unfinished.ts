@@ -1,6 +1,6 @@
 /**
- * Makes creating and removing the folders of profiles, networks and validators safe against crashes. A marker file exists beside the
- * folder during the work. The next start removes marked folders that the installation does not list, and never touches others.
+ * Creates and removes the folders of profiles, networks and validators in a crash-safe way. During this work, a marker file exists beside
+ * the folder. At its next start, the app removes a folder only if it has a marker and is not listed in the installation file.
  */
 import { writeFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
- * Options for all windows, and the frame of the main window. The frame opens before the app's code loads, so this file must import as
- * little as possible.
+ * Defines the options for all windows, and opens the main window. That window opens before the rest of the app's code loads, so this file
+ * must import as little as possible.
  */
 import { BrowserWindow, nativeTheme, screen } from 'electron';
 import { pageUrl } from './app-protocol.ts';
@@ -41,7 +41,7 @@ export interface WindowFrame {
   readonly painted: Promise<void>;
 }
 
-/** Opens the main window at its last position. It is shown at once, because Chromium paints hidden pages later. */
+/** Opens the main window at its last position. The window is shown at once, because Chromium delays painting in a hidden window. */
 export function openFrame(userData: string): WindowFrame {
   nativeTheme.themeSource = chosenTheme(userData);
   const place = keptPlace(userData);

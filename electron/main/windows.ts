@@ -13,7 +13,7 @@ export class MainWindow {
   readonly #userData: string;
   /** Translates into the user's language. */
   readonly #words: (said: Said) => string;
-  /** The frame that was opened at startup. The first window uses it. */
+  /** The window that main.ts opened at startup. The first call of `show` uses it instead of opening a new window. */
   #frame: WindowFrame | null;
   #window: BrowserWindow | undefined;
   /** Events that wait until the page listens, such as the link that started the app. */
@@ -78,7 +78,7 @@ export class MainWindow {
         buttons: [this.#words(say`Load again`)],
       });
     }
-    // Electron crashes if a page is loaded from within the event that reports the last crash.
+    // Electron crashes if a page is loaded inside the handler of `render-process-gone`.
     setImmediate(() => {
       if (!window.isDestroyed()) window.webContents.reload();
     });
@@ -102,7 +102,7 @@ export class MainWindow {
       this.#isPageThere = false;
     });
     window.webContents.on('did-start-navigation', ({ isMainFrame, isSameDocument }) => {
-      // A route change within the page keeps its listeners.
+      // Switching screens does not reload the page, so the page keeps its event listeners.
       if (isMainFrame && !isSameDocument) this.#isPageThere = false;
     });
     window.webContents.on('render-process-gone', () => void this.#loadAgain(window));

@@ -37,8 +37,8 @@ runService(async (_, { main }) => ({
       const tell = tellOf(context);
       const watch = { signal: context.signal, onProgress: (progress: Progress) => tell(named('backup', progress)) };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
-      // A profile's backup may overwrite a file, because the save dialog has asked the user. A network's backup never does, because
-      // that file could be another network's only backup.
+      // A profile's backup may overwrite an existing file, because the user confirmed that in the save dialog. A network's backup never
+      // overwrites a file, because the file could be another network's only backup.
       const replaces = !('homes' in opened);
       const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
       // Read the backup back to verify it.

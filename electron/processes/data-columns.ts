@@ -5,7 +5,7 @@ import { SCALE_MAX } from '../../core/version-1/constants.ts';
 import type { Column } from '../../core/version-1/schema.ts';
 import { type ColumnView, titleLengthMax, unitLengthMax } from '../views.ts';
 
-/** Length limit of a cell, a bound or an error that is sent to a window. */
+/** The default length limit for text that is sent to a window, such as a cell or an error message. */
 const CELL_LENGTH_MAX = 200;
 
 export function clipped(text: string, lengthMax = CELL_LENGTH_MAX): string {

@@ -20,7 +20,7 @@ const FIGURE_LENGTH_MAX = 100;
 /** An inspection without the file's token, which only main knows and adds later. */
 type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
 
-/** Builds the view of `reading`. The preview reads the file again if a row with a problem is far from the start. */
+/** Converts the result of `inspectTable` for the import screen. To preview a faulty row far from the start, it reads the file again. */
 export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
   const { rows, header, columns, series, time, decisions, questions, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
@@ -68,7 +68,7 @@ function layoutView({ source, plan: { layout, time, series, zone } }: Reading['r
   return {
     sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
     tables: [...(source.tables ?? [])],
-    // Joined files use the title lines of the first file.
+    // If several files are imported as one table, the title lines of the first file apply.
     hasLines: source.header === undefined || source.header.titles !== undefined,
     zone: zone?.name ?? null,
     names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),

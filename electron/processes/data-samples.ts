@@ -11,7 +11,7 @@ import { SAMPLES_MAX } from '../views.ts';
 import { trialView } from './trial-view.ts';
 import { path } from './work-shapes.ts';
 
-/** The size is limited, because a whole sample is held in memory during the check. */
+/** The maximum number of cells in a sample file. The whole sample is held in memory during the check. */
 const CELLS_MAX = 5_000_000;
 const requestShape = contract['file.try'].request.omit({ file: true }).extend({ path });
 

@@ -25,7 +25,7 @@ export interface OpenCells {
   close(): Promise<void>;
 }
 
-/** The column and range to draw, and the number of buckets. */
+/** The column and range to draw. The range is divided into `buckets` equal parts. */
 export interface SeriesRequest {
   readonly source: number;
   /** Milliseconds, or row numbers from 1 if there is no time column. Null means no bound. */
@@ -119,7 +119,7 @@ function widen({ minimum, maximum }: SeriesView, value: number | null): void {
   maximum[last] = Math.max(maximum[last] ?? value, value);
 }
 
-/** Finds the first row that satisfies a monotonic condition. Returns `totalRows` if there is none. */
+/** Finds the first row for which `holds` is true, or returns `totalRows`. `holds` must also be true for all later rows. */
 async function firstRow(totalRows: number, at: (row: number) => Promise<number>, holds: (place: number) => boolean): Promise<number> {
   let [low, high] = [0, totalRows];
   while (low < high) {

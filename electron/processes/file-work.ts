@@ -44,9 +44,9 @@ export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>
 
 export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0) });
 
-/** A vault's first request, which cleans up its home after a crash. */
+/** A vault's first request. It asks the data process to clean up the files that a crash left in the vault's home. */
 export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id).max(100_000) });
-/** One call. {@link givenTo} validates its arguments. */
+/** A vault's call of one method in `fileWork`. {@link givenTo} validates its arguments. */
 export const workShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),

@@ -25,7 +25,7 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
     genesis: await genesisOf(readNetworkFile(networkFile).network),
     host,
     port: 0,
-    // The port must stay the same after a restart, because the company's authority may read this validator.
+    // The port must stay the same after a restart, because the company's authority may read the chain from this validator.
     rpcPort: (await freePorts(1))[0] as number,
   });
 }
