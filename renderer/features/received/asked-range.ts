@@ -1,4 +1,4 @@
-/** Converts the value range that a request requires to the unit of a dataset column. */
+/** Converts a request's lower and upper bounds to the unit of a dataset column. */
 
 import { unitInSi } from '../../../core/dataset/table/units.ts';
 import type { ColumnView, OfferView } from '../../../electron/views.ts';
@@ -8,7 +8,7 @@ import { bound } from '../requirements/draft-sources.ts';
 /** The lower and upper bound. Null means unbounded. */
 export type AskedRange = readonly [number | null, number | null];
 
-/** Returns the range required of a column, or undefined if the request sets no bounds for it. */
+/** Returns the request's bounds for a column, or undefined if the request sets none. */
 export function askedRange(
   { words, answer }: Pick<OfferView, 'words' | 'answer'>,
   { name, unit }: Pick<ColumnView, 'name' | 'unit'>,

@@ -30,8 +30,8 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
   // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces them.
   const [agreed, setAgreed] = useState<string>();
-  // Keep the hash that the offer had when the dialog opened. The dialog hides the offer, so the buyer could otherwise buy a changed
-  // offer without seeing it.
+  // Keep the hash that the offer had when the dialog opened. The purchase then fails if the owner changes the offer.
+  // The buyer would not see such a change, because the dialog covers the offer.
   const [described, setDescribed] = useState<string>();
   if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
   const canBuy = described !== undefined && (hash === undefined || agreed === hash);

@@ -1,4 +1,4 @@
-/** Computes an offer's status for its buyer: whether it is proved, whose turn it is, and which actions are available. */
+/** Computes an offer's status for its buyer: whether the offer is proved, who acts next, and which actions are available. */
 
 import { isPast } from '../../../core/sharing/terms.ts';
 import { turnOf } from '../../../core/sharing/trade/turn.ts';
@@ -144,7 +144,7 @@ export function isDone(action: keyof typeof reachedBy, { workState }: Pick<Offer
   return reachedBy[action].includes(workState);
 }
 
-/** Returns whether an action needs confirmation, because it moves or locks money or cannot be undone. */
+/** Returns whether the user must confirm an action in a dialog. Such actions move or lock money, or cannot be undone. */
 export function isAskedFirst(action: BuyerAction): boolean {
   return action !== 'fetch' && action !== 'receive';
 }

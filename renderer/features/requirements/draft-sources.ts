@@ -54,7 +54,7 @@ export function startFromRequest(
   return { draft, source: 'request', isWhole: conditionsOf(readDraft(draft, mark).sketch) === conditionsOf(words) };
 }
 
-/** The catalogue does not say how many values are missing, so the draft asks for a value in half of the rows. */
+/** The catalogue does not say how many values are missing, so the draft asks for only half of the listed number of rows. */
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const draft: RequirementDraft = {
@@ -69,7 +69,7 @@ export function startFromListing({ title, columns, moreColumns, rows, period, ke
 
 /**
  * Lower bounds are rounded down and upper bounds up, so that the example file meets them. The file's period is not copied, because the
- * buyer already has that data.
+ * buyer already has data for that period.
  */
 export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
   const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);

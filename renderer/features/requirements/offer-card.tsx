@@ -1,4 +1,4 @@
-/** The card that shows an offer to its buyer: key facts, whose turn it is, and the available actions. */
+/** The card that shows an offer to its buyer: key facts, who acts next, and the available actions. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../electron/views.ts';
@@ -109,7 +109,7 @@ function useBuyerActions({ offerId }: OfferView) {
     confirm: useTask('purchase.confirm'),
   };
   const [, navigate] = useLocation();
-  // Navigate in an effect, so that a buyer who has left this screen is not redirected.
+  // Navigate in an effect, which runs only while the card is mounted. A buyer who has left this screen is then not redirected.
   const hasArrived = purchases.buy.value?.received === true;
   useEffect(() => {
     if (hasArrived) navigate(`/received/${offerId}`);

@@ -77,7 +77,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
       <div className={styles.columns}>
         <Stack gap={6}>
           <StartFrom start={start} onStart={begin} />
-          {/* The preview stays in view during scrolling only if it is short. A long preview would cover the fields. */}
+          {/* Only a short preview stays in view while the user scrolls. A long preview would cover the fields. */}
           <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
             <Card>
               <RequirementWords words={reading.sketch} />

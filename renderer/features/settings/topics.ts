@@ -1,4 +1,4 @@
-/** The sections of the settings, each with the keys of the UI texts that the search matches. */
+/** The sections of the settings, each with a list of UI text keys. The search finds a section by these texts. */
 export const settingsTopics = {
   general: ['theme', 'language', 'notifications', 'start-networks', 'prove-locked', 'updates'],
   profile: ['profile.name', 'phrase', 'rehearse'],

@@ -1,4 +1,4 @@
-/** Shows the storage nodes of a network hosted here: their ciphertexts, uploads, headers, grants and free space. */
+/** Shows the storage nodes of a network that runs on this computer: their ciphertexts, uploads, headers, grants and free space. */
 
 import { RotateCw } from 'lucide-react';
 import type { OwnNetworkView, ProxyStorageView } from '../../../electron/views.ts';

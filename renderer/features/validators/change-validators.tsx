@@ -119,7 +119,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
 }
 
 interface ComerProps {
-  /** Validators on this computer that follow the network but are not in a group yet. */
+  /** Validators on this computer that sync the network's chain but are not in a group yet. */
   readonly waiting: readonly JoinedValidatorView[];
   readonly chosen: string;
   readonly onChoose: (id: string) => void;

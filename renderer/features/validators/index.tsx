@@ -1,4 +1,4 @@
-/** The validators of a network that runs here. */
+/** The validators of a network that runs on this computer. */
 
 import { useTexts } from '../../app/texts.ts';
 import { Page, PageHeader } from '../../ui/index.ts';
@@ -6,7 +6,7 @@ import { JoinedValidators } from '../advanced/joined-validators.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { Validators } from './validators.tsx';
 
-/** If no network is hosted here, the screen shows the validators that this computer runs for other networks. */
+/** If this computer hosts no network, the screen shows the validators that the computer runs for other networks. */
 export default function ValidatorsScreen() {
   const t = useTexts('network');
   const { network, choice } = useOwnNetwork();
