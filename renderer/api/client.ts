@@ -1,6 +1,6 @@
 /**
- * The typed IPC client of the main window, and the only file that uses the preload bridge. It validates every response against the IPC
- * contract before a screen sees it. Cached responses are refetched when an event reports a change.
+ * The typed IPC client of the main window, and the only file that uses the preload bridge. It validates every response against
+ * ipc-contract.ts before a screen gets the response. Cached responses are refetched when an event reports a change.
  */
 
 import {
@@ -63,7 +63,7 @@ export function errorViewOf(error: unknown): ErrorView {
   };
 }
 
-/** Returns whether a call ended as a proposal that other companies must approve. */
+/** Returns whether the error only means that the action was proposed and still needs other companies' approval. */
 export function isProposed(error: unknown): boolean {
   return errorViewOf(error).code === 'AUTHORITIES_WAITING';
 }
@@ -282,7 +282,7 @@ export function useRunning<Name extends ChannelName>({
   startedAtMs,
 }: Task<Name>): { readonly task: TaskView | null; readonly progress: ProgressView | null; readonly cancel: () => void } {
   const tasks = useCall('app.tasks', {}, { enabled: running });
-  // Take the newest task of this channel since our start. This assumes that a window runs one task per channel at a time.
+  // Take this channel's newest task that began since `startedAtMs`. This assumes that a window runs one task per channel at a time.
   const newest = tasks.data
     ?.filter((candidate) => candidate.kind === channel && candidate.startedAtMs >= startedAtMs - 1000)
     .toSorted((first, second) => second.startedAtMs - first.startedAtMs)[0];

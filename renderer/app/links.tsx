@@ -40,7 +40,7 @@ export function Links({
     else setNext({ route, profile });
   });
   useEffect(() => {
-    // Wait for the profile switch. The previous profile may lack the screen and would redirect to Home.
+    // Wait for the profile switch. If the previous profile has no such screen, navigating now would redirect to Home.
     if (next === null || next.profile !== activeProfile) return;
     setNext(null);
     navigate(next.route);

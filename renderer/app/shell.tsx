@@ -116,7 +116,7 @@ interface Shortcuts {
   readonly screen: (index: number) => void;
 }
 
-/** Handles the shortcuts: Ctrl or Command with K, J, comma or a digit. */
+/** Handles the shortcuts: Ctrl+K, Ctrl+J, Ctrl+comma and Ctrl+1 to Ctrl+9. The Command key also works in place of Ctrl. */
 function useShortcuts(shortcuts: Shortcuts): void {
   const latest = useRef(shortcuts);
   useEffect(() => {

@@ -23,7 +23,8 @@ await i18next.use(initReactI18next).init({
   fallbackLng: 'en',
   defaultNS: 'app',
   keySeparator: false,
-  // Texts never become HTML, so values need no HTML escaping. Right-to-left values are isolated, or they would reorder the sentence.
+  // Texts never become HTML, so values need no HTML escaping.
+  // `isolated` wraps right-to-left values in Unicode isolation marks. Without the marks, such a value would reorder the words around it.
   interpolation: { escapeValue: true, escape: isolated },
 });
 

@@ -34,7 +34,7 @@ export function useTraderAt(path: string): ProfileView | null {
   return isOperating ? null : profile;
 }
 
-/** Returns the names of the networks that this computer hosts or runs a validator for. */
+/** Returns the names of the networks that this computer hosts. Also includes networks in which it only runs a validator. */
 export function useOperated(): readonly string[] {
   const { networks } = useApp();
   const validators = useCall('validator.list', {});

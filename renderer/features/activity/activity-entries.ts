@@ -1,7 +1,7 @@
 /** Turns chain events into searchable timeline entries. Consecutive proof events of one offer become a single entry. */
 import type { ActivityView } from '../../../electron/views.ts';
 
-/** The categories of events. The filter offers the same list. */
+/** The categories of events. The user can filter the history by these categories. */
 export const activityKinds = ['requirement', 'offer', 'trade', 'data', 'money', 'identity'] as const;
 export type ActivityKind = (typeof activityKinds)[number];
 
@@ -80,8 +80,8 @@ export function activityText(entry: ActivityEntry, names: readonly string[]): st
 }
 
 /**
- * Returns the address in an event field, or null if it holds none. The result is in lower case, because events use mixed-case checksum
- * addresses and the list of people does not.
+ * Returns the address in an event field, or null if the field holds no address.
+ * Events use mixed-case checksum addresses. The result is in lower case, to match the addresses in the list of people.
  */
 export function accountIn(name: string, value: string | undefined): string | null {
   const account = value?.toLowerCase() ?? '';

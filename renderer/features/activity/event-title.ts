@@ -1,4 +1,4 @@
-/** The title of a history entry. If an event has no UI text, its name in the contract is shown instead. */
+/** The title of a history entry. If an event has no UI text, its Solidity name is shown instead. */
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';
 import type { ActivityEntry } from './activity-entries.ts';

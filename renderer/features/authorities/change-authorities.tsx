@@ -1,4 +1,4 @@
-/** The dialog that proposes another list of authorities. It shows the resulting list before the operator approves it. */
+/** The dialog that proposes a change to the list of authorities. The operator sees the resulting list before confirming. */
 
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
@@ -28,7 +28,7 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
   const changing = useTask('ownNetwork.changeAuthorities');
   const add = addressesIn(typed);
   const added = kind === 'invite' || kind === 'replace' ? finding.value : [];
-  // A sole authority has a default name, so its company chooses a name with the first invitation.
+  // A network's only authority has a default name. So the operator enters the company's name when inviting a second company.
   const [ownName, setOwnName] = useState(kind === 'invite' && seen.members.length === 1 ? '' : null);
   const staying = ownName === null ? seen.members.map((member) => member.name).filter((each) => each !== name) : [ownName];
   const change = { add, remove: name === undefined ? [] : [name], renew: kind === 'renew', ...(ownName !== null && { name: ownName }) };

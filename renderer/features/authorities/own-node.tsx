@@ -21,7 +21,7 @@ export function OwnNode({ network: { id: networkId, groups } }: { readonly netwo
     },
   });
   const own = seen?.members.find(({ isOwn }) => isOwn);
-  // The nodes in the network file belong to the company that created the network.
+  // Only the company that created the network has `groups`. It needs no extra node, because it runs the nodes in the network file.
   if (seen === undefined || groups.length > 0) return null;
   const { ownNode } = seen;
   return (

@@ -13,7 +13,10 @@ export function Judges({ trust: { authorities, needed, days } }: { readonly trus
   return <Text>{t('judges', { days, needed, names: authorities.join(', ') })}</Text>;
 }
 
-/** Appears above the buttons that offer and buy. It is folded after the first trade, and on a network with one authority and no ceremony. */
+/**
+ * A collapsible section above the buttons for offering and buying. It starts collapsed once the user has completed a trade.
+ * It also starts collapsed if the network has only one authority and has not held a ceremony.
+ */
 export function BeforeTrade() {
   const t = useTexts('authorities');
   const trust = useCall('network.status', {}).data?.trust;

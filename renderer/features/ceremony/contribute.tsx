@@ -1,4 +1,4 @@
-/** A member's part in a ceremony: the call on Home, and the form that contributes to the proving keys. */
+/** Shows a ceremony to a member: the invitation on the Home screen, and the form for contributing to the proving keys. */
 
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
@@ -68,7 +68,7 @@ function Contribute({ ceremony: { busyUntilMs } }: { readonly ceremony: Ceremony
   const language = useLanguage();
   const [name, setName] = useState('');
   const contributing = useTask('ceremony.contribute');
-  // The task outlives this form if the user opens another screen.
+  // Look in the app's task list, because the contribution keeps running if the user leaves this screen and comes back.
   const task = useCall('app.tasks', {}).data?.find(({ kind, state }) => kind === contributing.channel && state === 'running');
   if (task !== undefined)
     return (

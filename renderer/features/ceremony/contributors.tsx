@@ -41,7 +41,7 @@ export function Contributors({ contributors, mine = [] }: ContributorsProps) {
   );
 }
 
-/** Describes the keys that the network file names. */
+/** Shows who made the proving keys according to the network file, without verifying the contributions. */
 export function Keys(props: ContributorsProps) {
   const t = useTexts('ceremony');
   if (props.contributors.length === 0) return <Text>{t('development')}</Text>;

@@ -123,7 +123,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   );
 }
 
-/** Shows why recording has stopped. A temporary problem (`passes`) appears as a warning instead of an error. */
+/** Shows why recording has stopped. If `passes` is true, the problem is temporary and appears as a warning instead of an error. */
 function Obstacle({
   error,
   obstacle,
