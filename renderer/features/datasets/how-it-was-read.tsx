@@ -33,7 +33,7 @@ export function HowItWasRead({
   /** Null for a file that could not be read. */
   readonly inspection: InspectionView | null;
   readonly questions: readonly OpenQuestion[];
-  /** Reads the file again. */
+  /** Called when the user answers a question. The parent then reads the file again. */
   readonly onAnswer: (question: string, choice: number) => void;
 }) {
   const t = useTexts('datasets');

@@ -60,7 +60,7 @@ export function ImportForm({
 }: {
   readonly inspection: InspectionView;
   readonly known: KnownOfFile;
-  /** The tokens of further files to import into the same dataset. */
+  /** Further files to import into the same dataset. Each is a token that stands for a file's path. */
   readonly more: readonly string[];
   /** True if `inspection` does not reflect the current import settings. */
   readonly isStale: boolean;

@@ -133,7 +133,7 @@ function Typed({
   );
 }
 
-/** Selects columns that belong together, such as a date and a time of day. An extra dropdown adds another column. */
+/** Selects columns that belong together, such as a date and a time of day. The last dropdown is empty and lets the user add a column. */
 function Columns({
   name,
   found,

@@ -11,8 +11,8 @@ import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
 /**
- * `requestId` is the request that the files are imported for, if any. The parent holds `batch`, so the chosen files survive a visit to
- * the dataset list.
+ * `requestId` is the request that the files are imported for, if any. The parent component stores `batch`, so the files stay
+ * selected if the user opens the dataset list and comes back.
  */
 export function ImportScreen({
   batch,

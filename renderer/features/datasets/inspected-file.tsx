@@ -81,10 +81,10 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
     try {
       const found = await inspect.run({ file, more, answers: answersOf(next) });
       if (newest.current !== next) return;
-      // Later files of a batch use a matching preset without asking.
+      // From the second file of a batch on, apply a matching preset without asking the user.
       const preset = hasBegun && next === nothingSaid ? presetFor(await call('preset.list', {}), found.header) : undefined;
       if (preset !== undefined) return await read({ preset, questions: [] });
-      // A transition keeps the window responsive while a form with many columns renders.
+      // A React transition keeps the window responsive while a form with many columns renders.
       startTransition(() => {
         setInspection(found);
         setSaid({ ...next, questions: withNewQuestions(next.questions, found) });

@@ -6,7 +6,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './watched-folder.module.css';
 
-/** Suggests a preset name: the file name without its extension and any trailing number or date. */
+/** Suggests a preset name: the file name without its extension and without any trailing number or date. */
 export function newPresetName(file: string, header: readonly string[], known: readonly Preset[]): string {
   const stem = file.replace(/\.[^.]+$/, '').replace(/[\s\d._-]+$/, '') || file;
   const isFree = (name: string) => known.every((preset) => preset.name !== name || preset.header.join('\n') === header.join('\n'));

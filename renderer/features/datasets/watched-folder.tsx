@@ -1,4 +1,4 @@
-/** The screen of the watched folder, whose new files are imported automatically. It lists each file's status and the import presets. */
+/** Shows the import presets and the status of each file in the watched folder. The app imports that folder's new files automatically. */
 import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';
 import type { WatchedFolderView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** Earnings: the owner's sales by month, with the statement of one month beside them. */
+/** The Earnings screen. It lists the owner's earnings by month, and shows the sales of the selected month beside the list. */
 import { Coins, SearchX } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
@@ -21,7 +21,7 @@ import {
 import { paidIn, periodsOf, totalOf } from './money.ts';
 import { PeriodDetail, usePeriodName } from './period-detail.tsx';
 
-/** Routes: `/earnings`, which opens the newest month, `/earnings/:period`, and `/earnings/all` for the list alone. */
+/** Routes: `/earnings` (the newest month), `/earnings/:period` (a month or year), `/earnings/all` (only the list). */
 export default function Earnings() {
   const t = useTexts('earnings');
   const [, navigate] = useLocation();

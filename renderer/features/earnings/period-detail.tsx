@@ -1,4 +1,4 @@
-/** The sales of one month or year, and their statement. */
+/** Lists the sales of one month or year. The user can save the list as an account statement. */
 import { useLocation } from 'wouter';
 import type { PaymentView } from '../../../electron/views.ts';
 import { useProfile } from '../../app/state.tsx';

@@ -29,7 +29,7 @@ export interface NetworkDraft {
   readonly name: string;
   readonly users: 'local' | 'others';
   readonly host: string;
-  /** Null unless other companies found the network too. `founders` is the text with their addresses. */
+  /** Set only if several companies create the network together. `founders` holds the other companies' addresses, as typed. */
   readonly founding: { readonly company: string; readonly founders: string } | null;
   readonly proxies: number;
   readonly threshold: number;
@@ -42,7 +42,7 @@ interface DraftProps {
   readonly onChange: (change: Partial<NetworkDraft>) => void;
 }
 
-/** Returns the request that creates the network, or the name of the first invalid field. */
+/** Returns the arguments for `ownNetwork.create`, or the name of the first invalid field. */
 function planOf({
   name,
   users,

@@ -1,4 +1,4 @@
-/** The form for a new profile: its local name, the real name and contact details for the operator, and its roles. */
+/** The form for a new profile: its local name and its roles, plus the user's real name and contact details, which the operator sees. */
 import { Database, FileSearch } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';

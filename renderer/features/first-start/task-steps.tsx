@@ -61,5 +61,5 @@ export const networkSteps = [
 ] as const;
 /** Steps of setting up a profile. */
 export const profileSteps = ['join', 'phrase', 'apply'] as const;
-/** Steps of setting up a profile on a network hosted here, where the application is approved automatically. */
+/** Steps of setting up a profile on a network that this computer hosts. The app approves the membership automatically. */
 export const ownProfileSteps = [...profileSteps, 'approve', 'enrol', 'fund'] as const;

@@ -4,7 +4,7 @@ import { isOver, stagesOf } from '../grants/offer-turn.ts';
 import { matchingRequests } from '../open-requirements/matching.ts';
 import type { UnderWay } from './waiting.ts';
 
-/** The checklist's steps for each role. In the sample, the user acts as both buyer and owner. */
+/** The checklist's steps for each role. In the sample network, the user acts as both buyer and owner. */
 const paths = {
   sample: ['ask', 'record', 'offer', 'buy', 'paid'],
   owner: ['join', 'import', 'record', 'offer', 'paid'],

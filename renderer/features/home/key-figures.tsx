@@ -10,7 +10,7 @@ import { matchingRequests } from '../open-requirements/matching.ts';
 import { buyerTurn } from '../requirements/buyer-turn.ts';
 import { useUnderWay } from './under-way.ts';
 
-/** After fees, a balance has up to 18 decimals. Home rounds it down to four. */
+/** After fees, a balance has up to 18 decimals. Home rounds the balance down to four decimals. */
 const SHOWN_WEI = 10n ** 14n;
 
 /** An unknown figure appears as a dash, never as 0. */

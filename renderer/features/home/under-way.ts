@@ -1,5 +1,5 @@
 /**
- * Loads the trader's offers, datasets, requests, outbox and identity. Home, the navigation rail and the search share the cached
+ * Loads the active profile's offers, datasets, requests, outbox and identity. Home, the navigation rail and the search share the cached
  * results.
  */
 

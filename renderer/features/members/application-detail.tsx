@@ -1,4 +1,4 @@
-/** The detail pane of a membership application. The operator can approve, refuse or revoke it, and send coins to the member. */
+/** The detail pane of a membership application. The operator can approve or refuse it, revoke the membership, and send coins. */
 
 import { Ban } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';

@@ -2,8 +2,8 @@
 import type { NetworkStatusView, ValidatorsView } from '../../../electron/views.ts';
 
 /**
- * The user is warned if this computer's clock differs from the chain's by more than this. Deadlines use the chain's time, and services
- * reject requests with a wrong timestamp.
+ * The user is warned if the computer's clock and the chain's time differ by more than this limit. Deadlines use the chain's time, and
+ * services reject requests with a wrong timestamp.
  */
 export const CLOCK_TOLERANCE_SECONDS = 120;
 

@@ -9,8 +9,8 @@ import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
 import styles from './dry-run.module.css';
 
 /**
- * Lists each condition with the value found in the data. When the owner picks a column, `onChoose` receives the dataset column for
- * every requested column (slot).
+ * Lists each condition with the value found in the data. When the owner picks a column, `onChoose` receives the whole selection:
+ * one dataset column, or null, for each requested column (slot).
  */
 export function Conditions({
   result: { slots, columns },

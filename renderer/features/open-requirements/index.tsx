@@ -2,7 +2,7 @@
 import { useRoute } from 'wouter';
 import { RequirementList } from './requirement-list.tsx';
 
-/** Routes: `/open-requirements/:requestId?`, and `/open-requirements/for/:datasetId/:requestId?` for one dataset alone. */
+/** Routes: `/open-requirements/:requestId?`, and `/open-requirements/for/:datasetId/:requestId?` to match requests against one dataset. */
 export default function OpenRequirements() {
   const [, chosen] = useRoute('/open-requirements/:requestId');
   const [, filtered] = useRoute<{ datasetId: string; requestId?: string }>('/open-requirements/for/:datasetId/:requestId?');

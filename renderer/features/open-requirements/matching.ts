@@ -37,12 +37,12 @@ export function matchingRequests(all: readonly OpenRequirement[], offers: readon
   return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));
 }
 
-/** Returns the requests with only the match results of one dataset. */
+/** Returns all requests, and keeps in each only the match result for `datasetId`. */
 export function forDataset(all: readonly OpenRequirement[], datasetId: string): readonly OpenRequirement[] {
   return all.map(({ requirement, matches }) => ({ requirement, matches: matches.filter((match) => match.datasetId === datasetId) }));
 }
 
-/** Adds the fit to each match, and sorts the best match first. */
+/** Adds the field `fit` to each match, and sorts the matches from best to worst. */
 export function rankedMatches(matches: readonly MatchView[]): readonly (MatchView & { readonly fit: Fit })[] {
   return matches
     .map((match) => ({ ...match, fit: fitOf(match) }))
@@ -85,7 +85,7 @@ export function closedBecause(
   return words === null ? 'no-words' : null;
 }
 
-/** Returns the value ranges that open requests require of one dataset column. The best-fitting request comes first. */
+/** For one dataset column, returns the value range that each open request asks for. The best-fitting request comes first. */
 export function rangesAsked(
   all: readonly OpenRequirement[],
   datasetId: string,
