@@ -90,13 +90,13 @@ export const keychainView = z.strictObject({
 });
 export const profileView = z.strictObject({
   id: localId,
-  /** The user's name for the profile. It stays on this machine. */
+  /** The name that the user gave the profile. The name stays on this machine. */
   name: line(80),
   networkName: line(80),
   networkId: localId.nullable(),
   roles: z.array(roleName),
   createdAtMs: z.int(),
-  /** True until the user has seen the recovery phrase. The sample's profiles are created without showing it. */
+  /** True until the user has seen the recovery phrase. "Try with sample data" creates profiles without showing their phrases. */
   phraseUnseen: z.boolean(),
   /** Whether the profile automatically imports new files from a folder. */
   watchesFolder: z.boolean(),
@@ -109,7 +109,10 @@ export const ownNetworkView = z.strictObject({
   id: localId,
   name: line(80),
   state: z.enum(['stopped', 'starting', 'running', 'partly-running']),
-  /** `unjoined` is an authority without a network, named after its company. `founding` is a network whose founding is unfinished. */
+  /**
+   * `unjoined`: the authority has not joined a network yet, and `name` is the company's name.
+   * `founding`: the companies have not finished creating the network.
+   */
   stage: z.enum(['unjoined', 'founding', 'ready']),
   development: z.boolean(),
   /** The number of validators in each group. */
@@ -146,7 +149,7 @@ export const appView = z.strictObject({
   settings: settingsView,
   /** The time of the active profile's last backup, or null if there is none. */
   lastBackupAtMs: z.int().nullable(),
-  /** The new path of the installation file, if it was unreadable at startup. Otherwise null. */
+  /** If the installation file was unreadable at startup, the app moved it to this path. Otherwise null. */
   setAside: z.string().max(4096).nullable(),
 });
 export type AppView = z.infer<typeof appView>;
@@ -187,9 +190,9 @@ export type ContributorView = z.infer<typeof contributorView>;
 /** The parties that the members of a network rely on, according to the network file. */
 const trustView = z.strictObject({
   authorities: z.array(line(80)),
-  /** The size of a majority. */
+  /** The number of authorities that form a majority. */
   needed: z.int(),
-  /** The time that a buyer has to confirm before the authorities check the data. */
+  /** If a buyer does not confirm within this many days, the authorities check the data. */
   days: z.number(),
   /** Empty for development keys. */
   contributors: z.array(contributorView),
@@ -412,8 +415,8 @@ export type MatchView = z.infer<typeof matchView>;
 /** The verdicts that mean a dataset's values meet every condition, even if its column names differ or a unit is missing. */
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
- * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Both are
- * in the request's order.
+ * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Slots
+ * and claims are listed in the same order as in the request.
  */
 export const dryRunView = z.strictObject({
   holds: z.boolean(),
@@ -549,7 +552,7 @@ export type ListingView = z.infer<typeof listingView>;
 export const listedView = listingView.extend({ datasetId: id32, owner: address });
 export type ListedView = z.infer<typeof listedView>;
 
-/** The owner's statements in an offer that the proof does not cover. */
+/** The details of an offer that the owner states but does not prove. */
 export const statedView = z.strictObject({ terms: termsOfUseView, extent: extentShape.nullable() });
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
@@ -565,7 +568,7 @@ export const originView = z
   })
   .nullable();
 
-/** The input for the origin note beside a saved file. `conditions` is the request's text as the window shows it. */
+/** The input for the note that says where a saved file comes from. `conditions` is the request's text as the window shows it. */
 export const noteWordsView = z.strictObject({ language: languageName, conditions: line(40_000) });
 
 // Identity and network, as a profile sees them
@@ -595,7 +598,7 @@ export const networkStatusView = z.strictObject({
   threshold: z.int(),
   contracts: z.record(z.string(), address),
   trust: trustView,
-  /** Reports of authorities whose key part was false or missing, since the profile was unlocked. */
+  /** Warnings about authorities that sent an invalid key part or none. The list starts empty when the profile is unlocked. */
   warnings: z.array(z.strictObject({ company: line(80), warning: said, atMs: z.int() })),
 });
 export type NetworkStatusView = z.infer<typeof networkStatusView>;
@@ -808,13 +811,13 @@ export type ProxyStorageView = z.infer<typeof proxyStorageView>;
 
 export const authoritiesView = z.strictObject({
   threshold: z.int(),
-  /** The number of further authorities that may fail. It is negative if no majority works. */
+  /** The number of further authorities that may fail. It is negative if fewer than a majority are working. */
   mayFail: z.int(),
   /** Whether the first operator still holds the treasury or the validators. Null if the chain does not answer. */
   handOverPending: z.boolean().nullable(),
   /** Whether the next change splits the master secret of a version 1 network. */
   needsSplit: z.boolean(),
-  /** The chain node that this company's authority reads, or null for the nodes in the network file. */
+  /** The chain node that this company's authority reads, or null if it reads the nodes in the network file. */
   ownNode: line(300).nullable(),
   /** The paths of backups from the time when this authority held the whole secret. */
   wholeBackups: z.array(line(4096)),
@@ -834,13 +837,13 @@ export const proposalView = z.object({
 export type ProposalView = z.infer<typeof proposalView>;
 /** A ceremony that has begun and has not finished. */
 export const ceremonyView = z.object({
-  /** The company whose authority stores the files. */
+  /** The company whose authority stores the ceremony's files. */
   host: line(80),
   phase: contributorView.shape.phase,
   isRehearsal: z.boolean(),
   /** Whether the ceremony has stopped taking contributions. */
   isClosed: z.boolean(),
-  /** The end of the current contributor's turn, or null if the turn is free. */
+  /** The end of the current contributor's turn, or null if nobody is contributing. */
   busyUntilMs: z.int().min(0).max(secondsMax).nullable(),
   contributors: z.array(contributorView),
 });

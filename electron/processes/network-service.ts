@@ -12,19 +12,18 @@ const configSchema = z.strictObject({
   homes: z.array(z.string().min(1).max(4096)).min(1).max(64),
   /** The key that decrypts the secrets in the services' folders (`homes`). */
   key: z.instanceof(Uint8Array),
-  /** Set for a joining validator, which creates its home at the first start. */
+  /** Set for a validator that joins an existing network. Such a validator creates its home when it first starts. */
   joining: z.unknown().optional(),
 });
 
 /** The events of the PKG that main and the operator's screens react to. */
 const operatorEvents = ['application-received', 'pseudonyms-enrolled', 'approval-needed', 'network-joined', 'network-file-renewed'];
 
-/** Runs the services of this kind in this process. */
 export function runNetworkService(kind: ServiceName): void {
   runService((config, surroundings) => startNetworkService(kind, config, surroundings));
 }
 
-/** Starts one service for each home in `{homes, key}`. Only validators share a process. */
+/** Starts one service for each folder in `config.homes`. Only validators share a process. */
 export async function startNetworkService(kind: ServiceName, config: unknown, { main, log }: Surroundings): Promise<StartedService> {
   const { homes, key, joining } = configSchema.parse(config);
   const running: Running[] = [];
@@ -37,7 +36,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
     await stop().catch((after: unknown) => log(`stopping failed too: ${after instanceof Error ? after.message : String(after)}`));
     setImmediate(() => process.exit(1));
   };
-  // Loaded on demand, because other services do not need it.
+  // Loaded on demand, because only validators need this module.
   const joiningValidator = () => import('./joining-validator.ts');
   try {
     if (joining !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * The operator's service creates a network, decides applications, sends coins, and reports on validators, blocks and storage. It can
- * start before the network exists.
+ * The operator's service creates a network, approves or refuses members, and sends coins. It also reports on validators, blocks and
+ * storage. The service can start before the network exists.
  */
 
 import { existsSync } from 'node:fs';
@@ -38,12 +38,11 @@ const blocksPage = 50;
 const paceParts = 120;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
-/** Main has replaced the file tokens with paths. */
+/** The window names the TLS files by tokens. Main replaces the tokens with paths before it forwards the request. */
 const createSchema = contract['ownNetwork.create'].request.extend({
   tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
 });
 
-/** The configuration is `{home, key}`. */
 export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
   const { home, key } = configSchema.parse(config);
   const lock = { key };
@@ -119,7 +118,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
 }
 
-/** The folder of a company that only runs an authority may have no genesis document. */
+/** `genesis.json` can be missing from `home` if the company runs only an authority. */
 function genesisIn(home: string, network: Network): Promise<GenesisDocument> {
   const file = join(home, 'genesis.json');
   return existsSync(file) ? readGenesisFile(file) : genesisOf(network);
@@ -165,7 +164,6 @@ async function create(home: string, key: Uint8Array, log: Surroundings['log'], v
   return { name, development: network.development, groups: [...smallestGroups], proxies, threshold };
 }
 
-/** Returns one block with its transactions. */
 async function blockView(inspection: NetworkInspection, number: number): Promise<ResponseOf<'ownNetwork.block'>> {
   const { hash, header, transactions } = await inspection.block(number);
   const { height, parentHash, timestampSeconds: atSeconds, epoch, view, transactionsRoot, stateRoot, receiptsRoot, gasUsed } = header;

@@ -1,4 +1,4 @@
-/** The prover service makes and verifies proofs for its peers. A crash fails only the running jobs, and main restarts the process. */
+/** The prover service makes and verifies proofs for other services. If it crashes, only the running jobs fail, and main restarts it. */
 import { z } from 'zod';
 import { type ProofJob, ProofJobs } from '../../core/adapters/proving/proof-jobs.ts';
 import { hexOfLength } from '../../core/sharing/enrolment.ts';

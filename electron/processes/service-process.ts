@@ -1,6 +1,6 @@
 /**
- * The life cycle of a utility process: wait for `start`, then answer calls until main stops it. Main sends the configuration, including
- * its keys, only once.
+ * A utility process waits for the `start` call, then answers calls until main stops the process. Main sends the configuration, which
+ * includes the service's keys, only once.
  */
 import { runProxyScriptsWith } from '../../core/adapters/http/web-proxy-settings.ts';
 import { AppError } from '../../core/base/app-error.ts';
@@ -9,7 +9,7 @@ import { keepMemoryOutOfCoreFiles } from '../core-files.ts';
 import { type Handlers, Link, type Port } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 
-/** A service's connections to main and to its peers. */
+/** A service's connections to main and to other services of the app (its peers). */
 export interface Surroundings {
   readonly main: Link;
   /** Resolves to the current connection to a peer, and waits while that peer starts or restarts. */
@@ -37,7 +37,7 @@ interface ParentPort extends Port {
   on(event: 'message', listener: (event: { readonly data: unknown; readonly ports: readonly ConnectedPort[] }) => void): unknown;
 }
 
-/** Runs the service of this process. `start` gets the configuration that main sent, unchecked. */
+/** Runs the service of this process. `start` receives the configuration from main and must validate it. */
 export function runService(start: (config: unknown, surroundings: Surroundings) => Promise<StartedService>): void {
   keepMemoryOutOfCoreFiles();
   const parent = (process as unknown as { readonly parentPort: ParentPort }).parentPort;
@@ -84,7 +84,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     main.answer({ ...service.handlers, stop });
   };
   const stop = async () => {
-    // Wait for a start in progress, so its resources can be closed.
+    // If the service is still starting, wait for it. Otherwise the resources that it opens would not be closed.
     await starting?.catch(() => undefined); // a failed start has cleaned up and reported its error
     await service?.stop();
     setImmediate(() => process.exit(0));

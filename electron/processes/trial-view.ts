@@ -1,4 +1,4 @@
-/** Converts the result of checking a table against a request to its view. */
+/** Builds the view of a dry run, which shows whether a table meets a request. */
 import type { Column } from '../../core/dataset/table/table.ts';
 import { isMet, type TriedSlot } from '../../core/proofs/conditions/trial.ts';
 import type { DryRunView } from '../views.ts';

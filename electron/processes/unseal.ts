@@ -1,6 +1,6 @@
 /**
- * A short-lived process that seals or opens the sealing key with a passphrase. Argon2id would block main for half a second. Exiting
- * also releases this copy of the passphrase.
+ * A short-lived process that uses a passphrase to encrypt or decrypt the sealing key, which protects the app's secrets.
+ * The process is separate because Argon2id would block main for half a second. Its exit also frees its copy of the passphrase.
  */
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';

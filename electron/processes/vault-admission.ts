@@ -10,7 +10,7 @@ const LOOK_MS = 5_000;
 /** A refused application is polled less often, because the operator rarely approves it later. */
 const LOOK_REFUSED_MS = 60_000;
 
-/** Enrols the first pseudonyms of an approved profile. Returns false if it already has some. */
+/** Enrols the first pseudonyms of an approved profile. Returns false if the profile already has pseudonyms. */
 export async function enrolFirst({ participant, changed }: Vault): Promise<boolean> {
   const isNew = await participant.enrolFirst();
   changed('identity', 'people');

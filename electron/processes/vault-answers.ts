@@ -132,7 +132,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
   };
 }
 
-/** Writes a note on the data's origin beside a saved file. */
+/** Writes a note next to the saved file. The note says where the data comes from. */
 async function withNote(
   { participant }: Vault,
   { offerId, note }: { readonly offerId: string; readonly note: RequestOf<'received.save'>['note'] },
@@ -146,7 +146,7 @@ async function withNote(
   return saved;
 }
 
-/** Publishes a draft of version 1 as an equivalent request. */
+/** Converts a version 1 draft to an equivalent version 2 request, and publishes that request. */
 async function publishFirstDraft(vault: Vault, requestId: Hex, context: CallContext): Promise<RequirementView> {
   const draft = await ownWork(vault, requestId);
   const requirement = draft === undefined || draft.state === 'published' ? null : requirementOfDocument(draft.document);

@@ -6,7 +6,7 @@ import { ceremonyWatch } from './ceremony-watch.ts';
 import type { Vault } from './vault-context.ts';
 import type { Answers } from './vault-service.ts';
 
-/** Returns the callback that stores a warning about a company's authority for the window. */
+/** Returns a callback that stores a warning about a company's authority and notifies the windows. */
 export function warnOfAuthority(warnings: Vault['warnings'], main: Link) {
   return (company: string, warning: Sentence): void => {
     warnings.set(company, { company, warning, atMs: Date.now() });

@@ -57,7 +57,7 @@ export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, oth
   }
 }
 
-/** Adapts a call's cancellation and progress for the agenda. */
+/** Returns a call's abort signal and progress callback, in the form that the agenda expects. */
 export function watchOf({ signal, onProgress }: CallContext): {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: EntryProgress) => void;

@@ -11,7 +11,7 @@ import { linkRunner } from './data-files.ts';
 import { fileWork, givenTo } from './file-work.ts';
 import { givenToTable, tableWork } from './table-work.ts';
 
-/** Runs a vault's heavy work in other processes. `peer` returns the current connection. */
+/** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {
   return {
     prover: (filesOf) =>
@@ -27,7 +27,10 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
   };
 }
 
-/** Returns a stub for each method in `work`, which calls the data process. Each call has the arguments listed in `takes`, followed by an options object. */
+/**
+ * Returns a stub for each method in `work`. A stub forwards its call to the data process. It accepts the arguments listed in `takes`,
+ * followed by an options object.
+ */
 function remoteMethods(
   channel: 'files.work' | 'tables.work',
   home: string,

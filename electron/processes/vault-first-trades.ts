@@ -74,7 +74,7 @@ export async function offerGet(vault: Vault, offerId: string): Promise<OfferView
   );
 }
 
-/** Takes an exceptional step, such as a refund or a revocation. */
+/** Runs a step outside the normal course of a trade, such as a refund or a revocation. */
 export async function offerStep(vault: Vault, offerId: string, step: TradeStep): Promise<{ blockNumber: number }> {
   const { blockNumber } = await trade(vault.participant, step, offerId);
   return { blockNumber };
@@ -175,14 +175,14 @@ function hasData(work: PurchaseWork | undefined): boolean {
   return work?.state === 'received' || work?.state === 'ended';
 }
 
-/** Skips trades in which this profile has no part. */
+/** Skips trades in which this profile is neither owner nor buyer. */
 async function viewsOf(vault: Vault, offerIds: Iterable<string>): Promise<OfferView[]> {
   const own = new Map((await datasets(vault.participant)).map((work) => [work.datasetId, work]));
   const views = await Promise.all([...offerIds].map((offerId) => viewOf(vault, offerId, own)));
   return views.filter((view) => view !== undefined);
 }
 
-/** Returns undefined if the trade is unknown or this profile has no part in it. */
+/** Returns undefined if the trade is unknown or this profile is neither its owner nor its buyer. */
 async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, DatasetWork>): Promise<OfferView | undefined> {
   const { participant, chain } = vault;
   const { documents } = participant;

@@ -1,6 +1,6 @@
 /**
- * Caches chain reads until the next block, because windows repeat their calls. Failed reads are not cached, and offers that have ended
- * stay cached, because they cannot change.
+ * Caches chain reads until the next block, because windows repeat their calls. Failed reads are not cached. Offers that have ended
+ * stay cached across blocks, because they cannot change.
  */
 
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';

@@ -1,4 +1,4 @@
-/** Notifies the user of matching requests, new offers, sales and payments. Each event is reported once. */
+/** Notifies the user of new offers, sales, payments, and requests that match the user's data. Each event is reported once. */
 import { type Said, type Sentence, say } from '../../core/base/sentence.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
 import { type AboutView, matchingVerdicts, type OfferView } from '../views.ts';

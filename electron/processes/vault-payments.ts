@@ -6,7 +6,10 @@ import { secondsView, type Vault } from './vault-context.ts';
 import { offerList } from './vault-first-trades.ts';
 import { offerOnChain, saleList } from './vault-sales.ts';
 
-/** Lists show an offer as `none` while the chain is unreachable. Such offers are read again, so a statement never omits a payment. */
+/**
+ * While the chain is unreachable, even a paid offer has the state `none`. `paymentList` reads such offers again and throws if the chain
+ * is still unreachable. An account statement therefore never omits a payment.
+ */
 const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
 
 /** Lists the payments, newest first. @throws AppError `CHAIN_UNREACHABLE` */
@@ -20,7 +23,7 @@ export async function paymentList(vault: Vault): Promise<PaymentView[]> {
   for (const offer of (await offerList(vault)).filter(mayBePaid)) {
     const held = await chain.offer(offer.offerId);
     if (held?.state !== 'paid') continue;
-    // The payment is the last `Offer*` event. It may not be the last event overall, because the buyer's access can be revoked later.
+    // The payment is the last `Offer*` event. Other events can follow it, because the buyer's access can be revoked later.
     const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
     assert(paid !== undefined, 'a paid offer must have events');
     payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });

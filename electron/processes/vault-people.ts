@@ -132,7 +132,7 @@ function isNobody(address: string): boolean {
   return /^0x0+$/.test(address);
 }
 
-/** Sets a private name for an address. An empty name removes it. */
+/** Sets a private name for an address. An empty `name` deletes the saved name. */
 export async function personName(vault: Vault, address: Hex, name: string): Promise<Record<string, never>> {
   const names = await namesOf(vault);
   if (name === '') names.delete(address);
@@ -193,7 +193,7 @@ async function applicationStatus({ participant }: Vault, isRevoked: boolean): Pr
   }
 }
 
-/** Applies at the PKG under a real name, which only its operator sees. */
+/** Applies for membership. Only the PKG's operator sees the real name. */
 export async function identityApply(
   vault: Vault,
   { realName, contact, roles }: { readonly realName: string; readonly contact: string; readonly roles: readonly RoleName[] },
@@ -210,7 +210,7 @@ export async function identityEnrol(vault: Vault, count: number, { onProgress }:
   return identityGet(vault);
 }
 
-/** Pays out a pseudonym's balance in the market. */
+/** Pays out the balance that the market holds for a pseudonym. */
 export async function identityWithdraw({ participant }: Vault, index: number, to: string): Promise<{ blockNumber: number }> {
   const { blockNumber } = await participant.withdraw(participant.keysOf(index).account, to);
   return { blockNumber };

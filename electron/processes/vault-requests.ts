@@ -19,7 +19,7 @@ import { isOwn, obstacleOf, secondsView, type Vault, watchOf, whileOnline } from
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
-/** Reads a request, cached for one block. Returns undefined if it is unknown or its description does not match its conditions. */
+/** Reads and caches a request. Returns undefined if the request is unknown or its description does not match its conditions. */
 export function knownRequest({ participant, chain }: Vault, requestId: Hex): Promise<KnownRequest | undefined> {
   return chain.once(`request ${requestId}`, () =>
     requestNamed(participant, requestId).catch((error: unknown) => {
@@ -42,7 +42,7 @@ export async function timeNow({ participant, chain }: Vault): Promise<bigint> {
   return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
 }
 
-/** Lists open requests, newest first, with how well the profile's datasets match each. */
+/** Lists open requests, newest first. Each entry says how well the profile's datasets match the request. */
 export async function openRequests(vault: Vault): Promise<{ requirement: RequirementView; matches: MatchView[] }[]> {
   const { participant, chain } = vault;
   const online = await whileOnline(async () => {

@@ -28,7 +28,7 @@ import { knownRequest, offersOf, timeNow } from './vault-requests.ts';
 
 const nobody: Hex = `0x${'00'.repeat(20)}`;
 
-/** Reads an offer from the chain. The result is cached for one block. */
+/** Reads an offer from the chain. The result is cached until the next block. */
 export function offerOnChain({ participant, chain }: Vault, offerId: string): Promise<TradeOffer | null> {
   return chain.once(`sale ${offerId}`, () => participant.trade.offer(BigInt(offerId)));
 }
@@ -244,7 +244,7 @@ export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<Timel
           participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
         )),
       );
-  // Add each request's own events. The offers' timelines omit requests without offers, and the event that closes a request.
+  // Add each request's own events. The offers' timelines do not cover a request without offers, and never include its closing.
   for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : []) {
     const subject = { offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` } as const;
     if (state === 'published')

@@ -1,7 +1,7 @@
 /**
  * The vault holds one profile's keys and runs its workflows, also in the background. The data process handles heavy work and untrusted
  * files.
- * Invariant: no answer contains a key. Only main can ask for the recovery phrase, which it shows in the secret window.
+ * Invariant: no answer contains a key. Only main can ask for the recovery phrase, which main shows in a separate window for secrets.
  */
 
 import { z } from 'zod';
@@ -59,10 +59,10 @@ const configShape = z.strictObject({
 /** Milliseconds that a step waits for a process that is being started again. */
 const PEER_WAIT_MS = 30_000;
 
-/** Channels whose request gets a path from main, from a file token or a dialog. */
+/** On these channels, main adds a path to the request. Main gets the path from a file token or from a file dialog. */
 const withPath: readonly ChannelName[] = ['dataset.import', 'watch.begin', 'received.save', 'received.export', 'activity.export'];
 
-/** Areas whose channels the vault does not answer. */
+/** The name prefixes of the channels that the vault does not answer. */
 type OtherArea = 'app' | 'lock' | 'profile' | 'backup' | 'file' | 'table' | 'ownNetwork' | 'validator';
 export type VaultChannel = Exclude<ChannelName, `${OtherArea}.${string}`>;
 export type Answers = {
@@ -99,7 +99,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
   }
 }
 
-/** Whether the operator has upgraded the network, which requires reopening the home. */
+/** Looks for a newer network file. Returns true if there is one, and the home must then be reopened. */
 async function renewed(participant: Participant, log: (line: string) => void): Promise<boolean> {
   try {
     return await participant.renewNetwork();
@@ -283,11 +283,11 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
   };
 }
 
-/** Validates a request against the contract, allowing the path that main adds. */
+/** Validates a request against its schema in ipc-contract.ts, and also accepts the paths that main adds. */
 function requestOf(name: VaultChannel, value: unknown): unknown {
   const request: z.ZodObject = contract[name].request;
   if (!withPath.includes(name)) return request.parse(value);
-  // Main has checked and removed the token.
+  // Main has checked the file tokens and replaced them with paths.
   return ('file' in request.shape ? request.omit({ file: true, more: true }).extend({ morePaths }) : request).extend({ path }).parse(value);
 }
 

@@ -15,7 +15,7 @@ const FILES_SHOWN = 500;
 
 export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
   readonly answers: Pick<Answers, Extract<keyof Answers, `watch.${string}`>>;
-  /** Cancels an import from this folder. Ignores the ids of other tasks. */
+  /** Cancels an import from the watched folder. Ignores the ids of other tasks. */
   cancelTask(id: string): void;
 }
 

@@ -98,14 +98,14 @@ export function topicsOf(kind: AgendaEntry['kind']): readonly Topic[] {
 }
 
 type Work = Omit<TaskView, 'startedAtMs' | 'endedAtMs'>;
-/** The last report to the tasks drawer. */
+/** The state that was last reported to the tasks drawer, the window's list of tasks. */
 export interface Shown {
   readonly state: Work['state'];
 }
 
 /**
- * Builds a report for the tasks drawer if something changed. Returns undefined for a step that has reported no progress. It does the
- * same for work that a window started, which main already lists as a task.
+ * Builds a report for the tasks drawer if something changed. Returns undefined for a step that has reported no progress. Also
+ * returns undefined for work that a window started, because main already lists that work as a task.
  */
 export function workOf(participant: Participant, name: EntryName, view: EntryView | null, shown: Map<string, Shown>): Work | undefined {
   const id = workId(participant, name);

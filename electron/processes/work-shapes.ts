@@ -2,7 +2,7 @@
 import { z } from 'zod';
 
 export const path = z.string().min(1).max(4096);
-/** Further files that are joined with the first. */
+/** The additional files of an import. They are joined with the first file into one table. */
 export const morePaths = z.array(path).max(499).exactOptional();
 export const bytes = (least: number, most: number) =>
   z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length >= least && value.length <= most, 'must be bytes');
