@@ -13,7 +13,7 @@ import { countReport, printVerdict } from './test-report.mjs';
 
 /** The user that runs the app in place of root. */
 export const testUser = 'vouchsafe-e2e';
-/** Commands that the session needs, with the Debian package of each. */
+/** Commands that the virtual desktop needs, with the Debian package of each. */
 const sessionCommands = {
   'xvfb-run': ['xvfb', 'xauth'],
   'dbus-run-session': ['dbus', 'dbus-x11'],
@@ -88,7 +88,7 @@ export async function inSession(work) {
   }
 }
 
-/** Installs the packages for a virtual desktop on Linux. Without root, it throws an error that names the install command. */
+/** Installs the packages for a virtual desktop on Linux. If the user is not root, it throws an error that names the install command. */
 export async function ensureSession() {
   if (process.platform !== 'linux') return;
   const missing = Object.entries(sessionCommands)
@@ -98,8 +98,8 @@ export async function ensureSession() {
 }
 
 /**
- * Mounts a small file system for the full-disk test, which needs root. Other users must set VOUCHSAFE_E2E_SMALL_DISK to a file system
- * of about this size.
+ * Mounts a small file system for the full-disk test. Only root can mount it. Other users must set VOUCHSAFE_E2E_SMALL_DISK to a file system
+ * of about `smallDiskMegabytes` MB.
  */
 async function mountSmallDisk(place) {
   const folder = path.join(place, 'small-disk');

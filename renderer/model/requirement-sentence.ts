@@ -8,13 +8,13 @@ import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './fi
 /** Looks up a UI text. Keys include their namespace, so any i18next `t` function works. */
 export type Translate = (key: string, values?: Record<string, string | number>) => string;
 
-/** A fragment of a clause. `slot` is true for a value that the buyer chose, and false for fixed wording. */
+/** A piece of a clause. `slot` is true for a value that the buyer chose, and false for fixed wording. */
 export interface SentencePiece {
   readonly text: string;
   readonly slot: boolean;
 }
 
-/** One clause, both as plain text and split into fragments. */
+/** One clause, both as plain text and split into pieces. */
 export interface SentencePart {
   readonly text: string;
   readonly pieces: readonly SentencePiece[];
@@ -29,7 +29,10 @@ const catalogue = 'open-requirements:sentence';
 // the window (core/base/visible-text.ts).
 const open = '\ue000';
 const close = '\ue001';
-/** Pairs of claims that share one clause. Each row has the fact with the lower bound, the fact with the upper bound, and the text key. */
+/**
+ * A lower and an upper bound are stated in one clause, as in "between 0 and 3.5". Each row is [fact that has the lower bound, fact that has
+ * the upper bound, key of the clause's UI text].
+ */
 const ranges = [
   ['least', 'greatest', 'range'],
   ['meanDown', 'meanUp', 'mean'],
@@ -67,7 +70,7 @@ export function requirementSentence(
   return parts;
 }
 
-/** Returns the claims about row count and completeness that all numeric columns share. The sentence states these only once. */
+/** Returns the claims "at least N rows" and "no empty cells" if all numeric columns have them. The sentence states these only once. */
 function commonClaims(slots: readonly Slot[]): ReadonlyMap<string, Claim> {
   const numbers = slots.filter(({ kind }) => kind === 'number');
   const common = (numbers[0]?.claims ?? []).filter(
@@ -141,7 +144,7 @@ export function sentenceText(parts: readonly SentencePart[], language = 'en'): s
     .join('');
 }
 
-/** Like {@link sentenceText}, but returns fragments, so that the caller can highlight the buyer's values. */
+/** Like {@link sentenceText}, but returns pieces, so that the caller can highlight the buyer's values. */
 export function sentencePieces(parts: readonly SentencePart[], language = 'en'): readonly SentencePiece[] {
   const pieces = parts.flatMap((part, index) => (index === 0 ? part.pieces : [{ text: ', ', slot: false }, ...part.pieces]));
   const [first, ...rest] = pieces;

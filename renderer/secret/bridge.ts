@@ -33,8 +33,8 @@ export async function opening(): Promise<Opening> {
 }
 
 /**
- * Submits the user's input, or cancels if `text` is null. Returns the reason if the input is rejected, or null if the window will
- * close.
+ * Submits the user's input, or cancels if `text` is null. If main rejects the input, returns the reason. Otherwise returns null, and the
+ * window closes.
  */
 export async function give(text: string | null): Promise<Said | null> {
   return secretContract['secret.give'].response.parse(await ask('secret.give', { text })).problem;

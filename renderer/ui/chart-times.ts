@@ -1,7 +1,7 @@
 /** The labels of a time axis in the user's date format. */
 const DAY_SECONDS = 86_400;
 
-/** `ticks` and `step` are in seconds. A label gets a second line with the date or year if that differs from the previous label. */
+/** `ticks` and `step` are in seconds. If the date or year has changed since the previous label, a label shows it on a second line. */
 export function timeLabels(ticks: readonly number[], step: number, locale: string): string[] {
   const [first, second] = formatsFor(step).map((options) => new Intl.DateTimeFormat(locale, options));
   const below = ticks.map((tick) => second?.format(tick * 1000));

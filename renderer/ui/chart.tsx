@@ -1,4 +1,4 @@
-/** Charts a series by time or row with uPlot. It draws one line, or a band between the minimum and maximum of each bucket. */
+/** Draws a series over time or row numbers with uPlot: as one line, or as a band between the minimum and maximum at each x value. */
 
 import { ZoomIn, ZoomOut } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
@@ -191,7 +191,7 @@ function appearance({
   };
 }
 
-/** Returns the range of the y axis. It includes the request's bounds, unless they are so far away that the line would look flat. */
+/** Returns the range of the y axis. It includes the request's bounds, unless they are far from the data, which would flatten the line. */
 function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {
   if (least === null || greatest === null) return [null, null];
   const reach = 2 * (greatest - least);

@@ -18,7 +18,10 @@ export interface ErrorPanelProps {
   readonly compact?: boolean;
 }
 
-/** Shows an error with its consequence, remedy and code. Missing approvals are normal, so they appear as a notice. */
+/**
+ * Shows an error with its consequence, remedy and code. `AUTHORITIES_WAITING` appears as a notice instead, because waiting for the approval
+ * of other authorities is normal.
+ */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
   const inWords = useSaid();

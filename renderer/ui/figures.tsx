@@ -1,4 +1,4 @@
-/** A row of key figures, each below its label. */
+/** A row of summary values, each below its label. */
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { classNames } from './class-names.ts';

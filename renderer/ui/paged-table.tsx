@@ -1,7 +1,7 @@
 /**
- * A virtualized table that loads its rows in pages. Browsers limit the height of a scroll area, so the area may be shorter than the
- * table. The scroll position is therefore converted to a fraction of the rows. The mouse wheel and the keyboard still move by whole
- * rows.
+ * A virtualized table that loads its rows in pages. Browsers limit the height of a scroll area, so the area may be shorter than all rows
+ * together. Scrolling is therefore proportional: the middle of the scrollbar shows the middle row. The mouse wheel and the keyboard still
+ * move by whole rows.
  */
 import {
   type CSSProperties,

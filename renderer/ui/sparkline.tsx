@@ -1,4 +1,4 @@
-/** A tiny chart for a table cell. It draws the band between the minimum and maximum of each bucket. */
+/** A tiny chart for a table cell. It draws the band between the minimum and maximum of each bucket (a group of rows). */
 import styles from './sparkline.module.css';
 
 const WIDTH = 64;
@@ -6,7 +6,7 @@ const HEIGHT = 20;
 
 type Range = readonly [least: number, greatest: number] | null;
 
-/** A null range leaves a gap. The chart is hidden from screen readers, because the table also shows the figures. */
+/** A null range leaves a gap. The chart is hidden from screen readers, because the table also shows the values as text. */
 export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
   return (
     <svg aria-hidden="true" className={styles.sparkline} viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none">
@@ -15,7 +15,7 @@ export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
   );
 }
 
-/** Returns the SVG path. For each stretch without gaps, it runs forward along the maxima and back along the minima. */
+/** Returns the SVG path. Between two gaps, the path runs forward along the maxima and back along the minima. */
 function outlineOf(ranges: readonly Range[]): string {
   const known = ranges.filter((range) => range !== null);
   const lowest = Math.min(...known.map(([least]) => least));

@@ -132,7 +132,7 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
   return <span aria-hidden="true" className={styles.identicon} dangerouslySetInnerHTML={{ __html: svg }} />;
 }
 
-/** Returns a function that gives a pseudonym's local name. The fallback is its role and a short code, such as "Owner 46AF". */
+/** Returns a function that looks up the name the user gave to a pseudonym. The fallback is a role and a code, such as "Owner 46AF". */
 export function usePersonName(): (address: string, side?: RoleName) => string {
   const t = useTexts('ui');
   const people = useCall('person.list', {});

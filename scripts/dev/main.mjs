@@ -84,8 +84,8 @@ async function follow() {
 }
 
 /**
- * Builds under the set-up lock, because other npm commands write to the same folders. Marks the `windows` step as outdated, so those
- * commands do not reuse this development build.
+ * Holds the set-up lock while building, because other npm commands write to the same folders. Marks the build step `windows` as outdated,
+ * so those commands do not reuse this development build.
  */
 function buildParts({ main, pages }) {
   return whileAlone(async () => {

@@ -7,7 +7,7 @@ import { buildFolder, projectRoot } from '../setup/places.mjs';
 const folder = path.join(buildFolder, 'dev-packages');
 
 export function packagesOnce() {
-  /** Names that are imported, by package. */
+  /** For each package, the names that the pages import from it. */
   const used = new Map();
   const external = (id) => {
     const isPackage = /^[@a-z]/.test(id) && !/^vite\/|\.css$/.test(id);

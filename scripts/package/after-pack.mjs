@@ -1,4 +1,4 @@
-/** Removes Electron's default app. electron-builder calls this hook before it sets the fuses and signs. */
+/** Removes Electron's default app. electron-builder calls this hook before it sets Electron's fuses and signs the package. */
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 

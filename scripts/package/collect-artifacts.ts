@@ -1,5 +1,5 @@
 /**
- * Collects the contracts, circuits and DEVELOPMENT keys for a package. Also writes the manifest with their SHA-256 hashes, which goes
+ * Collects the contracts, circuits and DEVELOPMENT keys for a package, and writes their SHA-256 hashes to a manifest. The manifest goes
  * into app.asar.
  */
 
@@ -18,7 +18,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = path.join(root, 'build', packagedFolderName);
 const files: Record<string, { sha256: string; bytes: number }> = {};
 
-/** Links or copies a file into the folder, and adds it to the manifest. */
+/** Links or copies a file into `folder`, and adds it to the manifest. */
 async function collect(source: string, name: string): Promise<void> {
   const target = path.join(folder, name);
   mkdirSync(path.dirname(target), { recursive: true });
@@ -47,7 +47,7 @@ for (const circuit of defaultCircuits) {
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
 }
-// A ceremony computes its first keys from the constraints. A rehearsal uses the small circuit.
+// The package needs the constraints, because a ceremony computes its first keys from them. A ceremony's rehearsal uses `small-readings`.
 for (const circuit of [...defaultCircuits, 'small-readings']) {
   await buildCircuits([circuit]);
   await collect(path.join(circuitFolder(circuit), 'circuit.r1cs'), circuitArtifactNames(circuit).constraints);

@@ -82,7 +82,7 @@ function build({ options, files }) {
       copyFileSync(source, path.join(folder, script));
       chmodSync(path.join(folder, script), 0o755);
     }
-    // The builder's umask may have made the files unreadable for other users.
+    // The current user's umask may have made the files unreadable for other users.
     execFileSync('chmod', ['-R', 'u+rwX,go+rX,go-w', root]);
     const output = one('--package');
     // Proving keys are the largest part and do not compress. A higher compression level would only take longer.

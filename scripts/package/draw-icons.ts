@@ -35,7 +35,7 @@ async function draw(size: number): Promise<Buffer> {
   return image.toPNG();
 }
 
-/** Builds an .ico file: a directory of sizes, then the PNG files. */
+/** Builds an .ico file: a header that lists the sizes, then the PNG files. */
 function icoOf(images: ReadonlyMap<number, Buffer>): Buffer {
   const header = Buffer.alloc(6 + 16 * images.size);
   header.writeUInt16LE(1, 2);

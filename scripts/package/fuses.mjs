@@ -1,4 +1,4 @@
-/** Reads the fuses of a packaged app and compares them with the required states. */
+/** Compares a packaged app's fuses with the required states. Fuses are feature switches that are fixed in Electron's executable. */
 import { FuseState, FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 
 /** Must match electron-builder.yml. */

@@ -1,6 +1,6 @@
 /**
- * Tests the Debian package: installs it, creates a network in its window, runs the demo and the services, and removes it. Installing
- * needs root. The window runs as an ordinary user with Chromium's sandbox on.
+ * Tests the Debian package. The test installs the app, creates a network in the app's window, runs the demo and the services, and
+ * uninstalls the app. Installing needs root. The window runs as an ordinary user with Chromium's sandbox on.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import os from 'node:os';

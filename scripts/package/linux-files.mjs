@@ -1,4 +1,4 @@
-/** Makes the files of the Linux packages that electron-builder.yml expects in build/linux: install scripts and shell completions. */
+/** Writes the install scripts and shell completions for the Linux packages. electron-builder.yml expects them in build/linux. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * `npm run package` runs electron-builder, verifies the fuses and the archive, and prints sizes and hashes (docs/packaging.md). It stops if
+ * `npm run package` runs electron-builder, verifies the fuses and app.asar, and prints sizes and hashes (docs/packaging.md). It stops if
  * the installed Electron is unofficial or out of support. With `--check` it continues, and adds `-trial` to the version.
  */
 import { createHash } from 'node:crypto';
@@ -20,7 +20,7 @@ const outputFolder = path.join(buildFolder, 'package');
 /** File extensions of the downloads and of the update metadata. */
 const published = /\.(?:AppImage|deb|rpm|exe|dmg|zip|tar\.gz|blockmap|yml)$/;
 
-/** Targets that need nothing from the network. */
+/** Targets that can be built without downloading anything. */
 const localTargets = { linux: ['dir', 'deb'], darwin: ['dir'], win32: ['dir'] };
 
 export async function packageApp(words) {
@@ -29,7 +29,7 @@ export async function packageApp(words) {
   const targets = asked ?? localTargets[process.platform] ?? ['dir'];
   const { VOUCHSAFE_UPDATE_URL: updates } = process.env;
   if (updates && !updates.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL must start with https://');
-  // Retry the official download, because GitHub may be reachable by now.
+  // The installed Electron is not the version in package.json. Retry the official download, because GitHub may be reachable by now.
   if (!check && installedVersion() !== namedVersion()) await whileAlone(installElectron);
   const today = new Date().toISOString().slice(0, 10);
   const objection = whyNoRelease({ named: namedVersion(), installed: installedVersion(), today });
@@ -138,7 +138,7 @@ async function requireFuses(executable) {
   if (wrong.length > 0) throw failed(`these fuses have the wrong state: ${wrong.map(({ name }) => name).join(', ')}`);
 }
 
-/** Checks that the archive holds the program but no development files, and that the artifacts match the manifest. */
+/** Checks that app.asar holds the program but no development files, and that the artifacts match the manifest. */
 async function requireArchive({ resources }) {
   if (existsSync(path.join(resources, 'default_app.asar'))) throw failed('default_app.asar is still beside the app');
   const { extractFile, listPackage } = await import('@electron/asar');

@@ -1,6 +1,6 @@
 /** Decides whether the installed Electron may be used for a release (docs/packaging.md). */
 
-/** The major version in package.json and its release date, from `npm view electron time`. */
+/** Electron's major version in package.json and its release date, from `npm view electron time`. */
 export const electronLine = { major: 45, since: '2026-10-20' };
 
 /** Electron supports its latest three major versions, which appear at least eight weeks apart. */

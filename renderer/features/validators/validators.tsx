@@ -1,6 +1,6 @@
 /**
- * Shows the validators of a network hosted here by group, with their roles, lag and fault tolerance. The operator can change
- * validators, and start or stop a group.
+ * Shows the validator groups of a network that runs on this computer: each validator's role and lag, and each group's fault tolerance. The
+ * operator can change validators, and start or stop a group.
  */
 
 import { Play, Square, UserPlus } from 'lucide-react';
@@ -246,7 +246,7 @@ function GroupPower({ networkId, group, seen, service, members, onChange }: Grou
   );
 }
 
-/** False if only a company's authority runs on this computer. */
+/** Whether the network's validator groups run on this computer. They do not if this computer runs just one company's authority. */
 function useIsHostedHere(networkId: string): boolean {
   return useApp().networks.some(({ id, groups }) => id === networkId && groups.length > 0);
 }
