@@ -20,7 +20,7 @@ export default defineConfig({
     allowOnly: false,
     passWithNoTests: false,
     retry: 0,
-    // Two runs may share a terminal.
+    // No live summary, because two vitest processes may write to the same terminal.
     reporters: [['default', { summary: false }]],
     projects: [
       {

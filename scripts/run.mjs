@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
- * The entry point of every npm command. It installs and builds the missing parts, then runs the command on Electron's Node. It imports
- * no packages, because it runs before they are installed.
- * A command starts only after its set-up is complete. Any command resumes an interrupted set-up.
+ * The entry point of every npm command. It installs and builds what the command needs, then runs the command on Electron's Node.
+ * This file imports no packages, because it runs before packages are installed.
+ * A command starts only after its set-up is complete. If a set-up is interrupted, the next command resumes it.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * Builds the contracts, the circuits with their development keys, and the windows. A step is skipped if its inputs and outputs are
  * unchanged.
- * Invariant: a step's inputs are the lock file and every file that its program reads or imports, also indirectly.
+ * Invariant: a step's inputs are package-lock.json and every file that the step's program reads or imports, directly or indirectly.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';

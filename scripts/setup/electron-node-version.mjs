@@ -1,6 +1,6 @@
 /**
  * Makes npm see the version of Electron's Node, because our packages run on that Node. Node loads this file before npm starts.
- * Without it, npm skips optional native packages that do not support the system's Node.
+ * Without this file, npm skips optional native packages that do not support the system's Node.
  */
 
 /** The Node version of the fallback Electron (electron-runtime.mjs), which is the oldest Electron in use. A test checks this value. */

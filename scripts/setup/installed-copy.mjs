@@ -1,6 +1,6 @@
 /**
- * Copies a globally installed package to the user's cache, where it sets itself up like a checkout (docs/installing.md). The copy is needed
- * because Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
+ * Copies a global npm installation of Vouchsafe to the user's cache. The copy is then set up like a checkout (docs/installing.md).
+ * The copy is needed because Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
  * The copy's folder name includes a hash of its content. The folder has a temporary name until it is complete.
  */
 import { createHash } from 'node:crypto';
@@ -10,7 +10,7 @@ import { filesUnder } from './build-steps.mjs';
 import { SetUpError } from './failure.mjs';
 import { cacheFolder, projectRoot } from './places.mjs';
 
-/** The development packages that the command line needs to run and to build contracts and circuits. */
+/** The devDependencies that the copy keeps. Electron runs the command line, and the others build contracts and circuits. */
 const tools = ['electron', 'solc', '@openzeppelin/contracts', 'circom2', 'circomlib'];
 
 const read = (file) => readFileSync(path.join(projectRoot, file));

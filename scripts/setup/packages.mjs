@@ -1,6 +1,6 @@
 /**
- * Installs exactly the packages of the lock file. Install scripts never run, since native packages ship their binaries.
- * It runs `npm install` and checks the result. `npm ci` would fail if a mirror lacks packages for other platforms, and would
+ * Installs exactly the packages in package-lock.json. Install scripts never run, since native packages ship their binaries.
+ * This file runs `npm install` and checks the result. `npm ci` would fail if a mirror lacks packages for other platforms, and would
  * silently skip optional packages that fail to download.
  * A stamp file, written last, marks the installation as complete. Without a stamp, the next install starts from an empty folder.
  */
@@ -18,7 +18,7 @@ const stampFile = path.join(packagesFolder, '.vouchsafe-packages');
 /** npm's own record of what it installed. */
 const recordFile = path.join(packagesFolder, '.package-lock.json');
 
-/** Whether this lock file was installed successfully on this platform. */
+/** Whether the packages in the current lock file were installed successfully on this platform. */
 export function arePackagesReady() {
   return existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp();
 }
@@ -50,7 +50,7 @@ export async function installPackages(lend) {
   writeFileSync(stampFile, expected);
 }
 
-/** Runs npm, which is a script that Windows starts only through a shell. */
+/** Runs npm. On Windows, npm is a script and needs a shell. */
 export function runNpm(args, options) {
   const windows = process.platform === 'win32';
   return run(windows ? 'npm.cmd' : 'npm', args, { ...options, shell: windows });

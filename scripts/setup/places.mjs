@@ -12,7 +12,7 @@ export const buildFolder = path.join(projectRoot, 'build');
 /** Holds the files that mark set-up steps as done, and the lock of a running set-up. */
 export const setUpFolder = path.join(buildFolder, 'setup');
 
-/** The installed package `electron`; its `dist` is the runtime. */
+/** The installed package `electron`; its folder `dist` holds Electron's binaries. */
 export const electronPackage = path.join(projectRoot, 'node_modules', 'electron');
 
 /** Returns the cache that all checkouts share. It holds the Electron runtime and the development proving keys. */

@@ -7,14 +7,14 @@ import { buildFolder, electronExecutable, projectRoot } from './places.mjs';
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
- * Under npm the parent is a shell, which exits on a signal without forwarding it. So `run` watches the parent, and sends SIGTERM to the
- * child when the parent exits.
+ * Under npm, this process's parent is a shell. On a signal, that shell exits without forwarding the signal. So `run` watches the shell,
+ * and sends SIGTERM to its own child process when the shell exits.
  */
 const parent = process.ppid;
 const parentCheckMs = 300;
 
 /**
- * Runs a program until it exits. It inherits the terminal unless `stdio` says otherwise.
+ * Runs a program until it exits. The program inherits the terminal unless `stdio` says otherwise.
  * @returns {Promise<{code: number, output: string}>} exit code (128 + n after a
  *   signal n, 127 if the program could not be started) and the piped stdout and stderr.
  */

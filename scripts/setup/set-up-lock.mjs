@@ -1,7 +1,7 @@
 /**
  * Allows one set-up at a time in a checkout. A killed process leaves no stale lock.
  * Each process first creates a file named after its id and start time, and proceeds only if no other running process has such a file.
- * Names are never reused, so any process may remove the file of a dead one.
+ * Names are never reused, so any process may remove the file of a dead process.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -70,7 +70,7 @@ function processId(name) {
 }
 
 /**
- * Returns a process's start time in clock ticks since boot. It is empty outside Linux and for dead processes. A zombie counts as dead,
+ * Returns a process's start time in clock ticks since boot. Returns '' outside Linux and for dead processes. A zombie counts as dead,
  * because a container may never reap it.
  */
 function startTime(id) {

@@ -30,7 +30,7 @@ const debianPackages = [
 
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
 const loaderCache = '/etc/ld.so.cache';
-/** Records the runtime and the loader cache of the last successful check. */
+/** Holds Electron's path and the loader's state at the last successful check. While they are unchanged, the check is skipped. */
 const completeFile = path.join(setUpFolder, 'libraries');
 
 /** Returns the shared libraries that the loader cannot find. Always empty outside Linux. */
@@ -60,7 +60,7 @@ export async function installLibraries(missing) {
   );
 }
 
-/** Installs Debian packages. Without root, it throws an error that names the command. `what` says why they are needed. */
+/** Installs Debian packages. Without root, throws an error with the apt-get command to run. `what` says why the packages are needed. */
 export async function installDebianPackages(packages, what) {
   const consequence = 'Nothing was run.';
   if (!isDebian())

@@ -1,8 +1,8 @@
 /**
  * Compares the app with an empty Electron app. Goals: at most 1.3 times the start time and 1.4 times the memory.
- * Measures first and largest contentful paint, and the proportional set size of all processes when idle.
+ * Measures first and largest contentful paint, and the memory (proportional set size) of all processes when idle.
  * Both apps start the way a user starts them. No debugger connects until they are idle.
- * Both run from source, and also from the package if `npm run package` has built one.
+ * Both run from source. If `npm run package` has built a package of our app, that package is measured too.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Times a key from 3 of 5 authorities, each in its own process, on anvil. The second series has one frozen authority. */
+/**
+ * Measures the time to get an identity key from 3 of 5 authorities. Each authority has its own process, and the chain is anvil.
+ * In the second measurement, one authority's process is suspended.
+ */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
@@ -20,7 +23,7 @@ try {
     units: new Map(),
   });
   await advanceTable(owner, datasetId);
-  // Only the requester stays in this process, so the process's processor time is the requester's work.
+  // Only the requester stays in this process, so `process.cpuUsage` measures only the requester's work.
   for (const proxy of net.services.proxies) await net.stop(proxy);
   for (const { pkg } of net.companies) {
     await net.stop(pkg);

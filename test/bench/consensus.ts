@@ -1,6 +1,6 @@
 /**
  * Consensus benchmarks. Usage: consensus.ts protocols|transfers|recovery
- * - protocols: compares RBFT with flat PBFT and flat Raft without execution, and one group with etcd.
+ * - protocols: compares RBFT with flat (ungrouped) PBFT and Raft, and one group with etcd. No transactions are executed.
  * - transfers: compares twelve validators with anvil on real transfers.
  * - recovery: measures the time without a final block after a leader or a group is killed.
  */

@@ -1,6 +1,6 @@
 /**
- * Runs Debian's etcd for comparison with one group: three local nodes, connected over TLS. By default, etcd syncs each entry to disk
- * before it commits. The client sends one value at a time to the leader over gRPC.
+ * Runs Debian's etcd as three local nodes, connected over TLS, to compare it with one validator group. By default, etcd syncs each entry
+ * to disk before it commits. The client sends one value at a time to the leader over gRPC.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

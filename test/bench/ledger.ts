@@ -1,7 +1,7 @@
 /**
  * Compares the ledger's throughput with anvil's, on transfers and on the four-pair pairing call of a Groth16 check.
  * Each node has its own process and receives the same signed transactions in HTTP batches.
- * The time runs from the first request to the last receipt. The ledger syncs every block to disk, and anvil stores nothing.
+ * The time is measured from the first request to the last receipt. The ledger syncs every block to disk, and anvil stores nothing.
  * Usage: ledger.ts [transfers] [checks]
  */
 import { type ChildProcess, spawn } from 'node:child_process';

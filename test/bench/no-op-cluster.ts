@@ -1,5 +1,5 @@
 /**
- * Runs consensus without execution. All nodes share this process, have their own keys and connect over TLS on loopback.
+ * Runs consensus without executing transactions. All nodes share this process, have their own keys and connect over TLS on loopback.
  * Group sizes select the protocol. Several groups of several nodes are RBFT, groups of one are flat PBFT, and a single group is flat
  * Raft with signatures.
  */
@@ -295,7 +295,7 @@ function newIdentity(): Identity {
   return { name: publicKeyName(consensus), consensus, transport };
 }
 
-/** Returns a verifier for one node that counts its cache misses. */
+/** Returns a signature verifier for one node. The verifier counts each distinct signature once. */
 function countingVerifier(counts: Counts): Verify {
   const verify = rememberingVerifier();
   const met = new Set<string>();

@@ -1,5 +1,5 @@
 /**
- * Times trades on twelve validators: the sample from file to payment, a second buyer, and a large file.
+ * Times trades on twelve validators: a whole sale of the sample, a sale to a second buyer, and the proofs for a large file.
  * The services run in their own processes. Needs Linux's /proc to measure memory.
  * `--sample-rows N` (default all) and `--rows N` (default 1,000,000) set the sizes of the two files.
  * `--proofs N|all` (default 20) sets the number of proofs for the large file.

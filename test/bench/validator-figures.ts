@@ -1,6 +1,6 @@
 /**
- * Measures twelve validators with EVM, vote logs and disks from a client's side. Covers transfers end to end, and recovery after a
- * leader or a group is killed.
+ * Measures twelve complete validators (with EVM, vote logs and disks) as a client sees them. Covers transfers end to end, and recovery
+ * after a leader or a group is killed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -94,7 +94,7 @@ export class MeasuredNetwork {
 
   /**
    * Returns transfers per second, from the first request until the last transfer is final. Each validator has its own client and
-   * accounts. A single client would only measure the response time.
+   * accounts. A single client would wait for each response, which would limit the rate.
    */
   async throughput(count: number): Promise<number> {
     const made = await this.#transfers.sign(count);
@@ -172,7 +172,7 @@ export class MeasuredNetwork {
     }
   }
 
-  /** Waits until all validators have the same head. */
+  /** Waits until all validators have the same block height. */
   async #untilLevel(): Promise<void> {
     for (;;) {
       const statuses = await Promise.all(this.processes.members.map(statusOf));

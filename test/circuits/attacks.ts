@@ -14,7 +14,7 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   const result = circuit.resultOf(target);
   const [own = ''] = signals;
   if (result !== undefined) {
-    // Negating a square root changes neither the square nor any later signal.
+    // If the result is only squared afterwards, negating it changes no later signal.
     if (signals.length === 2) yield { [result]: modulo(-circuit.honest(result)) };
     yield { [result]: modulo(circuit.honest(result) + 1n) };
     yield { [result]: modulo(circuit.honest(result) - 1n) };
@@ -49,7 +49,7 @@ function* miscountedCell(circuit: AttackedCircuit, index: number, signals: reado
   yield { [`u[${index}]`]: STRANGE };
 }
 
-/** Doubles or zeroes the steps. The readings are recomputed. */
+/** Sets `unit` to 2 or 0, which doubles or zeroes the circuit's signals `steps`. `AttackedCircuit` then recomputes the readings. */
 function* otherSteps(unit: string): Generator<Attack> {
   yield { [unit]: 2n, [unit.replace('.unit', '.inverse')]: inverse(2n) };
   yield { [unit]: 0n };

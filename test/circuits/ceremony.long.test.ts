@@ -39,7 +39,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("makes a key from the members' phase 1 that snarkjs accepts", async () => {
+it("uses the members' phase 1 to make a key that snarkjs accepts", async () => {
   expect(await zKey.verifyFromR1cs(constraints, powers, latest)).toBe(true);
 });
 
@@ -52,7 +52,7 @@ it('makes a key that the fast prover can use', async () => {
   expect(await verifyProof(key.verifyingKey, statement.publicSignals.map(String), proof)).toBe(true);
 });
 
-/** Pauses the process meanwhile, because it could finish before prlimit starts. */
+/** Pauses the child while prlimit runs. Otherwise the child could finish before the limit is set. */
 function limitFileSize(child: string): void {
   process.kill(Number(child), 'SIGSTOP');
   try {

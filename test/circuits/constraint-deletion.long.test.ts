@@ -10,10 +10,10 @@ import { readingsExample } from './readings-example.ts';
 /** Inputs that are recomputed during an attack: the readings and their summary. */
 const follows = /^(?:summary|cells|values|empty|sum|u\[\d+\])$/;
 
-test('each constraint of `readings` is the only one that refuses some false witness', async () => {
+test('for each constraint of `readings`, there is a false witness that only this constraint refuses', async () => {
   const [circuit, plain] = ['small-readings', 'small-plain-readings'] as const;
   await buildCircuits([circuit, plain]);
-  // A spread just below the maximum makes every step non-zero, and leaves room to add one.
+  // A spread just below the maximum makes all `steps` signals non-zero, and an attack can still add 1 to the spread.
   const { inputs } = readingsExample(circuit, await loadPoseidon(), 0, SPREAD_MAX - 7);
   const attacked = await AttackedCircuit.load(circuit, plain, inputs, follows);
   const needed = new Set<number>();

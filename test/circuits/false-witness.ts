@@ -21,7 +21,7 @@ type Step =
   | { readonly kind: 'bits'; readonly input: number; readonly wires: readonly number[] }
   | { readonly kind: 'part'; readonly step: number; readonly wire: number; readonly taken: boolean };
 
-/** Signals computed by hints, other than bits and parts. They keep their values unless the attack sets them. */
+/** Matches hints (signals assigned with `<--`), except bits and `parts`. These hints keep their values unless the attack sets them. */
 const hinted = /(?:^|\.)(?:first|last|unit|inverse|row|value)$/;
 /** Matches the output bits of `Num2Bits`, circomlib's range check. */
 const bitName = /^(.*)\.out\[(\d+)\]$/;
@@ -40,7 +40,7 @@ export class AttackedCircuit {
   /** The constraint that gives a wire its value, or -1. */
   readonly #constraintOf: Int32Array;
   readonly #checks: Uint8Array;
-  /** Maps each selection constraint to the wire that it does not select. */
+  /** For each constraint `terms[i] = hot[i] * values[i]` where `hot[i]` is 0, holds the wire `values[i]`, which has no effect. */
   readonly #idle = new Map<number, number>();
 
   private constructor(
@@ -250,7 +250,7 @@ export class AttackedCircuit {
     }
   }
 
-  /** Finds the unselected input of each selection. Ignoring these inputs avoids circular dependencies between signals. */
+  /** Fills `#idle`. Ignoring the wires in `#idle` avoids circular dependencies between signals. */
   #findIdleWires(): void {
     for (const [wire, name] of this.#names.entries()) {
       const term = /^(.*)\.terms\[(\d+)\]$/.exec(name);
@@ -260,7 +260,7 @@ export class AttackedCircuit {
     }
   }
 
-  /** Returns the wire `parts[i]` for a wire `steps[i]`. A part equals either 0 or its step, and keeps that choice when the step changes. */
+  /** Returns the wire `parts[i]` for a wire `steps[i]`. If `steps[i]` changes, a non-zero `parts[i]` follows it, and a zero stays 0. */
   #partOf(step: number): number | undefined {
     const cell = /^(.*)\.steps\[(\d+)\]$/.exec(this.#names[step] as string);
     return cell === null ? undefined : this.#wires.get(`${cell[1]}.parts[${cell[2]}]`);

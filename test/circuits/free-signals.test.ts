@@ -31,7 +31,7 @@ test('a claim selects exactly the requested fact', async () => {
   await buildCircuits(['requirement']);
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
-  // Use an unused slot. All its facts are 0, so selecting another fact changes no other signal.
+  // Slot 7 has no column. All its facts are 0, so selecting another fact changes no other signal.
   const hot = signalNames('requirement').flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];

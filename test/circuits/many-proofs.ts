@@ -1,6 +1,6 @@
 /**
- * Makes many proofs, two at a time, and cancels a quarter of them at random. The rest must come from the fast prover and verify. The
- * prover's memory must not grow. To run it directly:
+ * Makes many proofs, two at a time, and cancels a quarter of them at random. The other proofs must be valid and come from the fast
+ * prover. The prover's memory must not grow. To run this file directly:
  * ELECTRON_RUN_AS_NODE=1 npx electron test/circuits/many-proofs.ts --proofs 2000 --circuit readings --seed 1
  */
 import { readFileSync } from 'node:fs';

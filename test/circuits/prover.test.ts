@@ -68,24 +68,24 @@ function proveJob(): ProofJob {
 }
 
 it('proves with snarkjs on a processor without fused multiply-add', async () => {
-  // The second proof follows a verification.
+  // Make two proofs, to check that proving still works after the first proof was verified.
   const [engine, , made] = await answersWith('--no-enable-fma3', [{ kind: 'engine' }, proveJob(), proveJob()]);
   expect(engine).toEqual({ kind: 'engine', name: 'snarkjs' });
   const { proof: slow } = made as Extract<ProofAnswer, { kind: 'proof' }>;
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(slow))).toBe(true);
 });
 
-it('reports running out of memory as such, not as a false statement', async () => {
+it('reports a lack of memory, not a false statement, when memory runs out', async () => {
   expect(await answersWith('--wasm-max-mem-pages=100', [proveJob()])).toEqual([{ kind: 'no-memory' }]);
 });
 
-it('blinds all three points again for each proof', async () => {
+it('uses fresh randomness for all three points of each proof', async () => {
   const again = await prover.prove(circuit, statement);
   for (const point of ['pi_a', 'pi_b', 'pi_c'] as const) expect(again[point]).not.toEqual(proof[point]);
   expect(await prover.engine()).toBe('webassembly');
 });
 
-it('verifies only with its own public signals', async () => {
+it('accepts a proof only with the public signals that it was made for', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proof)).toBe(true);
   for (const index of statement.publicSignals.keys()) {
     const changed = statement.publicSignals.map((signal, at) => (at === index ? signal + 1n : signal));
@@ -93,13 +93,13 @@ it('verifies only with its own public signals', async () => {
   }
 });
 
-it('does not verify when a point is exchanged or malformed', async () => {
+it('refuses a proof with a replaced or malformed point', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, { ...proof, pi_a: proof.pi_c })).toBe(false);
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, { ...proof, pi_a: ['1', '1', '1'] })).toBe(false);
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, { ...proof, pi_a: ['x', '1', '1'] })).toBe(false);
 });
 
-it('proves nothing false, even from a witness made by hand', async () => {
+it('refuses a proof that was made from a tampered witness', async () => {
   const witness = await calculateWitness(circuit, statement.inputs);
   const honest = witnessValues(witness);
   // Change a private wire, but keep the public signals.

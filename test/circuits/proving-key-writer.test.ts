@@ -43,7 +43,7 @@ function secrets(...values: [bigint, bigint, bigint, bigint]): Buffer {
   return Buffer.concat(values.map((value) => littleEndian(value, SECRET_BYTES / 4)));
 }
 
-it('writes the known key for known secrets, and wipes them', () => {
+it('writes the known key for known secrets, and wipes the secrets', () => {
   // Use more wires than the key writer multiplies in one batch.
   const given = secrets(3n ** 300n, 5n ** 200n, 7n ** 170n, 11n ** 140n);
   writeProvingKey(constraintsFile(5000, 4500), given, file);

@@ -1,6 +1,6 @@
 /**
- * True and false statements for the circuits `requirement` and `readings`. Most false ones break a single rule, so a missing constraint
- * fails a test. Some use forged commitments that no real table could produce.
+ * True and false statements for the circuits `requirement` and `readings`. Most false statements break a single rule, so a test fails
+ * if the constraint for that rule is missing. Some statements use forged commitments that no real table could produce.
  */
 
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
@@ -90,7 +90,7 @@ function placesOf({ description }: ColumnCommitment): readonly number[] {
   return factNames(kind).map((name) => placeOfFact(kind, name) as number);
 }
 
-/** Builds a slot with the tightest bounds that the column meets. The third element of each claim shifts its bound. */
+/** Builds a slot with the tightest bounds that the column meets. A claim's `by` is added to its bound. */
 export function slotFor(column: ColumnCommitment, claims: readonly (readonly [place: number, most: boolean, by?: bigint])[]): EncodedSlot {
   const { kind, quantity, numerator, denominator, shift } = column.description;
   const exact = (place: number, most: boolean): bigint => {

@@ -20,7 +20,7 @@ const projectRoot = path.resolve(import.meta.dirname, '../..');
 const testFolder = path.join(projectRoot, 'contracts', 'test');
 const snapshotFolder = path.join(projectRoot, 'contracts', 'snapshots');
 
-/** Uses the JSON report, because the npm launcher drops forge's exit code. */
+/** Uses the JSON report, because forge's npm wrapper does not pass on the exit code. */
 function runForge(): Promise<ForgeReport> {
   return new Promise((resolve, reject) => {
     execFile(

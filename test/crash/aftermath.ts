@@ -105,7 +105,7 @@ async function examineOutbox({ documents }: Participant, provider: JsonRpcProvid
   }
 }
 
-/** Checks that the trade was paid once. The exclusive sale forbids the second offer, so that offer must not be on the chain. */
+/** Checks that the trade was paid once. The sale is exclusive, so the owner's second offer must not be on the chain. */
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const [allDatasets, allOffers, allPurchases] = [await datasets(owner), await sales(owner), await boughtOffers(consumer)];
   const [dataset, purchase] = [allDatasets[0], allPurchases[0]];

@@ -1,5 +1,5 @@
 /**
- * Kills authorities and the command `authorities change` during changes, then repeats the command.
+ * Kills authorities and the command `authorities change` while the list of authorities changes, then repeats the command.
  * After each kill, every listed authority must hold its current share. After each change, no other share may remain.
  */
 import assert from 'node:assert/strict';
@@ -21,7 +21,7 @@ import { sharesIn } from '../kit/stored-shares.ts';
 import { startSite } from '../kit/trade-network.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
 
-/** Each kill follows a piece of one of these rounds. A random moment would usually hit a process that is starting. */
+/** Each kill comes just after an authority logs one of these rounds. A kill at a random time would usually hit a starting process. */
 const aimedRounds = ['sealing-key', 'deal', 'part', 'signature'];
 const KILL_DELAY_MS_MAX = 150;
 const WAIT_MS_MAX = 300_000;

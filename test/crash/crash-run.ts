@@ -45,7 +45,7 @@ interface CrashReport {
   readonly aftermath: Aftermath;
 }
 
-/** Runs the crash test. On failure it keeps the folder and reports the path through `onNote`. */
+/** Runs the crash test. On failure it keeps its temporary folder and reports the path through `onNote`. */
 export async function crash(options: CrashOptions): Promise<CrashReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-crash-'));
   let good = false;

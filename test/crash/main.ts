@@ -1,4 +1,7 @@
-/** `npm run crash -- --kills 200 --seed S` kills services and clients at random moments of trades and changes of the authorities, then checks their data. */
+/**
+ * `npm run crash -- --kills 200 --seed S` kills services and clients at random moments, then checks their data.
+ * The kills happen during trades, and while the list of authorities changes.
+ */
 
 import { parseArgs } from 'node:util';
 import { crashChanges } from './changes-under-fire.ts';

@@ -59,7 +59,7 @@ export class StoryUnderFire {
     return this.#stage;
   }
 
-  /** Kills of the workflow since it last made progress. */
+  /** How often the story's process was killed since the story last made progress. */
   get killsSinceNews(): number {
     return this.#killsSinceNews;
   }
@@ -73,7 +73,7 @@ export class StoryUnderFire {
     this.#killsSinceNews++;
   }
 
-  /** Waits until the story prints a line for the first time, or completes. */
+  /** Waits until the story completes or prints a new line. Lines that it repeats after a restart do not count. */
   nextNews(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
