@@ -39,7 +39,7 @@ describe('a full disk', () => {
   }
   const makeRoom = () => rmSync(filler, { force: true });
 
-  test('creating a network fails without leftovers, and succeeds once there is space', async () => {
+  test('creating a network fails and leaves no files behind, and succeeds once there is space', async () => {
     const { window, app } = running;
     await ask(window, 'lock.begin', { withPassphrase: false });
     fill(300_000);
@@ -57,7 +57,7 @@ describe('a full disk', () => {
     expect((await ask(window, 'dataset.list', {})).length).toBe(1);
   });
 
-  test('an import fails with an error and without leftovers, and succeeds once there is space', async () => {
+  test('an import shows an error and leaves no files behind, and succeeds once there is space', async () => {
     const { window, app } = running;
     const before = await ask(window, 'dataset.list', {});
     const profile = (await ask(window, 'app.get', {})).activeProfile ?? '';

@@ -43,7 +43,7 @@ afterAll(() => running.close());
 const question = () => running.window.getByRole('dialog').filter({ hasText: 'Open this link?' });
 const route = () => running.window.evaluate(() => location.hash);
 
-/** Opens a link as the system does: a second instance forwards it and exits. */
+/** Opens a link as the system does: starts a second instance of the app, which passes the link to the first and exits. */
 async function openLink(link: string): Promise<void> {
   const second = startBare(running.userData, { words: [link] });
   expect(await second.ended, second.output()).toBe(0);
@@ -66,7 +66,7 @@ describe('before there is a profile', () => {
     await window.getByRole('heading', { name: 'Join a network' }).waitFor();
   });
 
-  test('a link to an item reports that a profile is needed', async () => {
+  test('a link to an offer shows a message that a profile is needed', async () => {
     await openLink('vouchsafe://offer/17');
     expect(await refusal()).toMatch(/needs a profile.*nothing was changed.*Join the network.*LINK_NEEDS_PROFILE/s);
     expect(await question().count()).toBe(0);
@@ -123,7 +123,7 @@ describe('with a profile', () => {
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
   });
 
-  test('an invitation accepts only a network file from its signer', async () => {
+  test('an invitation accepts only a network file from the signer that the link names', async () => {
     const { window } = running;
     const [network] = (await ask(window, 'app.get', {})).networks;
     const path = join(running.userData, 'networks', network?.id ?? '', 'network.json');

@@ -75,7 +75,7 @@ describe('a service that crashes at each start', () => {
     expect((await ask(window, 'file.inspect', { file: token })).rows).toBeGreaterThan(20_000);
   });
 
-  test('a failing proxy shows the network as partly running, and a button restarts it', async () => {
+  test('the network is shown as partly running while a proxy fails, and a button restarts the proxy', async () => {
     const { window } = running;
     const id = `proxy-${network}-1`;
     await killAtEachStart(running, id);
@@ -93,7 +93,7 @@ describe('a service that crashes at each start', () => {
 });
 
 describe('damaged files', () => {
-  /** Overwrites the middle of a file. Returns a function that restores the file. */
+  /** Corrupts bytes in the last two thirds of a file. Returns a function that restores the file. */
   function damage(path: string): () => void {
     const good = readFileSync(path);
     const bad = Buffer.from(good);
@@ -108,13 +108,13 @@ describe('damaged files', () => {
       .map((name) => join(folder, name))
       .toSorted((one, other) => statSync(other).size - statSync(one).size)[0] as string;
 
-  test('a ledger that is damaged twice stops only its group, which recovers once the files are restored', async () => {
+  test('a ledger that is damaged twice stops only its validator group, which recovers once the files are restored', async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
     const damaged = 'validator-1-1';
     await ask(window, 'ownNetwork.stop', { networkId: network });
     const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
-    // Simulate earlier damage, because a validator repairs the first damage automatically.
+    // A validator repairs its ledger automatically only once. This folder makes it look as if that repair has already happened.
     mkdirSync(`${ledger}-damaged`);
     const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
     await handsAt(window).become('Operator');
@@ -220,7 +220,7 @@ describe('a clock that is an hour off', () => {
     expect(blockSeconds).toBeLessThan(Date.now() / 1000);
   });
 
-  test("warns while the chain's clock is an hour ahead, and works once it is corrected", async () => {
+  test("warns while the chain's clock is an hour ahead, and removes the warning once the clock is corrected", async () => {
     const { window, app } = running;
     await chainAt(3_600_000);
     await window

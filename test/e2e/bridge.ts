@@ -14,7 +14,7 @@ export async function ask<Name extends ChannelName>(window: Page, channel: Name,
   );
   const checked = answer as Answer<ResponseOf<Name>>;
   if (checked.ok) return checked.value;
-  // The stack of a bug is only in the log, so add the log to the error.
+  // The stack trace of a bug is only in the log, so add the log to the error.
   const log = checked.error.code === 'PROGRAM_FAULT' ? (await ask(window, 'app.logs', { service: null })).slice(-10) : [];
   const lines = log.map(({ service, text }) => `\n  ${service}: ${text}`).join('');
   throw new Error(`${channel}: ${checked.error.code}: ${english(checked.error.what)} ${english(checked.error.remedy)}${lines}`);

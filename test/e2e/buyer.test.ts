@@ -57,7 +57,7 @@ test('an owner attaches terms and lists a dataset', async () => {
   expect(await ask(running.window, 'catalogue.list', {})).toMatchObject([{ rows: 600, period: ['2013-12-02', '2013-12-04'] }]);
 });
 
-test('an example file fills the form, and the form says whether it would pass', async () => {
+test('an example file fills the form, and the form says whether the file would meet the request', async () => {
   const example = join(newFolder(), 'Our press.csv');
   writeFileSync(example, 'time,Oil (°C)\n2026-01-01 10:00,61.5\n2026-01-01 10:05,88.25\n2026-01-01 10:10,70\n');
   await hands.become('Carl');
@@ -169,7 +169,7 @@ test('the history shows the payment, and a copy of the request shows what was pa
   expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
 });
 
-test('closing the request ends the other offer, and hides the request from owners', async () => {
+test('closing the request ends the unsold offer, and hides the request from owners', async () => {
   const { window } = running;
   await hands.open('My requests');
   await hands.choose(/hydraulic press/);

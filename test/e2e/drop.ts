@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 
 /** Drops the files at `paths` on the drop zone with the text `zone`. */
 export async function drop(window: Page, zone: string, ...paths: string[]): Promise<void> {
-  // Aim at the zone's visible text. Its labelled element exists only for keyboard users and is too small to hit.
+  // Aim at the zone's visible text. The element with the zone's accessible label exists only for keyboard users and is too small to hit.
   const target = window.locator('p').filter({ hasText: zone }).first();
   await target.scrollIntoViewIfNeeded();
   const box = await target.boundingBox();

@@ -1,4 +1,4 @@
-/** Steps for stories with several installations on one machine. */
+/** Shared steps for tests with several installations on one machine. */
 import { expect } from 'vitest';
 import { launch, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
@@ -8,7 +8,7 @@ import { confirmNewPhrase } from './secret-page.ts';
 
 export const patience = { timeout: 280_000, interval: 1_000 };
 
-/** Starts an empty installation whose keys the keychain protects. */
+/** Starts an empty installation that protects its keys with the system's keychain. */
 export async function start(): Promise<RunningApp> {
   const running = await launch();
   running.window.setDefaultTimeout(120_000);
@@ -41,7 +41,7 @@ export async function runAuthority({ window }: RunningApp, company: string, host
   return window.getByText(/^https?:\S+#[0-9a-f]{32}$/).innerText();
 }
 
-/** Approves the only waiting proposal, after checking its words. */
+/** Checks that the only waiting proposal contains the text `words`, and approves the proposal. */
 export async function approveProposal({ window }: RunningApp, words: string | RegExp): Promise<void> {
   const { open, press, agree } = handsAt(window);
   await open('Authorities');

@@ -42,7 +42,7 @@ describe('kill -9', () => {
     until(`a step of ${kind}`, tasks, (all) => all.some((task) => task.kind === kind && task.state === 'running' && isThere(task)));
   const become = (profileId: string) => ask(running.window, 'profile.switch', { profileId });
 
-  test('the data process during an import: the import fails without leftovers and can be repeated', async () => {
+  test('killing the data process during an import: the import fails, leaves no dataset and can be repeated', async () => {
     const { app, window } = running;
     await become(sample.owner);
     const before = await ask(window, 'dataset.list', {});
@@ -65,7 +65,7 @@ describe('kill -9', () => {
     );
   });
 
-  test('the vault while it publishes a dataset: publishing resumes automatically', async () => {
+  test('killing the vault while it publishes a dataset: publishing resumes automatically', async () => {
     const { app, window } = running;
     datasetId = await importFewRows(running, 'Few rows');
     const sharing = interrupted(ask(window, 'dataset.publish', { datasetId }));
@@ -78,7 +78,7 @@ describe('kill -9', () => {
     await until('the end of every task', tasks, (all) => all.every(({ endedAtMs }) => endedAtMs !== null));
   });
 
-  test('the prover during a proof: the proof is repeated', async () => {
+  test('killing the prover during a proof: the proof is repeated', async () => {
     const { app, window } = running;
     await become(sample.consumer);
     const publishing = interrupted(requireFewRows(window));
@@ -95,7 +95,7 @@ describe('kill -9', () => {
     expect(await ask(window, 'requirement.mine', {})).toHaveLength(1);
   });
 
-  test('the validators, the PKG and the proxies while a dataset is published: they restart and publishing resumes', async () => {
+  test('killing the validators, the PKG and the proxies while a dataset is published: they restart and publishing resumes', async () => {
     const { app, window } = running;
     await become(sample.owner);
     await ask(window, 'catalogue.add', { datasetId, title: 'Few rows', keywords: [] });
@@ -110,7 +110,7 @@ describe('kill -9', () => {
     expect(await ask(window, 'dataset.activity', { datasetId: other }), 'recorded once').toHaveLength(1);
   });
 
-  test('one validator group, repeatedly: trading continues, and the group catches up after a restart', async () => {
+  test('killing one validator group repeatedly: trading continues, and the group catches up after a restart', async () => {
     const { app, window } = running;
     const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     const group = `validator-${networkId}-1`;
@@ -135,7 +135,7 @@ describe('kill -9', () => {
       );
   });
 
-  test("the operator's process: the current call fails, and the next call succeeds", async () => {
+  test("killing the operator's process: the current call fails, and the next call succeeds", async () => {
     const { app, window } = running;
     const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     const { pseudonyms } = await ask(window, 'identity.get', {});
@@ -175,7 +175,7 @@ describe('kill -9', () => {
     expect(services.filter(({ state }) => state !== 'running')).toEqual([]);
   });
 
-  test('the renderer during a proof: the same screen reloads, and the proof continues', async () => {
+  test('killing the renderer during a proof: the same screen reloads, and the proof continues', async () => {
     const { app, window } = running;
     await window.evaluate(() => {
       location.hash = '/datasets';
@@ -210,7 +210,7 @@ describe('kill -9', () => {
     await become(sample.owner);
   }
 
-  test('the whole app during a proof: the next start resumes the proof', async () => {
+  test('killing the whole app during a proof: the next start resumes the proof', async () => {
     await killAndStart();
     const { window } = running;
     const [offer] = await ask(window, 'offer.list', {});
@@ -223,7 +223,7 @@ describe('kill -9', () => {
     ['commits and encrypts', ['imported', 'committed']],
     ['uploads', ['encrypted']],
     ['records', ['uploaded']],
-  ])('the whole app while it %s: the next start resumes, and the dataset is recorded', async (what, steps) => {
+  ])('killing the whole app while it %s: the next start resumes, and the dataset is recorded', async (what, steps) => {
     const { window } = running;
     const killed = await importFewRows(running, `Rows that it ${what}`, 1500);
     void interrupted(ask(window, 'dataset.publish', { datasetId: killed }));

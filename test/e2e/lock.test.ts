@@ -159,7 +159,7 @@ describe('the lock', () => {
     await unlock();
   });
 
-  test('a proof that locking interrupts resumes after the unlock, and the trade completes', async () => {
+  test('locking interrupts a proof, unlocking resumes it, and the trade completes', async () => {
     const { window } = running;
     await ask(window, 'profile.switch', { profileId: consumer });
     const requestId = await requireFewRows(window);

@@ -78,7 +78,7 @@ async function accessibilityFaults(window: Page): Promise<string[]> {
       }[];
     }
     const runner = Reflect.get(window, 'axe') as { run(context: { readonly exclude: readonly string[] }): Promise<Result> };
-    // Skip screen reader announcements. They stay for seconds, and may refer to an element that is already gone.
+    // Skip screen reader announcements. They stay in the page for several seconds, and may refer to an element that is already gone.
     const { violations } = await runner.run({ exclude: ['[data-live-announcer]'] });
     // A list need not be focusable if the focused field controls it.
     const led = document.activeElement?.getAttribute('aria-controls') ?? null;
@@ -109,7 +109,7 @@ function overflows(window: Page): Promise<string[]> {
       if (right > edge + 1 || left < -1)
         faults.push(`${told(element)} reaches from ${Math.round(left)} to ${Math.round(right)} of ${edge}`);
       const { overflowX, color } = getComputedStyle(element);
-      // Ignore transparent text. The narrow navigation rail draws its titles as lines, and keeps their text for screen readers.
+      // Ignore transparent text. The narrow navigation rail shows divider lines in place of titles, but keeps the text for screen readers.
       const cuts = ['hidden', 'clip'].includes(overflowX) && !color.endsWith(', 0)');
       if (cuts && element.matches('h1, h2, button, label') && element.scrollWidth > element.clientWidth + 1)
         faults.push(`${told(element)} cuts its words off: ${element.scrollWidth} in ${element.clientWidth}`);

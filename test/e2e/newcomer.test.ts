@@ -1,6 +1,6 @@
 /**
- * Follows the app's checklist from the first start to a payment, using only its buttons and the values that it quotes. The duration of
- * each step is printed but not asserted, because machines differ.
+ * Follows the app's checklist from the first start to a payment, using only the buttons and values that the checklist names.
+ * The duration of each step is printed but not asserted, because machines differ.
  */
 import type { Locator } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-/** Follows the checklist to a step, switching profiles if it says so. Returns the quoted strings in the step's text. */
+/** Follows the checklist to a step, and switches profiles when asked to. Returns the quoted strings in the step's text. */
 async function reach(guide: Locator, step: number): Promise<string[]> {
   const onHome = guide.getByText(`${step - 1} of 5 done`);
   const button = guide.getByRole('button').first();

@@ -53,7 +53,7 @@ describe('an operator', () => {
     await ask(running.window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
   }
 
-  test('has separate screens, and is told that other computers cannot join the sample', async () => {
+  test('has separate screens, and is told that other computers cannot join the sample network', async () => {
     const { window } = running;
     await hands.become('Operator');
     await says(window, 'Network is working');
@@ -215,7 +215,7 @@ describe('an operator', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(validator?.listed);
   });
 
-  test('adds a validator from its file, is told that it votes twice, and replaces it', async () => {
+  test('adds a validator from its file, is told that the validator voted twice, and replaces it', async () => {
     const { window, app } = running;
     const network = join(running.userData, 'networks', networkId);
     const place = { home: join(newFolder(), 'liar'), lock: { key: new Uint8Array(32).fill(9) } };

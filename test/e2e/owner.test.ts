@@ -85,7 +85,7 @@ test('only matching requests notify the owner and are counted on Home and in the
   await look('home');
 });
 
-test('a request says what each dataset lacks, and one click fixes it', async () => {
+test('a request says what each dataset lacks, and one click selects a column with a different name', async () => {
   await hands.open('Requests');
   await look('requests');
   await hands.choose(/Low pressure.*Does not fit/);
@@ -141,7 +141,7 @@ test('the price arrives in the balance, and the checklist is gone', async () => 
   await look('home-paid');
 });
 
-test('the search finds requests, settings and people, and the statement uses their names', async () => {
+test('the search finds requests, settings and people, and the statement uses the name given to the buyer', async () => {
   await search('winter', /Water pressure/);
   await see('You have offered this dataset');
   await search('passphrase', /Passphrase/);
@@ -184,7 +184,7 @@ test('the paid offer leads to its buyer, and the price can be paid out', async (
   expect((await ask(window, 'identity.get', {})).pseudonyms[0]?.credit).toBe('0');
 });
 
-test('one click copies a dataset with the unit that it lacks, and a buyer receives the copy', async () => {
+test('one click copies a dataset and adds the missing unit, and a buyer receives the copy', async () => {
   const source = (await ask(window, 'dataset.list', {})).find(({ name }) => name.startsWith('Machine'));
   await ask(window, 'terms.attach', { datasetId: source?.datasetId ?? '', text: 'For your own use.' });
   await hands.become('Carl');
@@ -212,7 +212,7 @@ test('one click copies a dataset with the unit that it lacks, and a buyer receiv
   expect(received).toMatchObject({ rows: source?.rows, fileSha256: source?.fileSha256, columns: [{}, { unit: '[degF]' }] });
 });
 
-test('exclusively sold data matches no other request, even as another dataset', async () => {
+test('exclusively sold data matches no other request, even through another dataset with the same data', async () => {
   await hands.become('Ada');
   await hands.button('Matching requests 0').waitFor();
   await hands.open('Requests');

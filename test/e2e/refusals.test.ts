@@ -41,7 +41,7 @@ describe('refused actions', () => {
     expect(await ask(window, 'requirement.mine', {})).toEqual([]);
   });
 
-  test('a price above the balance causes a warning, and cannot be paid', async () => {
+  test('a price above the balance causes a warning, but the request can still be published', async () => {
     const { window } = running;
     const hands = handsAt(window);
     const before = await balance();

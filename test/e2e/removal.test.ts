@@ -1,4 +1,4 @@
-/** Tests that a cancelled sample leaves nothing behind, and that removing a network also removes its profiles. */
+/** Tests that cancelling the sample set-up leaves nothing behind, and that removing a network also removes its profiles. */
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ afterAll(() => running.close());
 async function expectNothingLeft(): Promise<void> {
   const { networks, profiles, activeProfile } = await ask(running.window, 'app.get', {});
   expect({ networks, profiles, activeProfile }).toEqual({ networks: [], profiles: [], activeProfile: null });
-  // Wait, because a folder is deleted only after it is unregistered.
+  // Wait, because the app first removes a network or profile from its list, and deletes the folder afterwards.
   await until(
     'the end of the folders',
     async () => ['networks', 'profiles'].flatMap((folder) => readdirSync(join(running.userData, folder))),
@@ -30,7 +30,7 @@ async function expectNothingLeft(): Promise<void> {
   );
 }
 
-test('the sample cannot start twice at once, and cancelling it while it creates profiles leaves nothing', async () => {
+test('the sample set-up cannot run twice at once, and leaves nothing behind if cancelled while creating profiles', async () => {
   const { window } = running;
   const { press, button } = handsAt(window);
   await window.getByRole('button', { name: /^Try with sample data/ }).click();
@@ -47,7 +47,7 @@ test('the sample cannot start twice at once, and cancelling it while it creates 
   await expectNothingLeft();
 });
 
-test('if the app is killed while the sample creates profiles, the next start removes the leftovers', async () => {
+test('if the app is killed while the sample set-up creates profiles, the next start removes the leftovers', async () => {
   const { app, window, userData } = running;
   await handsAt(window).press('Set it up');
   await until(

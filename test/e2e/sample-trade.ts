@@ -4,7 +4,7 @@ import { ask, until } from './bridge.ts';
 
 const COIN = 10n ** 18n;
 
-/** The ids that the sample's set-up created. */
+/** The ids of the two sample profiles. */
 export interface Sample {
   readonly owner: string;
   readonly consumer: string;
@@ -16,7 +16,7 @@ export async function trySample(window: Page): Promise<Sample> {
   return ask(window, 'profile.trySample', {});
 }
 
-/** Switches to the buyer and publishes a request that the sample meets. */
+/** Switches to the buyer and publishes a request that the sample data meets. */
 export async function publishRequirement(window: Page, { consumer }: Sample, minRows = 1000): Promise<string> {
   await ask(window, 'profile.switch', { profileId: consumer });
   return requireValues(window, minRows);
@@ -39,7 +39,7 @@ export async function requireValues(window: Page, minRows: number): Promise<stri
   return requestId;
 }
 
-/** Sells the sample or a similar dataset to the buyer, and waits for the payment. */
+/** Sells the owner's newest dataset to the buyer, and waits for the payment. */
 export async function tradeSample(
   window: Page,
   sample: Sample,

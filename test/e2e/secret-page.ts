@@ -32,7 +32,7 @@ export async function typePassphrase(page: Page, passphrase: string): Promise<vo
   await page.keyboard.press('Enter');
 }
 
-/** Reads a new phrase from the window, and confirms the words that it asks for. */
+/** Reads a new recovery phrase from the secret window, and types the words that the window asks for. */
 export async function confirmNewPhrase(app: ElectronApplication): Promise<string> {
   const page = await secretPage(app);
   const words = await page
@@ -51,7 +51,7 @@ export async function confirmNewPhrase(app: ElectronApplication): Promise<string
   return words.join(' ');
 }
 
-/** Types a phrase word by word, as from paper. */
+/** Types a recovery phrase word by word, like a user who copies it from paper. */
 export async function enterPhrase(app: ElectronApplication, phrase: string): Promise<void> {
   const page = await secretPage(app);
   await page.getByRole('textbox').first().focus();

@@ -18,7 +18,7 @@ export async function willSaveTo(app: ElectronApplication, path: string): Promis
   }, path);
 }
 
-/** Chooses a file as the user does, for calls that take its token. */
+/** Chooses a file as the user does. The result has the token by which other calls refer to the file. */
 export async function chooseFile(
   app: ElectronApplication,
   window: Page,

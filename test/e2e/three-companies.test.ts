@@ -1,4 +1,4 @@
-/** Three companies found a network in their windows. A fourth person joins and buys data. Then one company fails and is replaced. */
+/** Three companies create a shared network in the app. A fourth person joins and buys data. Then one company fails and is replaced. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newFolder, type RunningApp } from './app.ts';
@@ -55,7 +55,7 @@ test('a company invites two others to found a network, and a wrong address leave
   await looksRight(birch, 'founding-invitation');
 });
 
-test('the founding survives a lock, and ends when both companies have compared the code and approved', async () => {
+test('the founding resumes after the app was locked, and finishes when both companies have compared the code and approved', async () => {
   await approveProposal(birch, code);
   await says(alder, /^These companies have not approved yet: Cedar\./);
   await ask(alder.window, 'lock.lock', {});
@@ -69,7 +69,7 @@ test('the founding survives a lock, and ends when both companies have compared t
   await looksRight(birch, 'authorities-three');
 });
 
-test('a company makes its authority read its own validator', async () => {
+test('a company makes its authority read the chain from the validator of that company', async () => {
   const { open, press } = handsAt(birch.window);
   await press('Run a validator here');
   await says(birch, /^Your authority reads the chain only from http:\/\/127\.0\.0\.1:/);

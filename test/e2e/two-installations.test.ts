@@ -1,4 +1,7 @@
-/** An operator makes a network for others. A buyer joins from another installation over 127.0.0.2 and buys. The operator settles the month. */
+/**
+ * An operator creates a network for other computers. A buyer joins from a second installation over 127.0.0.2 and buys data.
+ * The operator then marks the payment in the monthly settlement.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests the app's services without windows, connected as in the main process. Two profiles trade a file on a real network using only the IPC
- * channels, with cancellation, restarts and refused calls.
+ * Tests the app's services without windows. The test connects the services as the main process does. Two profiles trade a file on a
+ * real network, using only the IPC channels. The tests include cancellation, restarts and refused calls.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -185,7 +185,7 @@ describe('two profiles of the app', () => {
     expect(steps).toContainEqual({ step: 'encrypted', fraction: null });
     await expect(owner.ask('dataset.remove', { datasetId })).rejects.toMatchObject({ code: 'DATASET_ON_CHAIN' });
 
-    // The owner's column has a different title, so the owner selects it.
+    // The owner's column does not have the requested title, so the owner selects the column by hand.
     const { requestId } = requirement;
     const [open] = await owner.ask('requirement.open', {});
     expect(open?.requirement).toMatchObject({ requestId, mine: false });
@@ -268,7 +268,7 @@ describe('two profiles of the app', () => {
     expect([...owner.told, ...consumer.told].filter(({ event }) => event === 'log')).toEqual([]);
   });
 
-  test('resume work after a restart if it was waiting for the network', async () => {
+  test('keep work that waits for the network, and resume it after a restart', async () => {
     writeFileSync(at('other.csv'), readFileSync(at('data.csv')));
     const other = { path: at('other.csv'), columns: null, ...choice };
     const spare = await owner.ask('dataset.import', { ...other, name: 'Spare' });

@@ -38,7 +38,7 @@ async function openProposals({ home }: Company) {
   return (await (await openOwnAuthority(home, net.lock)).approvals()).filter(({ state }) => state === 'waiting' || state === 'approved');
 }
 
-/** Returns the change numbers of each company's stored shares. */
+/** Lists each company's stored shares. A share is identified by the number of the change of authorities that created it. */
 async function stored(...companies: Company[]): Promise<number[][]> {
   const held = await Promise.all(companies.map(({ pkg }) => sharesIn(pkg, net.lock)));
   for (const { share } of held.flat()) seenShares.add(share);
@@ -61,7 +61,7 @@ beforeAll(async () => {
 });
 afterAll(() => net.end());
 
-test('refuses an unknown name, an empty list and a sender that is no authority', async () => {
+test('refuses an unknown name, an empty list and a sender that is not an authority', async () => {
   await expect(change(a, { remove: ['Company X'] })).rejects.toThrow('No authority has the name');
   await expect(change(a, { remove: [a.name, b.name, c.name] })).rejects.toThrow('1 to 15');
   const request = { method: 'POST', value: {}, signer: keySigner(requestKeyFrom(operatorKey)) };
@@ -70,7 +70,7 @@ test('refuses an unknown name, an empty list and a sender that is no authority',
   await expect(connection.sendJson({ ...request, path: '/v3/change-proposals' })).rejects.toMatchObject({ code: 'PKG_NOT_OPERATOR' });
 });
 
-test('deals no share until a majority and every joining company have approved', async () => {
+test('distributes no share until a majority and every joining company have approved', async () => {
   const wanted = { add: [d.address, e.address] };
   await propose(a, wanted);
   await net.approveAll([d]);
@@ -107,7 +107,7 @@ test('of two competing proposals, one takes effect and the other is dropped', as
   await expectKey();
 });
 
-test('an authority from an old backup deletes its share, and a renewal gives it a new one', async () => {
+test('an authority restored from an old backup deletes its outdated share, and a renewal gives it a new one', async () => {
   await net.stop(b.pkg);
   rmSync(b.pkg, { recursive: true });
   cpSync(join(net.folder, 'backup'), b.pkg, { recursive: true });
@@ -121,7 +121,7 @@ test('an authority from an old backup deletes its share, and a renewal gives it 
   expect(await change(a, { renew: true })).toMatchObject({ isNew: false });
 });
 
-test('an authority that slept through two changes deletes its share when it starts', async () => {
+test('an authority that was offline during two changes deletes its share when it starts', async () => {
   expect(await stored(e)).toEqual([[2]]);
   await net.start(e.pkg);
   await expect.poll(() => stored(e), patiently).toEqual([[]]);

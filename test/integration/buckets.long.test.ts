@@ -45,7 +45,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     await expect(storageScene({ ...bucket, secretAccessKey: 'wrong' })).rejects.toThrow('HTTP 403');
   });
 
-  test('starts while the bucket is offline, and finishes an upload and a deletion when it is back', async () => {
+  test('starts while the bucket is offline, and finishes an upload and a deletion when the bucket is back', async () => {
     const { failing, relayed } = await relayTo(bucket);
     const scene = await storageScene(relayed);
     failing.add('PUT');

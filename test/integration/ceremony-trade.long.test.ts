@@ -1,4 +1,4 @@
-/** Runs a rehearsal and a ceremony for the real circuits on the command line. Then sells a dataset that was recorded before. */
+/** Runs a rehearsal and a ceremony for the real circuits on the command line. Then sells a dataset from before the ceremony. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -45,7 +45,7 @@ async function drafted(): Promise<Hex> {
   return (await askFor(buyer, warm, { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: true }, 0)).requestId;
 }
 
-/** Expects `step` to fail while the member's network file lists an invented contributor, and then to succeed. */
+/** Expects `step` to fail while the member's network file lists an invented contributor, and to succeed without that entry. */
 async function onlyWithValidKeys<Result>(member: Participant, step: () => Promise<Result>): Promise<Result> {
   const contributors = member.network.markets.at(-1)?.ceremony?.contributors ?? [];
   const coins = () => member.market.balance(member.keysOf(0).account.address);

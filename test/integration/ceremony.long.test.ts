@@ -90,7 +90,7 @@ test('a new network has development keys and no ceremony', async () => {
   await fails(finish(), 'CEREMONY_NOT_OPEN');
 });
 
-test('refuses a phase 1 file that is missing, empty, cut or too small', async () => {
+test('refuses a phase 1 file that is missing, empty, truncated or too small', async () => {
   await writeKnownPowers(at('whole.ptau'), 5);
   await writeKnownPowers(at('small.ptau'), 3);
   writeFileSync(at('cut.ptau'), readFileSync(at('whole.ptau')).subarray(0, -100));
@@ -120,7 +120,7 @@ test('warns a member whose contribution the host has dropped', async () => {
   expect(await ceremonyState(dora)).toMatchObject({ dropped: true });
 });
 
-test('refuses strangers, uploads without the turn, and members on routes of the operator', async () => {
+test('refuses non-members, uploads out of turn, and calls by members to operator routes', async () => {
   await fails((await hostFor(ada, 9)).client.post('turn', turnSchema), 'REQUEST_KEY_UNKNOWN');
   const [{ client }, files] = [await hostFor(ada), [await fileAt(at('whole.ptau'))]];
   await fails(client.upload('0x00', files, {}), 'CEREMONY_TURN_ENDED');
@@ -140,7 +140,7 @@ test('members contribute to phase 1 one at a time, and once each', async () => {
   firstKeys = open.keys;
 });
 
-test('recognises an accepted contribution after its answer was lost and the host restarted', async () => {
+test('recognises an accepted contribution after the response was lost and the host restarted', async () => {
   const { complete } = CeremonyClient.prototype;
   vi.spyOn(CeremonyClient.prototype, 'complete').mockImplementationOnce(async function (this: CeremonyClient, ...request) {
     await complete.apply(this, request);
@@ -154,7 +154,7 @@ test('recognises an accepted contribution after its answer was lost and the host
   expect(readdirSync(join(ada.home, 'ceremony'))).toEqual([]);
 });
 
-test('keeps the latest keys after a contribution to old keys, a changed upload and a full disk', async () => {
+test('keeps the latest keys if a contribution builds on old keys, an upload is altered, or the disk is full', async () => {
   const { open } = await hostFor(carl);
   await fails(submit(firstKeys), 'CEREMONY_CONTRIBUTION_REFUSED');
   await fails(submit(open.keys, flipMiddleByte), 'CEREMONY_KEY_INVALID');
@@ -211,7 +211,7 @@ function checkAsAuthority(market: TradeMarket): Promise<void> {
 test.each<[string, (market: TradeMarket, ceremony: NonNullable<TradeMarket['ceremony']>) => unknown]>([
   ['a renamed contributor', (_, { contributors }) => Object.assign(present(contributors[3]), { name: 'Dora' })],
   ['an invented contributor', (_, { contributors }) => contributors.push(present(contributors[3]))],
-  ['a false claim to the public file', (_, { contributors }) => contributors.splice(0, 2)],
+  ['a false claim that the public phase 1 file was used', (_, { contributors }) => contributors.splice(0, 2)],
   ['a missing transcript', (_, { transcripts }) => delete transcripts.readings],
   ['the transcript of another circuit', (_, { transcripts }) => Object.assign(transcripts, { readings: transcripts.requirement })],
   [
@@ -225,7 +225,7 @@ test.each<[string, (market: TradeMarket, ceremony: NonNullable<TradeMarket['cere
   await fails(checkAsAuthority(market), 'CEREMONY_INVALID');
 });
 
-test('authorities refuse a market with another witness calculator', async () => {
+test('authorities refuse a market with a different witness calculator', async () => {
   const market = structuredClone(present(ada.network.markets[1]));
   await checkAsAuthority(market);
   present(market.circuits.readings).witnessCalculator = present(firstKeys[0]);

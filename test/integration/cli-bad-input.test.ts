@@ -1,5 +1,5 @@
 /**
- * Tests commands with bad input and stopped services. Each must print an error code, exit with 1, lose no data, and succeed once the
+ * Tests commands with bad input and stopped services. A command must print an error code, exit with 1, lose no data, and succeed once the
  * cause is fixed.
  * The tests share one network. Each has its own homes and must leave the services running.
  */
@@ -242,14 +242,14 @@ describe('the command line', () => {
     await isRefused(`requirement publish --column x --between 5 3 --price 1 --home ${home()}`, 'REQUIREMENT_IMPOSSIBLE');
   });
 
-  test('refuses to join into a folder with other files, and leaves it unchanged', async () => {
+  test('`join` refuses a home folder that holds other files, and leaves the folder unchanged', async () => {
     const before = readFileSync(file());
     const names = readdirSync(network());
     await isRefused(`join --home ${network()} --network ${file()} --name Somebody`, 'HOME_FOLDER_OCCUPIED');
     expect(readFileSync(file())).toEqual(before);
     expect(readdirSync(network())).toEqual(names);
     await isRefused(`join --home ${home()} --network ${file()} --name Somebody`, 'HOME_EXISTS');
-    // The leftovers of a join that was killed while writing its key do not block a new join.
+    // A `join` that is killed while writing its key leaves these files behind. They must not block the next `join`.
     const begun = join(homes, 'begun');
     mkdirSync(begun);
     writeFileSync(join(begun, 'home.lock'), '');
@@ -291,7 +291,7 @@ describe('the command line', () => {
     await isRefused(`network fund ${address} 9999999999999 --home ${network()}`, 'CHAIN_INSUFFICIENT_FUNDS', operator.passphrase);
   });
 
-  test('refuses a network file that is newer, changed, malformed or missing', async () => {
+  test('refuses a network file that is changed, malformed, missing or of a newer version', async () => {
     const content = JSON.parse(readFileSync(file(), 'utf8'));
     const given = (change: unknown) => csv(typeof change === 'string' ? change : JSON.stringify(change));
     const newcomer = join(homes, 'newcomer');

@@ -53,7 +53,7 @@ test('creates and runs a network that logs one JSON value per line', async () =>
   });
 });
 
-test('enrols members, and keeps their recovery phrases out of the messages', async () => {
+test('enrols members, and keeps their recovery phrases out of standard error', async () => {
   for (const person of [ada, carl]) {
     const { applicationId, phrase } = await person(`join --network ${at('net/network.json')} --name Somebody`);
     expect(phrase.split(' ')).toHaveLength(24);
