@@ -39,7 +39,7 @@ async function isRefused(words: readonly string[], error: string): Promise<strin
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'slips-'));
   await createStoryNetwork(folder, passphrase);
-  // The PKG is down, so `join` creates the home but cannot apply.
+  // The PKG is down, so `join` creates the home but cannot apply for membership.
   await isRefused(
     ['join', '--home', join(folder, 'person'), '--network', join(folder, 'network', 'network.json'), '--name', 'Ada'],
     'SERVICE_UNREACHABLE',
@@ -174,7 +174,7 @@ describe('joining', () => {
 
 describe('a backup', () => {
   const secrets = (words: readonly string[], second = 'the passphrase of the backup') =>
-    // One descriptor supplies both secrets, one per line.
+    // One file descriptor supplies the passphrases of the home and of the backup, one per line.
     vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
 
   test('replaces an earlier backup of the same home, and no other file', async () => {

@@ -6,6 +6,6 @@ import { crashAndCheck } from '../crash/crash-check.ts';
 
 it('trades survive 100 kills without losing acknowledged data', () => crashAndCheck({ kills: 100, seed: 'long' }));
 
-it('changes of the authorities survive 12 kills without losing or keeping a share', async () => {
+it('changes of the authorities survive 12 kills without losing a current share or keeping an old one', async () => {
   expect(await crashChanges({ kills: 12, seed: 'long', onNote: () => undefined })).toBeGreaterThan(1);
 });

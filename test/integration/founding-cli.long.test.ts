@@ -57,13 +57,13 @@ test('founds a network although the command is killed twice', async () => {
   expect(messages).toContain('vouchsafe authorities node');
 });
 
-test("enrols a member with an invited company's file, without the first founder's approval", async () => {
+test("enrols a member with an invited company's network file, without the first founder's approval", async () => {
   const { applicationId } = await json(`join --network ${at('Cedar/network.json')} --name Ada`, 'Ada');
   for (const company of ['Birch', 'Cedar']) await json(`pkg approve ${applicationId}`, company);
   expect((await json('identity enrol --count 1', 'Ada')).pseudonyms).toHaveLength(1);
 });
 
-test("lets an authority read only its company's validator", async () => {
+test("lets an authority read the chain only from its company's validator", async () => {
   const [port, rpcPort] = await freePorts(2);
   const { file } = await json(
     `validator init --network ${at('Birch/network.json')} --host localhost --port ${port} --rpc-port ${rpcPort}`,

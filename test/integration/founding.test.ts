@@ -1,4 +1,7 @@
-/** Three companies found a network over HTTPS, with bad input and interruptions. The tests run in order and share the network. */
+/**
+ * Tests the founding of a network by three companies over HTTPS, with bad input and interruptions. The tests run in order and share the
+ * network.
+ */
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -101,12 +104,12 @@ test('refuses invalid founders before it creates a folder', async () => {
   expect(existsSync(local.home)).toBe(false);
 });
 
-test('refuses a sole network and a backup in the folder of an uninvited company', async () => {
+test('does not let a company that waits for an invitation create a network alone or save a backup', async () => {
   await expect(createNetwork(site.plan)).rejects.toThrow('needs other founders');
   await expect(save(birch)).rejects.toMatchObject({ code: 'BACKUP_BEFORE_JOINING' });
 });
 
-test('shows the code to an invited operator, and names a company that refuses', async () => {
+test('shows the founding code to an invited operator, and names a company that refuses', async () => {
   const { code } = await invite(birch);
   const authority = await openOwnAuthority(birch.home, site.plan.lock);
   const [invitation] = await authority.approvals();
@@ -116,14 +119,14 @@ test('shows the code to an invited operator, and names a company that refuses', 
   await expect(found(site, [birch])).rejects.toThrow('Birch refused');
 });
 
-test('keeps the code and the approvals when a founding is repeated', async () => {
+test('keeps the founding code and the approvals when a founding is repeated', async () => {
   const { names, code } = await invite(birch, cedar);
   expect(names).toEqual(['Birch', 'Cedar']);
   await approveAll(site, [birch]);
   expect(await invite(birch, cedar)).toEqual({ names: ['Cedar'], code });
 });
 
-test('refuses a first file with another sender, other terms or wrong contracts', async () => {
+test('refuses the first network file if it has a wrong sender, unapproved settings or wrong contracts', async () => {
   const onStep = (step: Sentence) => {
     if (english(step).startsWith('shared secret')) throw new Error('interrupted');
   };
@@ -162,7 +165,7 @@ test('deploys nothing again after an interruption in the last step', async () =>
   expect(await surveyAuthorities(cedar.home)).toMatchObject({ threshold: 2, mayFail: 1, handOverPending: false });
 });
 
-test('accepts only a node of the same chain as an own node', async () => {
+test('lets an authority use its own node only if that node is on the same chain', async () => {
   await expect(setOwnNode(cedar.home, 'my node')).rejects.toMatchObject({ code: 'AUTHORITY_NODE_INVALID' });
   const other = await startAnvil();
   await expect(setOwnNode(cedar.home, other.url).finally(() => other.stop())).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
@@ -170,7 +173,7 @@ test('accepts only a node of the same chain as an own node', async () => {
   expect(await ownNodeOf(cedar.home)).toBe(site.anvil.url);
 });
 
-test('makes a key with a restored company while the first founder is offline', async () => {
+test('issues an identity key with the help of a restored company while the first founder is offline', async () => {
   assert(world !== undefined, 'the network must be running');
   const backup = await save(cedar);
   await site.stop(cedar.pkg);
@@ -184,7 +187,7 @@ test('makes a key with a restored company while the first founder is offline', a
   expect((await advanceTable(world.owner, datasetId)).state).toBe('ready');
 });
 
-/** Returns the first founder's request key, and a file with the approved terms but wrong contract addresses. */
+/** Returns the first founder's request key, and a network file with the approved settings but wrong contract addresses. */
 async function fileWithoutContracts() {
   const engine = await createMclEngine();
   const store = await HomeStore.open(alder.pkg, site.plan.lock);

@@ -1,4 +1,4 @@
-/** Tests `npm install --global` from a packed file and from the last commit, each with an empty home. Needs the npm registry. */
+/** Tests `npm install --global` from an `npm pack` file and from the last commit, each with an empty $HOME. Needs the npm registry. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { projectRoot } from '../tidy/project.ts';
 
-/** Returns a shell in an empty folder. It inherits only PATH and the settings for reaching the registry. */
+/** Returns a function that runs shell commands in an empty folder. They inherit only PATH and the settings for reaching the registry. */
 function newUser() {
   const folder = mkdtempSync(join(tmpdir(), 'global install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,4 +1,4 @@
-/** Tests verdicts, comparisons and false key parts in a network of five authorities. */
+/** Tests verdicts, dataset comparisons and false key parts in a network of five authorities. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
@@ -39,7 +39,7 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => net.end());
 
-/** Records a dataset. A bad dataset is encrypted with another key than the one in its header. */
+/** Records a dataset. A bad dataset is encrypted with a key that differs from the one in its header. */
 async function recorded(quality: 'good' | 'bad'): Promise<Hex> {
   const { owner } = net;
   const { datasetId } = await importTable(owner, writeReadings(join(net.folder, 'readings.csv'), 50), {
@@ -67,7 +67,7 @@ async function offered(quality: 'good' | 'bad'): Promise<bigint> {
   return BigInt(offerId);
 }
 
-/** Makes a sale that the buyer does not confirm. `judges` are in the order of their turns. */
+/** Makes a sale that the buyer does not confirm. `judges` lists the companies in the order in which they may judge it. */
 async function sold(quality: 'good' | 'bad') {
   const offerId = await offered(quality);
   await advanceBuying(net.buyer, offerId, { buy: true, confirm: false });
@@ -97,7 +97,7 @@ test('the fourth judge replaces a judge that cannot get the file, and the fifth 
   for (const judge of judges.slice(1, 3)) expect(await decide(judge)).toBe('AUTHORITIES_WAITING');
   expect(await decide(judges[3])).toBe('JUDGE_NOT_IN_TURN');
   await net.wait(6 * HOUR);
-  // An authority looks for due sales when it starts.
+  // An authority checks at startup which sales it must judge.
   for (const { pkg } of [judges[4], judges[3]]) await net.stop(pkg).then(() => net.start(pkg));
   await expect.poll(async () => (await offer()).state, { timeout: 120_000, interval: 500 }).toBe('paid');
   const issuedTo = ({ card }: Company) => ['sold-key-issued', expect.objectContaining({ to: card.account })];
@@ -120,7 +120,7 @@ test.each<[string, 'good' | 'bad', Judgement, string]>([
     expect(events).toContainEqual(['judge-disagrees', expect.objectContaining({ offerId: String(offerId), company: name })]);
 });
 
-test('a comparison needs the approval of two other companies', async () => {
+test('a comparison of two datasets needs the approval of two other companies', async () => {
   const datasets = [await recorded('good'), await recorded('good')] as const;
   const [proposer, second, third] = net.companies as Five;
   const compare = () => net.withOperator((operator) => operator.compare(datasets), proposer);
@@ -131,7 +131,7 @@ test('a comparison needs the approval of two other companies', async () => {
   expect(await compare()).toMatchObject({ isSameFile: true, common: 50 });
 });
 
-test('a buyer gets the data despite one false and one stopped authority, and the command names both', async () => {
+test('a buyer gets the data despite one lying and one stopped authority, and the command names both', async () => {
   const offerId = await offered('good');
   const [stopped, liar] = net.companies as Five;
   const { engine, home } = net.buyer;

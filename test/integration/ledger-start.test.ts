@@ -1,4 +1,7 @@
-/** A validator refuses to start on a port in use, or on a foreign, damaged or newer store. It must leave the folder unchanged. */
+/**
+ * A validator must not start if its port is in use. The same applies if its ledger is damaged, has a newer format or belongs to another
+ * network. The validator must leave the ledger's folder unchanged.
+ */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** Tests the powers of a majority with three authorities on our own chain: treasury, revocations, network file and validators. */
+/** Tests three authorities on our own chain. Their majority controls the treasury, revocations, network file and validators. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -83,7 +83,7 @@ async function as<Result>(home: string, work: (operator: NetworkOperator) => Pro
 const keysOf = (home: string) => inHome(join(home, 'operator'), openOperatorKeys);
 const fund = (home: string, account: Hex) => as(home, (operator) => operator.fund(account, COIN));
 
-/** Waits for a proposal that contains `text`, decides it, and returns it with its words in English. */
+/** Waits for a proposal that contains `text`, and approves or refuses it. Returns the proposal with an English description. */
 async function decide(home: string, text: string, outcome: 'approved' | 'refused' = 'approved') {
   const authority = await openOwnAuthority(home, lock);
   const find = async () =>
@@ -200,7 +200,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('cannot describe');
   });
 
-  test('pay equal starting coins once, and revoke all pseudonyms of a member with one approval', async () => {
+  test('pay starting coins only once if each promises the same amount, and revoke all pseudonyms of a member with one approval', async () => {
     const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
     const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
@@ -227,7 +227,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => as(alder, (operator) => operator.applications()), patient).toMatchObject([{ state: 'revoked' }]);
   });
 
-  test('refuse a network file with other changes than a genuine new market', async () => {
+  test('refuse a network file that does anything other than add a genuine market', async () => {
     const known = await networkIn(alder);
     const content = JSON.parse(known.text).network;
     const key = fromHex((await keysOf(alder)).networkKey);
@@ -249,7 +249,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
       expect(((await renewNetworkFile(folder, held, { stored })) ?? held).text, "the first operator's signature").toBe(known.text);
   });
 
-  test("publish another operator's network file, which services and a member with the first file follow", async () => {
+  test("publish another operator's network file, which reaches the services and a member who has the first file", async () => {
     const url = network.proxies[3]?.url as string;
     const retire = () => changeProxies(birch, lock, { join: [], retire: [url] });
     const keys = await keysOf(birch);

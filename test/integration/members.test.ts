@@ -1,4 +1,7 @@
-/** Tests membership changes in a running network of twelve validators and one newcomer, over real sockets. */
+/**
+ * Tests changes to the validator list, over real sockets in a running network of twelve validators and one newcomer. A membership order is
+ * the transaction that makes such a change.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -79,7 +82,7 @@ async function reached(home: string, height: number): Promise<void> {
   while ((await heightOf(home)) < height) await delay(50);
 }
 
-/** Sends a transfer through one validator, waits until it is final, and returns its height. */
+/** Sends a transfer through one validator, waits until it is final, and returns the height of its block. */
 async function transfer(home: string): Promise<number> {
   const nonce = Number(await ask<Hex>(home, 'eth_getTransactionCount', treasury.address, 'pending'));
   const raw = await treasury.signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit: 21_000n, to: account, nonce, value: 1n });
@@ -192,7 +195,7 @@ describe('an invalid membership order', () => {
   });
 });
 
-test('the chain refuses an order from another operator, with a translatable reason', async () => {
+test('the chain refuses a membership order from another operator, with a translatable reason', async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), 'vouchsafe-members-elsewhere-'));
   await (await HomeStore.create(join(elsewhere, 'operator'), lock)).close();
   const stranger = await openNetworkOperator(elsewhere, network, lock);
@@ -251,7 +254,7 @@ describe('a validator that is replaced', () => {
     await stop(...(homes[3] as string[]), homeOf(1, 1));
     const height = await transfer(homeOf(0, 0));
     await reached(joined, height);
-    // Replacing a needed validator with a stopped one would halt the chain. No later order could undo that.
+    // Replacing a needed validator with a stopped one would halt the chain. No later membership order could undo that.
     const { validators } = await operator.validators();
     const { listed } = await makeValidator('not started');
     await expect(operator.changeValidators({ kind: 'replace', key: validators[1]?.[2]?.key as Hex, by: listed })).rejects.toMatchObject({

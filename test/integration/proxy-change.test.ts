@@ -111,7 +111,7 @@ test('running services and members discover the new market automatically', async
   expect((await networkIn(at('globex'))).network.serial).toBe(2);
 });
 
-test('an open offer of the old market is bought and delivered by its proxies', async () => {
+test('an open offer of the old market is bought and delivered by the proxies of that market', async () => {
   events.length = 0;
   const { answer, words } = await buyer.trade.offerWords(before.open);
   await noteOfferRead(buyer, String(before.open), describedHash(answer, words));
@@ -145,7 +145,7 @@ test('an exclusive offer on the old market blocks offers on the new one until it
   await takeBack(owner, String(await offered(newRequest, reserved)));
 });
 
-test('an offer that is replaced after the buyer listed it is not bought', async () => {
+test('an offer that is replaced after the buyer saw it in the list of offers is not bought', async () => {
   const offerId = await offered(newRequest, reserved);
   await buyer.close();
   expect((await run('requirement', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
@@ -194,7 +194,7 @@ test('a recovery phrase and the first network file restore the trades of both ma
 test('the balances of both markets are paid out', async () => {
   const { account } = owner.keysOf(0);
   const receiver: Hex = `0x${'77'.repeat(20)}`;
-  // Later deposits were taken from the balance.
+  // Only four deposits count, because the owner paid the later ones from this same balance.
   const earned = 3n * PRICE + 4n * DEPOSIT;
   expect(await owner.credit(account.address)).toBe(earned);
   await owner.withdraw(account, receiver);

@@ -1,6 +1,6 @@
 /**
- * Restores an owner and a buyer with running trades from their recovery phrases, using only the chain, proxies and PKG. Also restores a
- * home from a backup file on the command line.
+ * Uses recovery phrases to restore an owner and a buyer who have unfinished trades. The restore reads only from the chain, proxies and PKG.
+ * Another test restores a home from a backup file on the command line.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

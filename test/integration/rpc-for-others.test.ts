@@ -1,4 +1,4 @@
-/** Tests public JSON-RPC over HTTPS: the host name check, and the limits per client network. */
+/** Tests public JSON-RPC over HTTPS: the host name check, and the limits per client network (a range of IP addresses). */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ interface Answer {
   readonly error?: { readonly code: number; readonly message: string };
 }
 
-/** Sends a request from a chosen local address. Each address in 127.0.0.0/8 counts as a separate network. */
+/** Sends a request from a chosen local address. Each address in 127.0.0.0/8 counts as a separate client network. */
 function ask(
   method: string,
   params: unknown[] = [],

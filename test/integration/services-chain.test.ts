@@ -1,4 +1,4 @@
-/** Tests the PKG against the real contracts on anvil, from an application to the key of a recorded dataset. */
+/** Tests the PKG against the real contracts on anvil, from a membership application to the key of a recorded dataset. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

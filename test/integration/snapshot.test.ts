@@ -1,4 +1,4 @@
-/** Tests that nodes that are far behind copy the ledger over real sockets, verify it and join consensus. */
+/** Tests, over real sockets, how a node that is far behind catches up: it copies the ledger, verifies the copy and joins consensus. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Splits the PKG of a version 1 network among three authorities, while trades of both versions are open.
- * The tests run in order. In the end the old PKG's home is deleted, and the stored data must still open and sell.
+ * Tests the split: the single PKG of a version 1 network becomes three authorities, while trades of both versions are open.
+ * The tests run in order. In the end the old PKG's home is deleted, and the stored data must still be readable and sellable.
  */
 
 import { readFileSync, rmSync } from 'node:fs';
@@ -233,7 +233,7 @@ test('an owner with only its phrase and the version 1 network file recovers all 
   expect(readFileSync(join(folder, 'original'), 'utf8')).toBe(textOf('readings.csv'));
 });
 
-test('an old member enrols new pseudonyms once the new companies approve it', async () => {
+test('an existing member enrols new pseudonyms after getting the approval of the new companies', async () => {
   const { applicationId } = await buyer.apply({ name: 'Carl', contact: 'carl@example.org', roles: buyer.applied.roles });
   for (const name of companies) await withOperator(at(name), (operator) => operator.decide(applicationId, 'approve', ''));
   await expectEnrolment(buyer);

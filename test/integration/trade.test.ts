@@ -153,7 +153,7 @@ async function withFalseFact(): Promise<Hex> {
   return id;
 }
 
-/** Returns the payload with the last of the first column's 50 cells increased by one. */
+/** Returns a payload with one changed cell: the value in row 50 of the first column is increased by one. */
 function withOtherCell(own: Uint8Array): Uint8Array {
   const bytes = Buffer.from(own);
   const begin = 22 + bytes.readUInt32BE(18);
@@ -287,7 +287,7 @@ describe('a sale', () => {
     expect((await advanceSale(owner, offerId)).state).toBe('offered');
   });
 
-  test('releases no key or fragment before it is final', async () => {
+  test('releases no key or fragment before the purchase is final', async () => {
     const offerId = await offered(await asked());
     const keys = buyer.keysOf(0);
     const { chain, contracts } = net.network;
@@ -383,7 +383,7 @@ test("an owner's program records no data that the judge would refuse", async () 
   expect(await owner.chain.dataRecord(id)).toBeNull();
 });
 
-test('a market with the right code but another constructor is not recognized', async () => {
+test('a market contract with the right bytecode but a different constructor is not recognized', async () => {
   const market = net.network.contracts.tradeMarket as Hex;
   const code = await provider.getCode(market);
   const size = (code.length / 2 - 1).toString(16).padStart(4, '0');

@@ -49,7 +49,7 @@ const providerAt = (...positions: number[]) =>
     7331,
   );
 
-/** Sends a transfer, waits until it is final, and returns its height. */
+/** Sends a transfer, waits until it is final, and returns the height of its block. */
 async function transfer(...positions: number[]): Promise<number> {
   const provider = providerAt(...positions);
   try {
@@ -245,7 +245,7 @@ describe('a certificate', () => {
     expect(thrown(() => verifyBlock(network.genesis, 2, { ...given, certificate: later.certificate }))).toEqual(notVerified);
     const other = { ...network.genesis, timestamp: network.genesis.timestamp + 1 };
     expect(thrown(() => verifyBlock(other, 2, given))).toEqual(notVerified);
-    // Changing any byte of the block or the votes must invalidate it.
+    // Changing any byte of the block or the votes must make the verification fail.
     for (const field of ['block', 'votes'] as const) {
       const bytes = field === 'block' ? given.block : given.certificate.votes;
       for (let at = 0; at < bytes.length; at += 7) {

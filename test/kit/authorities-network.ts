@@ -1,4 +1,4 @@
-/** A test network that several companies found. It has everything of the network in trade-network.ts. */
+/** A test network with several companies as founders. It offers everything that the network in trade-network.ts offers. */
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -52,7 +52,7 @@ export async function runFounded(site: Site, network: Network, companies: [Compa
   });
   return {
     ...running,
-    /** The companies that admit a new `person`. A test that changes the authorities must update this list. */
+    /** The companies that approve each member created with `person`. A test that changes the authorities must update this list. */
     companies,
     withOperator,
     newCompany: (name: string) => startCompany(site, name),
@@ -68,7 +68,7 @@ export async function found(site: Site, others: readonly Company[]): Promise<Net
   return createNetwork({ ...site.plan, founding: { founders: others.map(({ address }) => address), onWaiting }, signal: failed.signal });
 }
 
-/** Creates and starts an authority that has no network. */
+/** Creates and starts an authority that has not joined a network yet. */
 export async function startCompany(site: Site, name: string): Promise<Company> {
   const company = await createCompany(site, name, mkdtempSync(join(site.folder, 'company-')));
   await site.start(company.pkg);

@@ -18,7 +18,7 @@ const coefficient = 11n ** 70n;
 
 const knownSecrets = { tau: 3n ** 150n, alpha: 5n ** 100n, beta: 7n ** 90n };
 
-/** Writes a prepared file of members with one contribution. Knowing tau avoids the slow Fourier transforms. */
+/** Writes a prepared phase 1 file, as if one member had contributed. Its secret tau is known, so no slow Fourier transform is needed. */
 export async function writeKnownPowers(out: string, power: number): Promise<PowersFacts> {
   const curve = await singleThreadedCurve();
   const arithmetic = new Arithmetic(curve);

@@ -1,4 +1,4 @@
-/** Authorities that found a network and change their list with the product's rules. Their disks and the contract are in memory. */
+/** Simulates founding a network and changing its authorities, with the production code. Disks and the smart contract are in memory. */
 import { Interface } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';
@@ -129,7 +129,7 @@ export class ChangeScene {
   }
 }
 
-/** Returns the change number of each share on a company's disk. */
+/** For each share on a company's disk, returns the number of the change of authorities that created the share. */
 export function storedShares({ documents }: Company): number[] {
   const { shares = [] } = JSON.parse(documents.texts.get('authority-shares') ?? '{}') as { shares?: { number: number }[] };
   return shares.map(({ number }) => number);

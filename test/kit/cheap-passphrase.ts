@@ -9,7 +9,7 @@ export async function makeOpeningCheap(home: string, passphrase: string): Promis
   await changeLock(home, { passphrase }, { passphrase, cost: cheapCost });
 }
 
-/** Changes the lock of a closed home. Its documents are unchanged. */
+/** Changes the passphrase or key that unlocks a closed home. Its documents are unchanged. */
 export async function changeLock(home: string, current: DocumentLock, next: DocumentLock): Promise<void> {
   const { key } = await (await HomeStore.openForBackup(home, current)).snapshot();
   await HomeStore.adopt(home, next, key);

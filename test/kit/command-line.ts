@@ -79,7 +79,7 @@ export function begin(args: readonly string[], run: Run = {}) {
   return {
     /** Returns the output so far. */
     said: () => text,
-    /** Waits until the output contains the text `times` times. */
+    /** Waits until the output contains `what` at least `times` times. */
     says: (what: string, times = 1) =>
       new Promise<void>((resolve, reject) => {
         const look = () => {

@@ -1,4 +1,4 @@
-/** Tests a network that members and validators on other machines reach by host name, with a certificate. */
+/** Tests a network with a host name and a certificate, so members and validators on other machines can reach it. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,7 +55,7 @@ test('is not created with an unreachable host name or an untrusted certificate',
   expect(existsSync(home)).toBe(false);
 });
 
-test('serves clients over HTTPS, and validators under the same host name', { timeout: 600_000 }, async () => {
+test('uses one host name for HTTPS clients and for connections between validators', { timeout: 600_000 }, async () => {
   const network = await createNetwork({ ...plan, reach: { host: 'localhost', tls } });
   const addresses = [...network.chain.rpcUrls, network.pkg.url, ...network.proxies.map(({ url }) => url)];
   for (const address of addresses) expect(address).toMatch(/^https:\/\/localhost:\d+$/);

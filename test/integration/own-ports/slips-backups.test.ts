@@ -18,7 +18,7 @@ import { smallDisk } from '../../soak/small-disk.ts';
 
 const passphrase = 'the passphrase of a person';
 let folder: string;
-/** A joined home with prepared documents for an application and trades. */
+/** A member's home. The set-up writes documents for a membership application and for trades directly into it. */
 let home: string;
 
 const hex = (digits: string, bytes: number): Hex => `0x${digits.repeat(bytes)}`;
@@ -30,7 +30,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'slips-backups-'));
   expect(await run(['network', 'create', '--home', join(folder, 'net'), '--first-port', '0'])).toMatchObject({ code: 0, errors: '' });
   home = join(folder, 'ada');
-  // The PKG is down, so `join` creates the home but cannot apply.
+  // The PKG is down, so `join` creates the home but cannot apply for membership.
   const joined = await run(['join', '--home', home, '--network', join(folder, 'net', 'network.json'), '--name', 'Ada']);
   expect(joined.errors).toContain('SERVICE_UNREACHABLE');
   const store = await HomeStore.open(home, { passphrase });
@@ -110,7 +110,7 @@ describe('a backup', () => {
     expect(code).toBe(0);
     return output;
   }
-  /** One descriptor supplies both secrets, one per line, in the order of the prompts. */
+  /** One file descriptor supplies the passphrases of the home and of the backup, one per line, in the order of the prompts. */
   const withBackup = (args: readonly string[], secrets: readonly string[]) =>
     vouchsafe([...args, '--backup-passphrase-fd', '3'], { passphrase: secrets.join('\n') });
   const ofBackup = 'the passphrase of the backup';

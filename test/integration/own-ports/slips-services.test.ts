@@ -101,7 +101,7 @@ describe('a service started from the command line', () => {
   test('keeps running if its log disk is full, and stops cleanly when its terminal closes', async () => {
     const validator = start(process.execPath, ['core/cli/main.ts', 'validator', '--home', home], openSync('/dev/full', 'w'));
     await answers();
-    // The service writes its ready line after it starts answering, so wait for that write.
+    // The service writes the line "ready: ..." after it starts answering, so wait for that write.
     await new Promise((resolve) => setTimeout(resolve, 500));
     await answers();
     validator.kill('SIGHUP');
