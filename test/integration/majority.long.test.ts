@@ -200,7 +200,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('cannot describe');
   });
 
-  test('pay starting coins only once if each promises the same amount, and revoke all pseudonyms of a member with one approval', async () => {
+  test('pay starting coins once if all promise the same amount, and revoke all pseudonyms of a member with one approval', async () => {
     const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
     const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
